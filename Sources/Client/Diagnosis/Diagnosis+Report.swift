@@ -41,6 +41,7 @@ extension Diagnosis {
       }
       if finding.severity <= .warning { text = "\(finding.severity): \(text)" }
       lines.append("  \(text)")
+      lines += finding.evidence.map { "    \($0)" }
       // Several members with the same problem share the advice that follows the last of them.
       if remaining.first?.hasSameAdvice(as: finding) == true { continue }
       lines += finding.advice(formatter: formatter).map { "    \($0)" }

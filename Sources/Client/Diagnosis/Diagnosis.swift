@@ -15,7 +15,9 @@ package struct Diagnosis: Sendable {
     Rules.fullDatabase, Rules.quotaUsage, Rules.fragmentation, Rules.descriptors, Rules.certificateValidity,
     Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.incompleteChains, Rules.differingCAs, Rules.peerPorts,
     Rules.storageFailures, Rules.peerSchemes, Rules.peerURLsAtClientPorts, Rules.lastMember, Rules.backups,
-    Rules.deletedData, Rules.diskSpace, Rules.riskyFlags, Rules.differingFlags, Rules.streamLimits, Rules.writeBacklog,
+    Rules.deletedData, Rules.movedData, Rules.diskSpace, Rules.riskyFlags, Rules.differingFlags, Rules.streamLimits,
+    Rules.writeBacklog,
+    Rules.splitOffMember, Rules.emptyKubernetesCluster, Rules.removedLocalMember,
   ]
   /// Rules that run only after the cluster has been sampled for a while, as `health` does.
   private static let samplingRules: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [
@@ -79,7 +81,7 @@ package struct Diagnosis: Sendable {
     let reported = Self.removingEffects(from: all, observation)
     self.observation = observation
     self.findings = reported.sorted(by: Self.isReportedBefore).map {
-      observation.addingEndpoints(to: $0, among: reported)
+      observation.addingEndpoints(to: observation.explainingLocalMember(in: $0), among: reported)
     }
     self.omissions = omissions
   }

@@ -85,8 +85,11 @@ extension Examiner {
     let ownChain = remote.ownChain
     observation.certificates = ports.flatMap { Certificate.all(at: $0, in: observation) }
     if let ownChain {
-      observation.certificates.append(Certificate(ownChain.leaf, use: .client))
+      observation.certificates.append(Certificate(ownChain.leaf, use: .client, file: host?.clientCertificateFile))
       observation.certificates += ownChain.intermediates.map { Certificate(issuer: $0, use: .client, member: nil) }
+    }
+    if let (file, certificate) = host?.expiredCertificate {
+      observation.certificates.append(Certificate(certificate, use: .client, file: file))
     }
     // A bundle may keep CAs that are no longer in use.
     let anchors = (ports.map(\.chain) + [ownChain]).compactMap { $0?.anchor }

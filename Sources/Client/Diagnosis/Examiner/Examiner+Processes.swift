@@ -23,7 +23,10 @@ extension Examiner {
         guard let startTime = probe.startTime,
           let directory = ProcessDirectory.member(id, inCluster: observation.clusterID, startTime: startTime)
         else { return nil }
-        return MemberProcess(storage: MemberStorage(of: directory), log: LogSource(of: directory))
+        let isConfiguredHere = observation.host?.runOverSSH == nil && observation.localProbe?.id == id
+        let configured = isConfiguredHere ? observation.installation?.dataDirectory : nil
+        return MemberProcess(
+          storage: MemberStorage(of: directory, configuredDirectory: configured), logs: LogSource.all(of: directory))
       }
       var process = localProcess ?? MemberProcess()
       if let flags = await commandLine.map(MemberFlags.init), flags.areInEffect { process.flags = flags }
@@ -35,18 +38,21 @@ extension Examiner {
   func loggedWarnings(of processes: [UInt64: MemberProcess], until deadline: ContinuousClock.Instant) async
     -> [UInt64: [LoggedWarning]]
   {
-    let logs = processes.compactMapValues(\.log)
+    let logs = processes.mapValues(\.logs).filter { !$1.isEmpty }
     if logs.isEmpty { return [:] }
     let end = min(deadline, .now + Self.inspectionTimeout)
     let warnings = await Self.inspect(until: end) {
       // journalctl must be stopped before the thread is left behind.
-      logs.mapValues { $0.warnings(since: .now - Limits.recentLog, until: end - .milliseconds(200)) }
+      logs.mapValues { sources in
+        sources.flatMap { $0.warnings(since: .now - Limits.recentLog, until: end - .milliseconds(200)) }
+          .sorted { $0.time < $1.time }
+      }
     }
     return warnings ?? [:]
   }
 
   /// A hung disk can block a system call forever, so this uses a thread that can be left behind.
-  private static func inspect<Value: Sendable>(
+  static func inspect<Value: Sendable>(
     until deadline: ContinuousClock.Instant, _ read: @escaping @Sendable () -> Value?
   ) async -> Value? {
     let results = AsyncStream<Value> { continuation in

@@ -44,6 +44,7 @@ extension Examiner {
     var observation = first
     if first.reached.isEmpty, first.probesWithMetrics.isEmpty, !first.probes.contains(where: \.mayRespondLater) {
       add(await checkPorts(of: first, within: timeout), to: &observation)
+      await inspectHost(in: &observation)
       return observation
     }
     var window = SamplingWindow(startingWith: first, duration: duration)
@@ -89,6 +90,7 @@ extension Examiner {
       await withDataChecks(observation, window)
     }
     observation.window?.loggedWarnings = await warnings
+    await inspectHost(in: &observation)
     if Task.isCancelled { throw CancellationError() }
     return observation
   }

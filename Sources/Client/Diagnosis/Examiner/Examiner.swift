@@ -36,6 +36,7 @@ package struct Examiner: Sendable {
   package var addedNames: [UInt64: String] = [:]
   /// True if the endpoint is just one machine's member, so that its failure says nothing about the others.
   package var knowsOnlyOneMember = false
+  package var host: LocalHost?
   private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
 
   /// - Parameters:
@@ -77,6 +78,7 @@ package struct Examiner: Sendable {
     async let ports = checkPorts(of: settled, within: Self.portTimeout(for: settled))
     observation.probes = await askAll(observation.probes) { await confirmingSlowness(of: $0) }
     add(await ports, to: &observation)
+    await inspectHost(in: &observation)
     return observation
   }
 
@@ -149,6 +151,7 @@ package struct Examiner: Sendable {
     }
     observation.addedNames = addedNames
     observation.knowsOnlyOneMember = knowsOnlyOneMember
+    observation.host = host
     observation.isAtPrompt = remote?.roster != nil
     let others = observation.members.filter { member in !observation.probes.contains { $0.member?.id == member.id } }
     observation.probes += await askAll(others) { member in

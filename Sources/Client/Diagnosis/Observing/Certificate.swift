@@ -20,13 +20,15 @@ struct Certificate: Sendable {
   var missingUsage: CertificateUsage?
   /// True for a CA in the chain of a server, peer or client certificate.
   var isIssuer = false
+  /// For a client certificate that `--local` has found.
+  var file: String?
 }
 
 extension Certificate {
-  init(_ certificate: ParsedCertificate, use: Use) {
+  init(_ certificate: ParsedCertificate, use: Use, file: String? = nil) {
     self.init(
       use: use, subject: certificate.subject, issuer: certificate.issuer, notBefore: certificate.notBefore,
-      notAfter: certificate.notAfter)
+      notAfter: certificate.notAfter, file: file)
   }
 
   init(issuer: ParsedCertificate, use: Use, member: String?) {

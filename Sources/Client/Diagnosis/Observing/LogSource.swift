@@ -11,19 +11,18 @@ enum LogSource {
   private static let bytesMax = 1 << 20
   private static let linesMax = 2000
 
-  init?(of process: ProcessDirectory) {
+  /// Every candidate, because the process may also hold the log of another program, as k3s holds containerd's.
+  static func all(of process: ProcessDirectory) -> [LogSource] {
     let files = process.openFiles
-    let standardError = files.filter { $0.descriptor == STDERR_FILENO }
-    let candidates = files.filter { $0.descriptor > STDERR_FILENO && $0.path.hasSuffix(".log") } + standardError
-    if let file = candidates.first(where: { Self.size(ofRegularFile: $0.link) != nil }) {
-      self = .file(file.link)
-    } else if standardError.first?.path.hasPrefix("socket:") == true, let id = process.path.split(separator: "/").last {
-      self = .journal(processID: String(id))
-    } else {
-      let groups = String(decoding: process.contents(of: "cgroup") ?? [], as: UTF8.self)
-      guard let source = Self.container(withControlGroups: groups, logsIn: "/var/log/containers") else { return nil }
-      self = source
+    let standardError = files.first { $0.descriptor == STDERR_FILENO }
+    let candidates = files.filter { $0.descriptor == STDERR_FILENO || $0.path.hasSuffix(".log") }
+    let regularFiles = Dictionary(grouping: candidates.filter { size(ofRegularFile: $0.link) != nil }, by: \.path)
+    let sources = regularFiles.values.map { LogSource.file($0[0].link) }
+    if standardError?.path.hasPrefix("socket:") == true, let id = process.path.split(separator: "/").last {
+      return sources + [.journal(processID: String(id))]
     }
+    let groups = String(decoding: process.contents(of: "cgroup") ?? [], as: UTF8.self)
+    return sources + [container(withControlGroups: groups, logsIn: "/var/log/containers")].compactMap(\.self)
   }
 
   /// The name of a container's control group, and that of its log file, both contain the container's ID.

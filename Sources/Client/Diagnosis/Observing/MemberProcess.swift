@@ -2,7 +2,7 @@
 struct MemberProcess: Sendable {
   var flags: MemberFlags?
   var storage: MemberStorage?
-  var log: LogSource?
+  var logs: [LogSource] = []
 }
 
 extension Observation {

@@ -4,18 +4,33 @@ import Platform
 struct MemberStorage: Sendable {
   /// The files that the member still has open, but that will be gone when it exits.
   var deletedPaths: [String] = []
+  /// The data directory, if the database in it is not the one that the member has open.
+  var replacedDirectory: String?
   /// The free bytes on the file systems of the database and the WAL.
   var freeForDatabase: Int64?
   var freeForLog: Int64?
 }
 
 extension MemberStorage {
-  init(of process: ProcessDirectory) {
+  /// - Parameter configuredDirectory: the data directory that the member would use after a restart, if that is known.
+  init(of process: ProcessDirectory, configuredDirectory: String? = nil) {
     let files = process.openFiles
-    let databases = files.filter { $0.path.hasSuffix("/member/snap/db") }
+    let databases = files.filter { $0.path.hasSuffix("/snap/db") }
     let logs = files.filter(\.isWAL)
     // A member keeps an old file open for a moment after it has replaced that file.
     deletedPaths = [databases, logs].filter { $0.allSatisfy(\.isDeleted) }.compactMap(\.first?.path)
+    let candidates = databases + files.filter(\.hasLeftContainer)
+    func hasOpenDatabase(in directory: String) -> Bool {
+      candidates.isEmpty || candidates.contains { isSameFile($0.link, "\(directory)/member/snap/db") }
+    }
+    if let directory = process.dataDirectory, !hasOpenDatabase(in: directory.link) {
+      replacedDirectory = directory.path
+    } else if let directory = configuredDirectory, access("\(directory)/member/snap/db", F_OK) == 0,
+      !hasOpenDatabase(in: directory)
+    {
+      // A container keeps seeing a directory that was replaced as a whole.
+      replacedDirectory = directory
+    }
     freeForDatabase = databases.first?.freeBytes
     freeForLog = logs.first?.freeBytes
   }

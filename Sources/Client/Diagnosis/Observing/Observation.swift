@@ -29,6 +29,9 @@ package struct Observation: Sendable {
   var certificates: [Certificate] = []
   /// By member ID. Empty unless the processes were inspected.
   var processes: [UInt64: MemberProcess] = [:]
+  var host: LocalHost?
+  /// Nil unless the host's member doesn't respond, or is the only member.
+  var hostInspection: HostInspection?
   /// Nil unless the cluster was sampled over time.
   var window: SamplingWindow?
   /// Measured only if the database is short of space.

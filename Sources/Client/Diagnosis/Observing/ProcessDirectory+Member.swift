@@ -1,3 +1,4 @@
+import GoText
 import Platform
 import ProtobufWire
 
@@ -12,6 +13,41 @@ extension ProcessDirectory {
       return process.openFiles.contains { $0.isWAL(ofMember: memberID, inCluster: clusterID) }
     }.only
   }
+
+  /// True if a running member would use this directory after a restart, even if its open files have been moved.
+  ///
+  /// - Parameter name: the member that is configured to use the directory. In a container, it keeps seeing the original
+  ///   after the directory has been replaced.
+  package static func hasMember(using directory: String, named name: String?) -> Bool {
+    allIDs.map(ProcessDirectory.init(id:)).contains { process in
+      guard let own = process.dataDirectory, process.openFiles.contains(where: \.mayBeWAL) else { return false }
+      if isSameFile(own.link, directory) { return true }
+      let isNamed = name != nil && process.setting("name") == name
+      return own.path == directory && (isNamed || access(own.link, F_OK) != 0)
+    }
+  }
+
+  /// The directory in etcd's flags or environment, and a path that leads to it from outside any container.
+  var dataDirectory: (path: String, link: String)? {
+    guard setting("config-file") == nil, let directory = setting("data-dir"), !directory.isEmpty else { return nil }
+    return (directory, directory.hasPrefix("/") ? "\(path)/root\(directory)" : "\(path)/cwd/\(directory)")
+  }
+
+  private func setting(_ flag: String) -> String? {
+    func words(in file: String) -> [String] {
+      (contents(of: file) ?? []).split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+    }
+    if let value = GoValue.flags(in: words(in: "cmdline"))[flag] { return value }
+    let assignment = "ETCD_\(flag.uppercased().replacing("-", with: "_"))="
+    return words(in: "environ").first { $0.hasPrefix(assignment) }.map { String($0.dropFirst(assignment.count)) }
+  }
+}
+
+func isSameFile(_ path: String, _ otherPath: String) -> Bool {
+  var first = stat()
+  var second = stat()
+  return stat(path, &first) == 0 && stat(otherPath, &second) == 0 && first.st_dev == second.st_dev
+    && first.st_ino == second.st_ino
 }
 
 extension ProcessDirectory.OpenFile {
@@ -20,8 +56,13 @@ extension ProcessDirectory.OpenFile {
 
   var isWAL: Bool { path.hasSuffix(".wal") }
 
+  /// Linux has no path for a file that was moved out of the directory through which a container opened it.
+  var hasLeftContainer: Bool { path == "/" }
+
+  fileprivate var mayBeWAL: Bool { isWAL || hasLeftContainer }
+
   fileprivate func isWAL(ofMember memberID: UInt64, inCluster clusterID: UInt64) -> Bool {
-    guard isWAL else { return false }
+    guard mayBeWAL else { return false }
     let file = open(link, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
     guard file >= 0 else { return false }
     defer { close(file) }

@@ -11,7 +11,7 @@ extension Rules {
       let secondsLeft = certificate.notAfter.timeIntervalSince(observation.time)
       guard secondsLeft / secondsPerDay < certificate.warningDays else { return nil }
       if secondsLeft < 0 { return expired(certificate, secondsLeft: secondsLeft, observation) }
-      return expiring(certificate, secondsLeft: secondsLeft)
+      return expiring(certificate, secondsLeft: secondsLeft, observation)
     }
   }
 
@@ -28,21 +28,22 @@ extension Rules {
   }
 
   private static func expired(_ certificate: Certificate, secondsLeft: Double, _ observation: Observation) -> Finding {
-    let predicate = "expired on \(certificate.expiryDate), so \(certificate.use.impact)"
+    let predicate = "expired on \(certificate.expiryDate), so \(certificate.impact)"
     var finding = Finding(
       .certificateExpired, severity(ofInvalid: certificate, observation), of: certificate.member,
       "\(certificate.titleInErrors) expired on \(certificate.expiryDate), so \(certificate.use.impactInErrors)",
       plainly: "\(certificate.title) \(predicate)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
-      remedy: certificate.expiryRemedy)
+      remedy: certificate.expiryRemedy(observation))
     finding.groupText = certificate.groupText(predicate)
     return finding
   }
 
-  private static func expiring(_ certificate: Certificate, secondsLeft: Double) -> Finding {
-    let when = "in \(durationText(secondsLeft)), on \(certificate.expiryDate); after that, \(certificate.use.impact)"
+  private static func expiring(_ certificate: Certificate, secondsLeft: Double, _ observation: Observation) -> Finding {
+    let when = "in \(durationText(secondsLeft)), on \(certificate.expiryDate); after that, \(certificate.impact)"
     var finding = Finding(
       .certificateEnding, .warning, of: certificate.member, "\(certificate.title) expires \(when)",
-      .init(secondsLeft / secondsPerDay, limit: certificate.warningDays, "days"), remedy: certificate.expiryRemedy)
+      .init(secondsLeft / secondsPerDay, limit: certificate.warningDays, "days"),
+      remedy: certificate.expiryRemedy(observation))
     let verb = certificate.isIssuer ? "expires" : "expire"
     finding.groupText = certificate.groupText("\(verb) \(when)")
     return finding
@@ -86,20 +87,26 @@ extension Certificate {
     return min(Limits.certificateDays, lifetimeDays * Limits.certificateShare)
   }
 
-  fileprivate var expiryDate: String { notAfter.formatted(.iso8601.year().month().day()) }
+  /// A configured certificate is also that of other clients, such as the API server.
+  fileprivate var impact: String { file == nil ? use.impact : "clients that use it can't connect" }
+
+  var expiryDate: String { notAfter.formatted(.iso8601.year().month().day()) }
 
   var title: String {
     if use == .authority { return "the CA '\(subject)'" }
     switch (member, isIssuer) {
     case (nil, true): return "the CA '\(subject)' in this client's certificate chain"
-    case (nil, false): return "this client's certificate '\(subject)'"
+    case (nil, false): return file.map { "the client certificate \($0)" } ?? "this client's certificate '\(subject)'"
     case (let member?, true): return titleBeforeMembers + member
     case (let member?, false): return "the \(use) certificate '\(subject)' of \(member)"
     }
   }
 
   /// The wording of ``title`` for ``Finding/message``, which scripts may match.
-  fileprivate var titleInErrors: String { use == .authority ? "the authority '\(subject)'" : title }
+  fileprivate var titleInErrors: String {
+    if file != nil { return "this client's certificate '\(subject)'" }
+    return use == .authority ? "the authority '\(subject)'" : title
+  }
 
   private var titleBeforeMembers: String {
     if isIssuer { return "the CA '\(subject)' in the \(use) certificate chain of " }
@@ -111,7 +118,11 @@ extension Certificate {
     return Finding.GroupText(beforeNames: titleBeforeMembers, afterNames: " \(predicate)")
   }
 
-  fileprivate var expiryRemedy: String {
+  fileprivate func expiryRemedy(_ observation: Observation) -> String {
+    if !isIssuer, let command = observation.installation?.renewalCommand(for: use) {
+      let restart = member == nil ? ", and restart its API server" : "; no restart is needed"
+      return "run `\(command.text)` as root on that node\(restart)"
+    }
     // etcd reads its own certificates for each handshake, but its CA bundle only at startup.
     guard member != nil, !isIssuer else { return renewal }
     return "\(renewal); no restart is needed"
@@ -122,6 +133,7 @@ extension Certificate {
     switch use {
     case .server: flags = "--cert-file and --key-file"
     case .peer: flags = "--peer-cert-file and --peer-key-file"
+    case .client where file != nil: return "renew the certificate, and restart the programs that use it"
     case .client: flags = "--cert and --key"
     case .authority:
       return """

@@ -25,6 +25,20 @@ extension Rules {
     }
   }
 
+  static func movedData(_ observation: Observation) -> [Finding] {
+    observation.reached.compactMap { probe in
+      guard let storage = observation.process(of: probe)?.storage, storage.deletedPaths.isEmpty,
+        let directory = storage.replacedDirectory
+      else { return nil }
+      return Finding(
+        .dataDeleted, .degraded, of: probe,
+        "\(probe.name) is using files that were moved out of \(directory), and will lose its data when it restarts",
+        remedy: """
+          if you are restoring the cluster, stop \(probe.name) and repeat its restore. Otherwise, move the files back
+          """)
+    }
+  }
+
   static func diskSpace(_ observation: Observation) -> [Finding] {
     observation.reached.compactMap { probe in
       guard let storage = observation.process(of: probe)?.storage else { return nil }

@@ -6,8 +6,8 @@ extension Rules {
   /// Correct clients cause these too. The rules about failed and slow requests know when they matter.
   private static let messagesCoveredByMetrics: Set = ["failed to apply request", "request stats"]
   private static let remedyForForeignPeer = """
-    a member of another cluster, or one with data from before a restore, keeps contacting this member. Stop that \
-    member, or remove this member's peer URL from its cluster
+    a member of another cluster, or one with data from before a restore, keeps contacting this member. Run \
+    `status` on both sides to see which has the right data, and replace or stop the members of the other
     """
 
   /// etcd has no metric for failed TLS handshakes.

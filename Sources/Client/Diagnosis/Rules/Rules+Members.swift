@@ -78,7 +78,10 @@ extension Rules {
   private static func staleEndpoint(_ probe: Probe, _ observation: Observation) -> Finding {
     let conditions = observation.members.map(observation.condition(of:))
     let severity: Finding.Severity = conditions.allSatisfy(\.isRunning) ? .note : .degraded
-    var remedy = "if this address belonged to a member that was removed, omit it from --endpoints"
+    var remedy = """
+      if this address belonged to a member that was removed, omit it from --endpoints. Note that \
+      \(observation.remedyForRemovedMember)
+      """
     // A member has no client URL until it starts, so during a replacement its endpoint looks stale.
     if conditions.contains(.unstarted) {
       remedy = "this address may belong to the new member that has not started yet; check again after it starts"

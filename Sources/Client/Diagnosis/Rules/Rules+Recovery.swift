@@ -3,14 +3,23 @@ import Keyspace
 
 // Findings that lead through disaster recovery: from the loss of quorum until the last restored member has started.
 extension Rules {
-  static func lostQuorum(_ text: String, _ voters: Voters) -> Finding {
+  static func lostQuorum(_ text: String, _ voters: Voters, _ observation: Observation) -> Finding {
     let missing = voters.quorum - voters.up
+    var restore = """
+      Then stop all members, and run `etch snapshot restore survivor.db --member NAME` with each member's --data-dir; \
+      see `help recovery`
+      """
+    if case .distribution(let distribution) = observation.installation?.manager {
+      restore = "Then follow \(distribution.name)'s procedure: \(distribution.restoreProcedure)"
+    } else if let name = observation.installation?.name, let directory = observation.installation?.dataDirectory {
+      let command: SuggestedCommand = "etch snapshot restore survivor.db --member \(name) --data-dir \(directory)"
+      restore = "Then run `\(command.text)` as root on \(name), and follow the steps that it prints"
+    }
     return Finding(
       .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
       remedy: """
         \(voters.shortage), so start \(missing) more. If the stopped members are permanently lost, save a snapshot \
-        from a surviving member before you restart anything. Then stop all members, and run \
-        `etch snapshot restore survivor.db --member NAME` with each member's --data-dir; see `help recovery`
+        from a surviving member before you restart anything. \(restore)
         """,
       run: ["snapshot save survivor.db"])
   }

@@ -15,7 +15,7 @@ extension Rules {
     var areAllVotersBlocked = false
     var mayOthersHaveQuorum = true
     if let voters = observation.voters {
-      if voters.areTooFew { return [lostQuorum(text, voters)] }
+      if voters.areTooFew { return [lostQuorum(text, voters, observation)] }
       areAllVotersBlocked = blocked.count >= voters.count
       mayOthersHaveQuorum = voters.unknown >= voters.quorum
     }

@@ -75,6 +75,6 @@ extension SnapshotRestore {
       destination = "\(directory).old-\(number)"
     }
     let sources = names.map { "\(directory)/\($0)" }
-    return .system("mkdir -m 700 \(destination) && mv \(arguments: sources) \(destination)")
+    return .asRoot("mkdir -m 700 \(destination)").onSuccess(.asRoot("mv \(arguments: sources) \(destination)"))
   }
 }

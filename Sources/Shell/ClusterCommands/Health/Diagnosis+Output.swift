@@ -160,7 +160,8 @@ extension Records {
       rows: findings.map { finding in
         let measure = finding.measure
         return [
-          .text(finding.code.rawValue), .text(finding.severity.rawValue), text(finding.member), .text(finding.text),
+          .text(finding.code.rawValue), .text(finding.severity.rawValue), text(finding.member),
+          .text(([finding.text] + finding.evidence).joined(separator: "; ")),
           measure.map { .decimal($0.figure) } ?? .nothing, measure.map { .decimal($0.limit) } ?? .nothing,
           text(measure?.unit), text(finding.remedy), .texts(finding.commands.map(\.textWithEndpoints)),
         ]

@@ -3,6 +3,8 @@ import ShellCore
 
 /// The environment variables with which a new member joins its cluster.
 struct StartSettings {
+  /// The value of `--initial-cluster`.
+  let initialCluster: String
   private var variables: [(name: String, value: String)] = []
 
   /// - Parameters:
@@ -10,8 +12,9 @@ struct StartSettings {
   ///   - cluster: the peer URLs of all members, including the new one.
   init(name: String, peerURLs: [String]?, cluster: [(name: String, urls: [String])]) {
     let pairs = cluster.flatMap { member in member.urls.map { "\(member.name)=\($0)" } }
+    initialCluster = pairs.joined(separator: ",")
     variables.append(("ETCD_NAME", name))
-    variables.append(("ETCD_INITIAL_CLUSTER", pairs.joined(separator: ",")))
+    variables.append(("ETCD_INITIAL_CLUSTER", initialCluster))
     if let peerURLs { variables.append(("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerURLs.joined(separator: ","))) }
     variables.append(("ETCD_INITIAL_CLUSTER_STATE", "existing"))
   }

@@ -43,6 +43,7 @@ struct Launch: Sendable {
   let program: ProgramName
   /// The word that starts etch in the user's shell.
   let executablePath: String
+  let isUnderSudo: Bool
   let table: CommandTable
   var warnings: [Warning] = []
   /// The variables given by `-v`.
@@ -65,6 +66,7 @@ struct Launch: Sendable {
     let path = String(decoding: arguments.first ?? [], as: UTF8.self)
     program = ProgramName(path: path)
     executablePath = program == .etch ? path : ProgramName.etch.rawValue
+    isUnderSudo = environment["SUDO_USER"] != nil
     let isVersion2 = program == .etcdctl && environment["ETCDCTL_API"].map(VariableValue.unwrapped) == "2"
     self.table =
       switch program {

@@ -70,7 +70,7 @@ public struct Shell: Sendable {
     if launch.node == .remote, launch.needsNoNode {
       // The correction of a mistyped command has to reach the cluster that the user named.
       launchArguments = launch.nodeArguments
-      launch.connection = Connection()
+      launch.connection = launch.connection.forCommandOnFiles
       launch.connection.useDefaultEndpoints()
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withHostAccess(reportingTo: console)
@@ -147,7 +147,8 @@ public struct Shell: Sendable {
   ) -> Session {
     let session = Session(
       node: node, console: console, input: input, mode: mode, table: launch.table, settings: launch.settings,
-      program: launch.program, executablePath: launch.executablePath, localNodes: localNodes, historyFile: historyFile,
+      program: launch.program, executablePath: launch.executablePath, isUnderSudo: launch.isUnderSudo,
+      localNodes: localNodes, historyFile: historyFile,
       startupFile: launch.startupFile,
       credentials: launch.credentials, connection: launch.connection, findContext: Connection.ofContext
     ) { connection in try connection.open(console) }

@@ -17,8 +17,13 @@ struct ConfigurationSearch {
   }
 
   private mutating func onlyCluster(among locations: [ConfigurationLocation]) async throws -> ConfiguredCluster {
+    let unit = ConfigurationLocation.handWrittenUnit(under: root)
+    let locations = locations + [unit]
+    let found = zip(locations, try await reader.read(locations.map(\.path))).filter { !$1.isMissing }
     var clusters: [ConfiguredCluster] = []
-    for (location, file) in zip(locations, try await reader.read(locations.map(\.path))) where !file.isMissing {
+    for (location, file) in found {
+      let isRunning = found.contains { $0.0.path == location.runningPath }
+      if isRunning || location.path == unit.path && found.count > 1 { continue }
       clusters.append(try await cluster(at: location, in: file))
     }
     if !clusters.allSatisfy(\.isFallback) { clusters.removeAll(where: \.isFallback) }
@@ -50,6 +55,7 @@ struct ConfigurationSearch {
         let remedy = "pass a pod manifest, etcd's YAML file or an environment file to --local"
         file = try ConfigurationFile(reader.trustedContents(of: found, at: path, remedy: remedy))
       }
+      if let unit = file.unit { file = try await configuration(of: unit, at: path) }
       file.mounts += location.mounts
       guard file.mentionsEtcd || location.mayBeEmpty else {
         throw Document.Flaw("the file contains no settings for etcd, etcdctl or kube-apiserver")
@@ -58,10 +64,9 @@ struct ConfigurationSearch {
         file[etcdFlag: "config-file"])
       {
         path = yamlPath
-        let yaml = try await reader.read([path])[0]
-        let contents = try reader.trustedContents(of: yaml, at: path, remedy: "correct the path in \(location.path)")
+        let yaml = try await contents(of: path, isOptional: false, namedIn: location.path) ?? []
         // With a YAML file, etcd ignores its flags and environment variables.
-        file.flags = try ConfigurationFile(contents).flags
+        file.flags = try ConfigurationFile(yaml).flags
         file.variables = file.variables.filter { !$0.key.hasPrefix("ETCD_") }
       }
       return try ConfiguredCluster(ConfigurationValues(file: file, path: path, root: root), at: location)
@@ -71,5 +76,27 @@ struct ConfigurationSearch {
         "cannot use \(reader.name(of: path))", cause: line + flaw.text.escapingControls,
         remedy: "specify another file with --local=FILE, or replace --local with --endpoints and the TLS flags")
     }
+  }
+
+  private mutating func configuration(of unit: SystemdUnit, at path: String) async throws -> ConfigurationFile {
+    var unit = unit
+    // The file that `systemctl edit` writes.
+    if let dropIn = try await contents(of: "\(path).d/override.conf", isOptional: true, namedIn: path) {
+      unit.add(String(decoding: dropIn, as: UTF8.self))
+    }
+    var environments: [ConfigurationFile] = []
+    for file in unit.environmentFiles {
+      guard let bytes = try await contents(of: root + file.path, isOptional: file.isOptional, namedIn: path) else {
+        continue
+      }
+      environments.append(try ConfigurationFile(bytes))
+    }
+    return try unit.configuration(with: environments)
+  }
+
+  private mutating func contents(of path: String, isOptional: Bool, namedIn source: String) async throws -> [UInt8]? {
+    let file = try await reader.read([path])[0]
+    if isOptional, file.isMissing { return nil }
+    return try reader.trustedContents(of: file, at: path, remedy: "correct the path in \(source)")
   }
 }

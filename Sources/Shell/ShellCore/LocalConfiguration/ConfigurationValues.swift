@@ -76,7 +76,7 @@ struct ConfigurationValues {
     return root + "/" + components.joined(separator: "/")
   }
 
-  private func literal(_ value: String?) throws(Document.Flaw) -> String? {
+  func literal(_ value: String?) throws(Document.Flaw) -> String? {
     guard let value, !value.isEmpty else { return nil }
     if value.contains(where: "$`".contains) {
       throw Document.Flaw("cannot evaluate \(value): it runs a command, or uses a variable that the file does not set")

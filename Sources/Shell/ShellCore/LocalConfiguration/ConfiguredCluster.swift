@@ -1,3 +1,4 @@
+import Diagnosis
 import Documents
 import EtcdAPI
 import Keyspace
@@ -31,6 +32,9 @@ struct ConfiguredCluster {
   /// True if this configuration counts only when the machine has no other.
   let isFallback: Bool
   private let isAPIServer: Bool
+  private(set) var installation: Installation?
+  /// The API server's `--etcd-servers-overrides`, which keeps some resources in other clusters.
+  private(set) var overrides: String?
 
   init(_ values: ConfigurationValues, at location: ConfigurationLocation) throws(Document.Flaw) {
     let file = values.file
@@ -38,6 +42,8 @@ struct ConfiguredCluster {
     files = [values.path]
     isFallback = location.mayBeStale || !file.mentionsEtcd
     isAPIServer = file.flags["etcd-servers"] != nil
+    installation = Installation(values, at: location)
+    overrides = file.flags["etcd-servers-overrides"]
     user = file[etcdctl: "USER"]
     password = file[etcdctl: "PASSWORD"]
 
@@ -73,6 +79,8 @@ struct ConfiguredCluster {
         clusters.append(apiServer)
         continue
       }
+      clusters[index].installation?.servesKubernetes = true
+      clusters[index].overrides = apiServer.overrides
       if clusters[index].clientKeyPairs.isEmpty {
         clusters[index].clientKeyPairs = apiServer.clientKeyPairs
         clusters[index].files += apiServer.files

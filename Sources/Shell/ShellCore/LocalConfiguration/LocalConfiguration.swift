@@ -1,3 +1,5 @@
+import Diagnosis
+import Essentials
 import EtcdAPI
 import ShellLanguage
 import TransportSecurity
@@ -15,22 +17,30 @@ package struct LocalConfiguration: Sendable, Equatable {
     package let name: String
     let contents: [UInt8]
 
-    fileprivate var certificate: ParsedCertificate? {
+    var certificate: ParsedCertificate? {
       (try? PEMFile(contents).certificates())?.first.flatMap(ParsedCertificate.init)
     }
+
+    fileprivate var hasExpired: Bool { certificate.map { $0.notAfter < .now } ?? false }
+    fileprivate var isValidForClient: Bool { certificate?.allows(.clientAuth) == true && !hasExpired }
   }
 
   private(set) var endpoints: [String]
   /// The endpoints, and the other URLs of the member on the host.
   let urls: [String]
   let metricsURLs: [String]
-  package let restartAdvice: String?
+  /// Nil if no member is configured on the host.
+  package let installation: Installation?
+  /// True if the files could be read only through sudo.
+  private(set) var usesSudo: Bool
   let otherMemberURLs: [String]
   /// The other member that etch has chosen because the host's own is down.
   var fallbackEndpoints: [String]?
   package private(set) var ca: File?
   package private(set) var certificate: File?
   private(set) var key: File?
+  /// The client certificate that the configuration names first, if another is used because it has expired.
+  private(set) var expiredCertificate: File?
 
   /// The CA certificates in DER.
   var authorities: Set<[UInt8]> {
@@ -41,7 +51,8 @@ package struct LocalConfiguration: Sendable, Equatable {
   /// Reads only those certificates and keys that the connection's own flags don't replace.
   init(_ cluster: ConfiguredCluster, for connection: Connection, reader: any HostFileReader) async throws {
     urls = cluster.urls
-    restartAdvice = cluster.location.restartAdvice
+    installation = cluster.installation
+    usesSudo = reader.usesSudo
     metricsURLs = cluster.metricsURLs
     otherMemberURLs = cluster.otherMemberURLs
     endpoints = cluster.clientEndpoints.isEmpty ? [cluster.memberURLs[0]] : cluster.clientEndpoints
@@ -57,6 +68,7 @@ package struct LocalConfiguration: Sendable, Equatable {
     var files = CertificateFiles(reader: reader)
     try await files.load(
       [caFile, serverFile, keyPairs.first?.certificateFile, keyPairs.first?.keyFile].compactMap(\.self))
+    usesSudo = files.reader.usesSudo
 
     if let caFile { ca = try await files.file(at: caFile, replacedBy: "--cacert") }
     if let serverFile, let server = try? await files.file(at: serverFile, replacedBy: "--endpoints").certificate {
@@ -64,12 +76,19 @@ package struct LocalConfiguration: Sendable, Equatable {
       if let url { endpoints = [url] }
     }
     for pair in keyPairs {
+      if let expired = certificate {
+        // If no other pair can be used, the connection's error explains the expiry.
+        guard let other = try? await files.keyPair(pair), other.certificate.isValidForClient else { continue }
+        expiredCertificate = expired
+        (certificate, key) = other
+        return
+      }
       let candidate = try await files.file(at: pair.certificateFile, replacedBy: "--cert and --key")
       if candidate.certificate?.allows(.clientAuth) == false { continue }
-      certificate = candidate
-      key = try await files.file(at: pair.keyFile, replacedBy: "--cert and --key")
-      return
+      (certificate, key) = try await files.keyPair(pair)
+      if !candidate.hasExpired { return }
     }
+    if certificate != nil { return }
     if let pair = keyPairs.first, !endpoints.allSatisfy(Self.isPlaintext) {
       throw ShellError.badArguments(
         "\(reader.name(of: cluster.files[0])) does not specify a usable client certificate",
@@ -90,6 +109,13 @@ private struct CertificateFiles {
     let new = Set(paths).subtracting(loaded.keys).sorted()
     if new.isEmpty { return }
     for (path, file) in zip(new, try await reader.read(new)) { loaded[path] = file }
+  }
+
+  mutating func keyPair(_ pair: ConfiguredCluster.KeyPair) async throws
+    -> (certificate: LocalConfiguration.File, key: LocalConfiguration.File)
+  {
+    let flags = "--cert and --key"
+    return try await (file(at: pair.certificateFile, replacedBy: flags), file(at: pair.keyFile, replacedBy: flags))
   }
 
   mutating func file(at path: String, replacedBy flags: String) async throws -> LocalConfiguration.File {

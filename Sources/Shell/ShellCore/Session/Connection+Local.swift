@@ -1,3 +1,4 @@
+import Diagnosis
 import EtcdClient
 import Keyspace
 import Platform
@@ -54,12 +55,7 @@ extension Connection {
 
   /// Fills in what the flags have left open, and says which files were used.
   mutating func readLocalConfiguration(reportingTo console: Console) async throws {
-    guard var source = localSource, localConfiguration == nil else { return }
-    // Shells don't expand a tilde after `--local=`. Commands on an SSH host start in the home directory.
-    if case .file(let path) = source, path.hasPrefix("~/") {
-      let localPath = String(decoding: HomePath.expanded(Array(path.utf8)), as: UTF8.self)
-      source = .file(tunnel == nil ? localPath : "." + path.dropFirst())
-    }
+    guard let source = expandedLocalSource, localConfiguration == nil else { return }
     var search = ConfigurationSearch(reader: LocalFileReader(), root: localRoot)
     if let tunnel { search.reader = SSHFileReader(tunnel) { console.writeErrorLine($0) } }
     let cluster = try await search.cluster(in: source)
@@ -69,6 +65,12 @@ extension Connection {
     }
     let configuration = try await LocalConfiguration(cluster, for: self, reader: search.reader)
     localConfiguration = configuration
+    if let overrides = cluster.overrides {
+      console.writeErrorLine("note: Kubernetes keeps some resources in another cluster: \(overrides)")
+    }
+    if let expired = configuration.expiredCertificate, let other = configuration.certificate {
+      console.writeErrorLine("note: \(expired.name) has expired; using \(other.path) instead")
+    }
     if endpoints.isEmpty { endpoints = configuration.endpoints }
 
     var account = Connection()
@@ -78,6 +80,48 @@ extension Connection {
     if !hasCredentials { user = account.user }
     takePassword(from: account)
     if given != (user, password) { credentialSource = .configuration }
+  }
+
+  /// Shells don't expand a tilde after `--local=`. Commands on an SSH host start in the home directory.
+  private var expandedLocalSource: LocalConfiguration.Source? {
+    guard case .file(let path) = localSource, path.hasPrefix("~/") else { return localSource }
+    let localPath = String(decoding: HomePath.expanded(Array(path.utf8)), as: UTF8.self)
+    return .file(sshDestination == nil ? localPath : "." + path.dropFirst())
+  }
+
+  /// Only what tells a command on files how this machine's member is installed.
+  package var forCommandOnFiles: Connection {
+    var connection = Connection()
+    connection.localRoot = localRoot
+    if sshDestination == nil { connection.localSource = localSource }
+    return connection
+  }
+
+  /// How etcd is installed on the machine that etch runs on, even without `--local`; nil if that can't be read.
+  package func installationOnThisMachine() async -> Installation? {
+    var search = ConfigurationSearch(reader: LocalFileReader(), root: localRoot)
+    let source = sshDestination == nil ? expandedLocalSource : nil
+    return try? await search.cluster(in: source ?? .knownLocations).installation
+  }
+
+  /// The machine of `--local`; nil if the endpoints may lead to another cluster.
+  var localHost: LocalHost? {
+    guard let configuration = localConfiguration,
+      usesConfiguredEndpoints || endpoints == configuration.fallbackEndpoints
+    else { return nil }
+    var host = LocalHost(configuration.installation, clientURLs: configuration.urls)
+    if let tunnel {
+      let sudo = configuration.usesSudo ? ["sudo", "-n"] : []
+      host.runOverSSH = { words in
+        guard let result = try? await tunnel.run(sudo + words) else { return "" }
+        return String(decoding: result.output, as: UTF8.self) + result.errors
+      }
+    }
+    host.clientCertificateFile = configuration.certificate?.name
+    if let file = configuration.expiredCertificate, let certificate = file.certificate {
+      host.expiredCertificate = (file.name, certificate)
+    }
+    return host
   }
 
   /// Adds the configured certificates that no flag has replaced.

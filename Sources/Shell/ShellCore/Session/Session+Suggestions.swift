@@ -11,6 +11,8 @@ extension Session {
 
   /// The labelled line that offers a command, written for the shell into which the user will paste it.
   package func formatted(_ command: SuggestedCommand) -> String {
+    // On an SSH host, the user may have logged in as anyone.
+    let command = isUnderSudo || connection.sshDestination != nil ? command.withSudo : command
     let isForSystemShell = isForSystemShell(command)
     if command.needsSystemShell, !isForSystemShell { return command.promptLine }
     let label: SuggestedCommand.Label = mayLackRootRole && requiresRootRole(command) ? .runWithRootRole : .run
@@ -40,7 +42,7 @@ extension Session {
 
   private func systemShellCommand(_ command: SuggestedCommand) -> SuggestedCommand {
     if command.needsSystemShell { return command }
-    var arguments = [executablePath]
+    var arguments = isUnderSudo ? ["sudo", executablePath] : [executablePath]
     if definition(of: command)?.place != .offline {
       arguments += node.launchArguments ?? connection.arguments(replacingEndpointsWith: command.endpoints)
     }

@@ -87,7 +87,9 @@ package final class Session: Sendable {
 
   package let conventions: Conventions
   /// The word that starts etch in the user's shell, such as `etch` or `./etch`.
-  let executablePath: String
+  package let executablePath: String
+  /// True if the user's shell runs as another user, so that suggested commands need `sudo` too.
+  let isUnderSudo: Bool
   package let table: CommandTable
   package let console: Console
   package let jobs: Jobs
@@ -111,6 +113,7 @@ package final class Session: Sendable {
   package init(
     node: Node, console: Console, input: any LineInput, mode: Mode, table: CommandTable,
     settings: Settings = Settings(), program: ProgramName = .etch, executablePath: String = "etch",
+    isUnderSudo: Bool = false,
     localNodes: LocalNodes = .none,
     historyFile: String? = nil, startupFile: String? = nil, credentials: Connection = Connection(),
     connection: Connection = Connection(),
@@ -119,6 +122,7 @@ package final class Session: Sendable {
   ) {
     conventions = Conventions(program: program, mode: mode)
     self.executablePath = executablePath
+    self.isUnderSudo = isUnderSudo
     self.table = table
     self.console = console
     self.localNodes = localNodes

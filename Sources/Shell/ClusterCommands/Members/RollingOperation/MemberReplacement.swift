@@ -299,15 +299,17 @@ struct MemberReplacement {
     }
     let initialCluster = cluster.members.map { (uniqueName(of: $0), $0.peerUrls) }
     let settings = StartSettings(name: name, peerURLs: new.peerUrls, cluster: initialCluster)
-    if replacement.old?.peerUrls == new.peerUrls {
-      console.writeErrorLine("stop the old \(name) if it is still running, and move its data directory aside")
-    }
-    console.writeErrorLine("start \(name) on \(new.host) with an empty data directory and these environment variables:")
+    console.writeErrorLine("start \(name) on \(new.host) with an empty data directory and these settings:")
     let lines = settings.lines(for: invocation.audience)
     invocation.reportRow(["settings": .texts(settings.assignments)]) { lines.forEach(console.writeLine) }
     // With -w json, the document ends only after the member has started. `writeErrorLine` would wrap these lines.
     if invocation.format == .json { for line in lines { console.writeError(line + "\n") } }
     console.flush()
+    // The members of a cluster are presumably installed alike.
+    let installation = invocation.session.connection.localConfiguration?.installation ?? Installation(.plain)
+    let (text, command) = installation.instructionToRejoin(settings.initialCluster, as: new.id)
+    console.writeErrorLine("on \(new.host), \(text)")
+    if let command { console.writeErrorLine("  " + invocation.session.formatted(command)) }
   }
 
   /// Waits until the new member has caught up, and promotes it unless it is meant to remain a learner.

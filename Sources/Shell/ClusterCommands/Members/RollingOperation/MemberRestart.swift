@@ -232,8 +232,8 @@ private struct MemberRestart {
       wasDown.set()
     } else if program.isEmpty {
       invocation.console.writeErrorLine("restart \(member.title) on \(member.host) now")
-      if let advice = invocation.session.connection.localConfiguration?.restartAdvice {
-        invocation.console.writeErrorLine("  \(advice)")
+      if let command = invocation.session.connection.localConfiguration?.installation?.restartCommand {
+        invocation.console.writeErrorLine("  " + invocation.session.formatted(command))
       }
     }
     // A restarted member serves no requests until the cluster has quorum, so waiting for it would never end.

@@ -4,12 +4,14 @@ import ShellLanguage
 protocol HostFileReader {
   /// Nil for this machine.
   var sshDestination: String? { get }
+  var usesSudo: Bool { get }
 
   /// Returns one result for each path. Throws an error if permission is denied for any of them.
   mutating func read(_ paths: [String]) async throws -> [HostFile]
 }
 
 extension HostFileReader {
+  var usesSudo: Bool { false }
   var hostName: String { sshDestination ?? "this machine" }
 
   /// The path for messages, in scp's notation if the file is on another machine.

@@ -10,7 +10,7 @@ struct SSHFileReader: HostFileReader {
   let sshDestination: String?
   private let run: Runner
   private let report: (String) -> Void
-  private var usesSudo = false
+  private(set) var usesSudo = false
 
   init(destination: String, report: @escaping (String) -> Void, run: @escaping Runner) {
     sshDestination = destination

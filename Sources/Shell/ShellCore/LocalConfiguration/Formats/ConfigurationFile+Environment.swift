@@ -3,7 +3,7 @@ import Documents
 extension ConfigurationFile {
   private static let variablesWithFlags = ["DAEMON_ARGS", "ETCD_ARGS", "ETCD_OPTS", "ExecStart"]
 
-  /// Reads an environment file for a shell or for systemd, a systemd unit, or a list of flags.
+  /// Reads an environment file for a shell or for systemd, or a list of flags.
   mutating func readEnvironment(_ text: String) throws(Document.Flaw) {
     var reader = ShellWordReader(text)
     var arguments: [String] = []
@@ -24,9 +24,6 @@ extension ConfigurationFile {
       arguments += try ShellWordReader.words(in: variables[name] ?? "", variables: variables)
     }
     addFlags(in: arguments)
-    if let other = variables["EnvironmentFile"], flags["listen-client-urls"] == nil, flags["config-file"] == nil {
-      throw Document.Flaw("this systemd unit reads its settings from the file \(other.trimmingPrefix("-"))")
-    }
   }
 
   /// Returns false if the words don't begin with an assignment.

@@ -6,6 +6,7 @@ extension ConfigurationFile {
     for document in try Document.all(inYAML: Array(text.utf8)) where !mentionsEtcd {
       if let pod = document["spec"] {
         try readPod(pod)
+        isPod = true
       } else {
         addFlags(in: document)
         addFlags(in: document["client-transport-security"])

@@ -7,6 +7,9 @@ struct ConfigurationFile {
   var flags: [String: String] = [:]
   var variables: [String: String] = [:]
   var mounts: [ConfigurationLocation.Mount] = []
+  var isPod = false
+  /// A unit's settings are known only once its environment files have been read.
+  var unit: SystemdUnit?
 
   /// The value of one of etcd's flags, which can also come from an environment variable.
   subscript(etcdFlag name: String) -> String? {
@@ -38,7 +41,11 @@ extension ConfigurationFile {
     let text = String(decoding: reader.read(contents), as: UTF8.self)
     let lines = text.split(whereSeparator: \.isNewline).map { $0.drop(while: \.isWhitespace) }
     guard let first = lines.first(where: { !$0.isEmpty && !$0.hasPrefix("#") }) else { return }
-    if first.starts(with: /---(\s|$)|%YAML|\{|["']?\w[\w.-]*["']?\s*:/) {
+    if lines.contains(where: { $0.hasPrefix("[Service]") }) {
+      let parsed = SystemdUnit(text)
+      self = try parsed.configuration(with: [])
+      unit = parsed
+    } else if first.starts(with: /---(\s|$)|%YAML|\{|["']?\w[\w.-]*["']?\s*:/) {
       try readYAML(text)
     } else {
       try readEnvironment(text)

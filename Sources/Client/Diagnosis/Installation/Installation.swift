@@ -1,0 +1,60 @@
+import EtcdAPI
+import Keyspace
+
+/// How a member is run on its machine. Every instruction to stop, start, restore or replace a member comes from here.
+///
+/// All paths are paths on that machine, outside any container.
+package struct Installation: Sendable, Equatable {
+  /// What starts and stops the member.
+  package enum Manager: Sendable, Equatable {
+    /// The manifest is where the kubelet looks for it; nil if the user has moved it to an unknown place.
+    case staticPod(manifest: String?)
+    case systemd(unit: String)
+    case distribution(Distribution)
+    /// Flags, environment variables or a configuration file, and no known service.
+    case plain
+  }
+
+  /// A Kubernetes distribution that manages the members itself, and would undo changes that are made by hand.
+  package struct Distribution: Sendable, Equatable {
+    package let name: String
+    /// The systemd unit that runs etcd.
+    let unit: String?
+    package let restoreProcedure: String
+    let replacementProcedure: String
+
+    package init(_ name: String, unit: String? = nil, restore: String, replace: String) {
+      self.name = name
+      self.unit = unit
+      restoreProcedure = restore
+      replacementProcedure = replace
+    }
+  }
+
+  package var manager: Manager
+  package var name: String?
+  /// Nil if it is unknown, or if the WAL is kept elsewhere.
+  package var dataDirectory: String?
+  package var peerURLs: [String] = []
+  /// The URLs of the client, peer and metrics ports.
+  package var listenURLs: [String] = []
+  package var initialMembers: [InitialMember] = []
+  /// The member's certificates, keys and CA bundles.
+  package var tlsFiles: [String] = []
+  /// True if a Kubernetes API server on the same machine uses the member.
+  package var servesKubernetes = false
+  /// True if the manifest of the member's pod is among those of stopped pods.
+  package var isPodStopped = false
+
+  package init(_ manager: Manager) { self.manager = manager }
+
+  /// Goes by the address too, because a snapshot may lack a member's name.
+  package func describes(name: String, peerURLs: [String]) -> Bool {
+    name == self.name || hasAddress(among: peerURLs)
+  }
+
+  /// Loopback addresses don't count, because every machine has them.
+  package func hasAddress(among urls: [String]) -> Bool {
+    peerURLs.contains { urls.contains($0) && !ClusterIdentity.isLocal($0) }
+  }
+}

@@ -1,0 +1,126 @@
+import Essentials
+import EtcdAPI
+import GoText
+
+// Rules about the member on the machine of `--local`: why it doesn't start, and whether it has started wrongly.
+extension Rules {
+  /// What a member logs when a member of another cluster, or of an earlier state of its own, contacts it.
+  private static let unknownPeerMessages = ["cluster ID mismatch", "failed to find remote peer", "; ID mismatch"]
+  /// Peers retry several times a second, so a longer silence means that they have stopped.
+  private static let peerRetrySeconds = 10.0
+
+  /// A member that starts without its data, and lists only itself in `--initial-cluster`, forms a working cluster. Only
+  /// its log shows that the other members still expect it.
+  static func splitOffMember(_ observation: Observation) -> [Finding] {
+    guard observation.members.count == 1, let probe = observation.serving.first else { return [] }
+    let start = observation.time - peerRetrySeconds
+    let warnings = observation.hostInspection?.log.warnings(since: start) ?? []
+    let calls = (warnings + observation.loggedWarnings(of: probe)).filter { warning in
+      warning.time >= start && unknownPeerMessages.contains { warning.message.contains($0) }
+    }
+    guard Double(calls.count) >= Limits.repeatedEvents else { return [] }
+    return [
+      Finding(
+        .splitOff, .degraded, of: probe,
+        "\(probe.name) forms a cluster by itself, but other members keep contacting it, so it may have split off",
+        remedy: """
+          run `status` on the other members' machines before you stop anything. If they have the data, stop \
+          \(probe.name) and its clients, and run `member replace \(probe.name)` there. If \(probe.name) was restored, \
+          restore or stop the others
+          """)
+    ]
+  }
+
+  static func emptyKubernetesCluster(_ observation: Observation) -> [Finding] {
+    guard observation.installation?.servesKubernetes == true,
+      observation.serving.compactMap(\.revision).max() == 1
+    else { return [] }
+    return [
+      Finding(
+        .noData, .degraded, "the cluster has never stored a key, although Kubernetes is configured to use it",
+        remedy: """
+          unless this Kubernetes cluster is new, keep the API servers stopped, and check that etcd started with the \
+          right data directory; see `help recovery`
+          """)
+    ]
+  }
+
+  /// `--local` has fallen back to another member, whose list lacks the host's own.
+  static func removedLocalMember(_ observation: Observation) -> [Finding] {
+    guard let name = observation.installation?.name, observation.localProbe == nil, !observation.members.isEmpty,
+      !observation.isBehindProxy
+    else { return [] }
+    var finding = Finding(
+      .staleEndpoint, .degraded, of: name, "\(name) is configured on this node, but is not a member of the cluster",
+      remedy: observation.remedyForRemovedMember)
+    finding.evidence = observation.hostInspection?.evidence ?? []
+    return [finding]
+  }
+}
+
+extension Observation {
+  /// Parts of the fatal messages for a damaged or incomplete data directory.
+  private static let dataFailures = [
+    "wal:", "walpb:", "snap:", "page", "freelist", "database", "tocommit", "already been bootstrapped",
+    "unexpected fault",
+  ]
+
+  /// These may name a data file too, but the data is intact.
+  private static let environmentFailures = [
+    "no space left", "permission denied", "read-only file system", "too many open files", "cannot allocate",
+    "already locked",
+  ]
+
+  var remedyForRemovedMember: String {
+    let urls = installation?.peerURLs.joined(separator: ",") ?? ""
+    let command: SuggestedCommand = "member add \(installation?.name ?? "NAME") \(urls.isEmpty ? "URL" : urls) --wait"
+    return "a member that was removed can't rejoin with its old data. To bring it back, use `\(command.text)`"
+  }
+
+  /// Adds what the host shows to the finding that its member doesn't respond.
+  func explainingLocalMember(in finding: Finding) -> Finding {
+    guard let inspection = hostInspection, let probe = localProbe, finding.concerns(probe),
+      [.noAnswer, .memberDown, .memberUnknown, .memberUnstarted].contains(finding.code), !probe.isInaccessible
+    else { return finding }
+    var finding = finding
+    finding.evidence = inspection.evidence
+    guard let fatal = inspection.log.fatalMessage?.lowercased() else {
+      // The remedy for a member that was left out of a restore matters more than how to start it.
+      if !probe.mayRespondLater, probe.member?.isAbsentInitialMember != true,
+        let start = installation?.startCommandIfStopped
+      {
+        finding.commands = [start]
+      }
+      return finding
+    }
+    if fatal.contains(MemberLog.removal) {
+      finding.remedy = remedyForRemovedMember
+    } else if Self.dataFailures.contains(where: fatal.contains),
+      !Self.environmentFailures.contains(where: fatal.contains)
+    {
+      finding.commands = probe.member.map(replacementCommands) ?? []
+      finding.remedy = "its data appears to be damaged or incomplete, so replace the member"
+      if finding.commands.isEmpty {
+        finding.remedy? += """
+           by running `member replace \(installation?.name ?? "NAME")` on another node. If the other members have no \
+          quorum, see `help recovery`
+          """
+      }
+    } else {
+      finding.remedy = "correct this problem, and keep the member's data directory; see `help incidents`"
+    }
+    return finding
+  }
+}
+
+extension HostInspection {
+  private static let messageLengthMax = 240
+
+  fileprivate var evidence: [String] {
+    func excerpt(_ text: String) -> String {
+      String(text.prefix(Self.messageLengthMax)).filter { $0.unicodeScalars.allSatisfy(\.isPrintable) }
+    }
+    if let message = log.fatalMessage { return ["it exited with: \(excerpt(message))"] + problems }
+    return problems + (log.lastError.map { ["its last error was: \(excerpt($0))"] } ?? [])
+  }
+}

@@ -1,0 +1,44 @@
+import Diagnosis
+import EtcdAPI
+
+extension Installation {
+  private static let tlsFlags = [
+    "cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file",
+  ]
+
+  /// Nil if the file configures only a client. etch can connect without these settings, so it skips any that it can't
+  /// evaluate.
+  init?(_ values: ConfigurationValues, at location: ConfigurationLocation) {
+    let file = values.file
+    let configuresMember = ["listen-client-urls", "advertise-client-urls", "data-dir"].contains {
+      file[etcdFlag: $0] != nil
+    }
+    guard let manager = location.manager ?? (configuresMember ? Self.manager(of: file, at: location) : nil) else {
+      return nil
+    }
+    self.init(manager)
+    func urls(_ flag: String) -> [String] {
+      ((try? values.endpoints(file[etcdFlag: flag])) ?? []).compactMap { try? EtcdURL($0).text }
+    }
+    isPodStopped = location.runningPath != nil
+    name = try? values.literal(file[etcdFlag: "name"])
+    // A relative path starts at the working directory of the service.
+    if let path = file[etcdFlag: "data-dir"], path.hasPrefix("/"), file[etcdFlag: "wal-dir"] == nil {
+      dataDirectory = try? values.hostPath(path)
+    }
+    peerURLs = urls("initial-advertise-peer-urls")
+    listenURLs = ["listen-client-urls", "listen-peer-urls", "listen-metrics-urls"].flatMap(urls)
+    initialMembers =
+      (try? InitialCluster(values.literal(file[etcdFlag: "initial-cluster"]) ?? ""))?.initialMembers ?? []
+    tlsFiles = Set(Self.tlsFlags.compactMap { try? values.hostPath(file[etcdFlag: $0]) }).sorted()
+  }
+
+  private static func manager(of file: ConfigurationFile, at location: ConfigurationLocation) -> Manager {
+    let path = location.runningPath ?? location.path
+    let components = path.split(separator: "/")
+    if let name = components.last, name.hasSuffix(".service") { return .systemd(unit: String(name)) }
+    guard file.isPod else { return .plain }
+    let isInUse = path.hasPrefix("/") && components.dropLast().last == "manifests"
+    return .staticPod(manifest: isInUse ? path : nil)
+  }
+}
