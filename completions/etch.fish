@@ -38,7 +38,7 @@ complete -c etch -l data-dir -r -F -d 'start an embedded node that stores its da
 complete -c etch -l from-snapshot -r -F -d 'start an embedded node from a copy of a snapshot or data directory'
 complete -c etch -l salvage -d 'read the intact parts of a damaged snapshot or data directory'
 complete -c etch -l replay -r -F -d 'recover compacted history by replaying a member\'s WAL; add --from-snapshot to start from a backup'
-complete -c etch -l until -x -d 'stop --replay at this revision'
+complete -c etch -l until -x -d 'stop --replay at this revision, or for Kubernetes at a time such as 14:05'
 complete -c etch -l version -d 'print the version'
 complete -c etch -l nodes -x -d 'start an embedded cluster of 1, 3, 5 or 7 nodes'
 complete -c etch -l listen -x -d 'let other clients connect to the embedded node at this URL, HOST:PORT or port'

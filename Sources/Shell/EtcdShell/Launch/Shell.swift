@@ -66,7 +66,7 @@ public struct Shell: Sendable {
     let readers =
       if case .script(let sources) = launch.mode { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
     if launch.onlyChecks, !readers.isEmpty { return await ScriptCheck(launch, console).run(readers) }
-    var launchArguments = launch.node == .remote ? nil : launch.nodeArguments
+    var launchArguments: [String]?
     if launch.node == .remote, launch.needsNoNode {
       // The correction of a mistyped command has to reach the cluster that the user named.
       launchArguments = launch.nodeArguments
@@ -78,10 +78,10 @@ public struct Shell: Sendable {
       if launch.acceptsAnyMember { await launch.connection.fallBackToAnotherMember(reportingTo: console) }
       if launch.opensPrompt { launch.connection = launch.connection.followingMembers() }
     }
-    var node = try await open(launch, console)
+    var node = try await open(&launch, console)
     for warning in node.warnings { try warning.issue(on: console, with: launch.settings) }
     node.isUnasked = launch.isNodeUnasked
-    node.launchArguments = launchArguments
+    node.launchArguments = launch.node == .remote ? launchArguments : launch.nodeArguments
     node.isDefaultForPrograms = launch.isNodeDefaultForPrograms
     // A fault cannot be held back like a write.
     if !node.isEmbedded, !launch.settings.writes.isHeldBack { node.labSocket = launch.labSocket }
@@ -157,7 +157,7 @@ public struct Shell: Sendable {
     return session
   }
 
-  private func open(_ launch: Launch, _ console: Console) async throws -> Session.Node {
+  private func open(_ launch: inout Launch, _ console: Console) async throws -> Session.Node {
     switch launch.node {
     case .remote: return try launch.connection.open(console)
     case .memory: return try await boot(.empty, "memory", launch, console)
@@ -167,8 +167,19 @@ public struct Shell: Sendable {
     case .copy(let snapshot, let folder):
       var source = try await BackupSource(snapshot, salvages: launch.salvages)
       source.replay = launch.replay
+      if launch.replay?.lastTime != nil {
+        let history = try await localNodes.boot(.copy(of: source, folder: nil), []).etcd
+        if let note = try await launch.replay?.resolveTime(in: history) { console.writeErrorLine(note) }
+        await history.close()
+        source.replay = launch.replay
+      }
       let name = launch.replay.map { "replay of \($0.directory)" } ?? "copy of \(source.path)"
-      return try await boot(.copy(of: source, folder: folder), folder ?? name, launch, console)
+      let node = try await boot(.copy(of: source, folder: folder), folder ?? name, launch, console)
+      guard launch.replay?.lastRevision != nil else { return node }
+      for deletion in await PendingDeletion.ofNamespaces(in: node.etcd) {
+        console.writeErrorLine("note: \(deletion.namespaceText)")
+      }
+      return node
     }
   }
 

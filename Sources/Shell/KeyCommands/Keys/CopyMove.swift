@@ -103,7 +103,9 @@ private struct Transfer {
             // Otherwise the new names are overwritten as by `put`.
             conditions.append(target.condition)
           }
-          try await take(ChangeSet.Step(changes: isMove ? [target, source] : [target], conditions: conditions))
+          let step = ChangeSet.Step(changes: isMove ? [target, source] : [target], conditions: conditions)
+          try await invocation.warnOfDeletionMarks(in: step, from: nil)
+          try await take(step)
         }
       }
       if scan.count == 0 { throw await invocation.missingKey(old, at: scan.revision) }

@@ -95,13 +95,15 @@ struct Importer {
     }
   }
 
+  /// - Parameter body: also receives the source, if that has a history.
   private func withScope(
-    checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys) async throws -> Void
+    checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys, (any Etcd)?) async throws -> Void
   ) async throws {
     try await invocation.withKeySource(source, checksFileFirst: checksFileFirst) { source in
       let scope = ImportScope(renaming, names: names, selecting: selection, in: source)
       var keys = scope.keys(of: source)
-      try await body(scope, &keys)
+      let history: (any Etcd)? = if case .store(let etcd, _) = source { etcd } else { nil }
+      try await body(scope, &keys, history)
     }
   }
 
@@ -109,8 +111,12 @@ struct Importer {
 
   /// - Parameter isGuarded: false overwrites keys as `put` does. With `--prune`, all changes have conditions.
   func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
-    ChangeSet(isRepeatable: false) { take in
-      try await withScope(checksFileFirst: !prunes) { scope, keys in
+    ChangeSet(isRepeatable: false) { takeUnchecked in
+      try await withScope(checksFileFirst: !prunes) { scope, keys, history in
+        func take(_ step: ChangeSet.Step) async throws {
+          try await invocation.warnOfDeletionMarks(in: step, from: history)
+          try await takeUnchecked(step)
+        }
         if prunes {
           let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: true)
           return try await prune(targets, to: &keys, take)
@@ -270,7 +276,7 @@ struct Importer {
   /// - Returns: false if neither side has a key.
   func compare(at revision: Int64, _ visit: (KeyChange, _ revision: Int64) -> Void) async throws -> Bool {
     var hasKeys = false
-    try await withScope(checksFileFirst: false) { scope, keys in
+    try await withScope(checksFileFirst: false) { scope, keys, _ in
       let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: false)
       let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, revision in
         hasKeys = true

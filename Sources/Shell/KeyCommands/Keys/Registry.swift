@@ -7,7 +7,10 @@ import StoredValues
 
 /// The keys of Kubernetes. One wrong value there breaks the API server's list of all objects of that kind.
 enum Registry {
-  static func contains(_ key: Data) -> Bool { key.starts(with: KubernetesClock.prefix) }
+  private static let prefix = Array(KubernetesClock.prefix)
+
+  /// Every put of a script asks this, and `Data`'s own iterator is slow.
+  static func contains(_ key: Data) -> Bool { key.withUnsafeBytes { $0.starts(with: prefix) } }
 
   /// The harm that a value would do at this key; nil if none is known.
   ///
@@ -39,6 +42,27 @@ extension Invocation {
   func confirmHarmless(_ value: Data, at key: Data, otherwise state: String) async throws {
     guard Registry.contains(key), asks, let harm = await harm(of: value, at: key) else { return }
     try await confirm(Question("\(harm); write it anyway?"), otherwise: state)
+  }
+
+  /// For every command that writes stored values again.
+  ///
+  /// - Parameter history: the store that the values were read from, if any.
+  func warnOfDeletionMarks(in step: ChangeSet.Step, from history: (any Etcd)?) async throws(ShellError) {
+    for change in step.changes {
+      guard let kv = change.new, var deletion = PendingDeletion(kv), change.old.flatMap(PendingDeletion.init) == nil
+      else { continue }
+      if let history { await deletion.findLastRevisionWithoutMark(before: kv, in: history) }
+      try session.warn(Warning(deletion.text, remedy: deletion.remedy, repetition: .once))
+    }
+  }
+
+  /// The same for a value that the user has saved, as with `put KEY < FILE`.
+  func warnOfDeletionMark(in put: PutRequest) async throws(ShellError) {
+    let kv = KeyValue(put.key, put.value, lease: put.lease)
+    guard PendingDeletion(kv) != nil else { return }
+    // Changing an object that exists is no recovery.
+    guard (try? await etcd.pairs(of: [put.key], at: 0))?.isEmpty == true else { return }
+    try await warnOfDeletionMarks(in: ChangeSet.Step(changes: [KeyChange(key: put.key, new: kv)]), from: nil)
   }
 
   func harm(of value: Data, at key: Data) async -> String? {

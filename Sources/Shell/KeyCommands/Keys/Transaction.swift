@@ -98,8 +98,9 @@ extension Invocation {
       throw ban.refusal(of: command, session.mode)
     }
     let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
-    if asks, !plan.isPreviewed {
-      for put in (request.success + request.failure).map(\.requestPut) { try await confirmValue(of: put) }
+    for put in (request.success + request.failure).map(\.requestPut) {
+      try await warnOfDeletionMark(in: put)
+      if asks, !plan.isPreviewed { try await confirmValue(of: put) }
     }
     let sent = try await plan.carryOut(request) {
       viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)

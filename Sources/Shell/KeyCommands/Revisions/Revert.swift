@@ -54,7 +54,10 @@ extension Command {
         for var change in some {
           let hasLease = try await leases.contains(change.new?.lease ?? 0)
           if !hasLease { change.new?.lease = 0 }
-          if !change.isNone { try await take(.guarded(change, remark: hasLease ? nil : .withoutLease(change.key))) }
+          if change.isNone { continue }
+          let step = ChangeSet.Step.guarded(change, remark: hasLease ? nil : .withoutLease(change.key))
+          try await invocation.warnOfDeletionMarks(in: step, from: invocation.etcd)
+          try await take(step)
         }
       }
       guard changes.isEmpty else { return }

@@ -68,7 +68,12 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   let journal = log.journal
   let reversal = Reversal(of: write, in: journal, on: invocation.etcd, isPartial: invocation[Command.isPartial])
   let changes = ChangeSet { take in
-    do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal {
+    do {
+      try await reversal.changes.walk { step in
+        try await invocation.warnOfDeletionMarks(in: step, from: invocation.etcd)
+        try await take(step)
+      }
+    } catch let refusal as Reversal.Refusal {
       throw ShellError(refusal, of: invocation)
     }
   }

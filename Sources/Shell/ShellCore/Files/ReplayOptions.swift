@@ -1,3 +1,5 @@
+import EtcdAPI
+import Keyspace
 import ShellLanguage
 
 /// The values of `--replay` and `--until`.
@@ -5,7 +7,9 @@ public struct ReplayOptions: Sendable, Equatable {
   /// The data directory whose WAL is replayed.
   public let directory: String
   /// Nil to replay the whole WAL.
-  public let lastRevision: Int64?
+  public private(set) var lastRevision: Int64?
+  /// Set until the time of `--until` has been turned into a revision.
+  package private(set) var lastTime: ClockTime?
   /// False if the replay begins with an empty store.
   public let hasBackup: Bool
 
@@ -22,10 +26,12 @@ public struct ReplayOptions: Sendable, Equatable {
     }
     self.directory = directory
     if directory.isEmpty { throw .badArguments("--replay requires a path, but its value is empty") }
-    if until != nil, (lastRevision ?? 0) < 1 {
+    if let until, case .time(let time) = TypedRevision(until.utf8, withTimes: true) { lastTime = time }
+    if until != nil, lastTime == nil, (lastRevision ?? 0) < 1 {
       throw .badArguments(
         "--until must be a revision of 1 or more",
-        remedy: "to find the revision of a change, omit --until and run `log KEY`",
+        remedy:
+          "to find the revision of a change, omit --until and run `log KEY`. For Kubernetes, a time such as 14:05 or 20m also works",
         at: flags.word(of: GlobalFlags.until))
     }
     if flags[GlobalFlags.salvage] {
@@ -33,6 +39,21 @@ public struct ReplayOptions: Sendable, Equatable {
         "--replay and --salvage cannot be combined", cause: "a replay needs an intact backup and every later write",
         remedy: "omit --salvage; if the WAL is damaged, --until can stop the replay before the damage")
     }
+  }
+
+  /// Replaces the time with a revision, and says which.
+  ///
+  /// - Parameter history: the result of replaying the whole WAL.
+  package mutating func resolveTime(in history: any Etcd) async throws(ShellError) -> String? {
+    guard let time = lastTime.take() else { return nil }
+    guard let (revision, renewed) = await KubernetesClock(of: history)?.renewal(before: time) else {
+      throw ShellError(
+        "no revision is known for \(time)",
+        cause: "etcd does not store timestamps, and the WAL has no renewal of a Kubernetes lease up to that time",
+        remedy: "specify a revision; to find that of a change, omit --until and run `log KEY`")
+    }
+    lastRevision = revision
+    return KubernetesClock.note(revision: revision, renewed: renewed, for: time)
   }
 
   /// The flags for the same replay in another process.

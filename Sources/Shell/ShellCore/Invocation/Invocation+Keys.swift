@@ -72,12 +72,7 @@ extension Invocation {
     let times = session.revisionTimes
     guard let (revision, lastSeen) = times.revision(at: time) else {
       if let (revision, renewed) = await KubernetesClock(of: etcd)?.renewal(before: time) {
-        let note =
-          """
-          using revision \(revision), written at \(renewed) by the last Kubernetes lease renewal at or before \
-          \(time)
-          """
-        console.writeErrorLine(note)
+        console.writeErrorLine(KubernetesClock.note(revision: revision, renewed: renewed, for: time))
         return revision
       }
       throw ShellError(

@@ -62,6 +62,10 @@ package struct KubernetesClock {
     return await renewal(upTo: low).flatMap { $0.time <= time && $0.revision >= oldest ? $0 : nil }
   }
 
+  static func note(revision: Int64, renewed: ClockTime, for time: ClockTime) -> String {
+    "using revision \(revision), written at \(renewed) by the last Kubernetes lease renewal at or before \(time)"
+  }
+
   private func renewal(upTo revision: Int64) async -> (revision: Int64, time: ClockTime)? {
     guard let kv = try? await etcd.pairs(of: [key], at: revision)[key] else { return nil }
     return Self.time(in: kv).map { (kv.modRevision, $0) }

@@ -107,7 +107,9 @@ package enum GlobalFlags {
   package static let replay = Flag.file(
     "replay", "recover compacted history by replaying a member's WAL; add --from-snapshot to start from a backup"
   ).withPlaceholder("DATA-DIR")
-  package static let until = Flag.text("until", "stop --replay at this revision").withPlaceholder("REV")
+  package static let until = Flag.text(
+    "until", "stop --replay at this revision, or for Kubernetes at a time such as 14:05"
+  ).withPlaceholder("REV")
   package static let version = Flag.bool("version", "print the version")
   package static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
   package static let listen = Flag.text(

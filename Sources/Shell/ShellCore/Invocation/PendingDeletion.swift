@@ -1,0 +1,56 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+import StoredValues
+
+/// A Kubernetes object that is marked for deletion. Kubernetes sets the mark some revisions before it deletes the key,
+/// and deletes the object again if that version is brought back.
+package struct PendingDeletion: Sendable {
+  package static let namespaces = KeyRange(prefix: KubernetesClock.prefix + Data("namespaces/".utf8))
+
+  package let key: Data
+  private let time: String
+  package var lastRevisionWithoutMark: Int64?
+
+  /// Nil for any other key.
+  package init?(_ kv: KeyValue) {
+    guard kv.key.starts(with: KubernetesClock.prefix),
+      let time = KubernetesObject(kv.value)?.document["metadata"]?["deletionTimestamp"]?.string
+    else { return nil }
+    key = kv.key
+    self.time = time
+  }
+
+  /// Goes back through the key's history, which may have been compacted.
+  package mutating func findLastRevisionWithoutMark(before kv: KeyValue, in history: any Etcd) async {
+    var revision = kv.modRevision - 1
+    while revision > 0, let earlier = try? await history.readablePair(key, at: revision) {
+      if PendingDeletion(earlier) == nil {
+        lastRevisionWithoutMark = revision
+        return
+      }
+      revision = earlier.modRevision - 1
+    }
+  }
+
+  package var text: String { "\(Quoting.quoted(key)) is marked for deletion, so Kubernetes will delete it again" }
+
+  package var remedy: String {
+    lastRevisionWithoutMark.map { "to keep it, recover revision \($0), the last without the mark" }
+      ?? "to keep it, recover a version from before its deletionTimestamp, \(time)"
+  }
+
+  package var namespaceText: String { "\(text), with everything in it; \(remedy)" }
+
+  /// The namespaces that are being deleted.
+  package static func ofNamespaces(in etcd: any Etcd) async -> [PendingDeletion] {
+    var deletions: [PendingDeletion] = []
+    for kv in (try? await etcd.range(RangeRequest(namespaces) { _ in }).kvs) ?? [] {
+      guard var deletion = PendingDeletion(kv) else { continue }
+      await deletion.findLastRevisionWithoutMark(before: kv, in: etcd)
+      deletions.append(deletion)
+    }
+    return deletions
+  }
+}
