@@ -26,6 +26,9 @@ extension Command {
       =, !=, < or > and the expected value. Values are compared as bytes, so 10 is less than 9; use number(KEY) to
       compare them as numbers. A missing key has version 0, and any comparison of its value is false.
 
+      cluster(id), cluster(revision) and cluster(health) compare the cluster's ID in hexadecimal, its current revision,
+      and the verdict of `status`, such as healthy.
+
       With --fails, the rest of the line is a command that is expected to fail. Any failure counts, even an
       unreachable cluster, so use --fails-with to require a specific error message. A usage error in the command, such
       as an unknown flag or a missing file after <, is still reported as an error.
@@ -47,13 +50,21 @@ extension Command {
         at: invocation.words[0])
     }
     let parts = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0])
-    let comparisons = try parts.map { try Comparison($0, from: invocation.viewpoint, takesNumbers: true) }
+    let clusterParts = try parts.compactMap { words in try ClusterComparison(words).map { (words, $0) } }
+    let keyParts = try parts.filter { try ClusterComparison($0) == nil }
+    let comparisons = try keyParts.map { try Comparison($0, from: invocation.viewpoint, takesNumbers: true) }
+    func failure(_ text: String, _ found: String, at word: Word?) -> ShellError {
+      ShellError("assertion failed: \(text)", cause: found, status: ExitStatus.badFeature, at: word)
+    }
     try await retrying(for: limit) {
       do {
+        for (words, comparison) in clusterParts {
+          guard let found = try await comparison.contradiction(for: invocation) else { continue }
+          return failure(words.map(\.text).joined(separator: " "), found, at: words.first)
+        }
+        if comparisons.isEmpty { return nil }
         return try await invocation.firstUnmet(of: comparisons).map { index, found in
-          ShellError(
-            "assertion failed: \(comparisons[index].text)", cause: found, status: ExitStatus.badFeature,
-            at: parts[index].first)
+          failure(comparisons[index].text, found, at: keyParts[index].first)
         }
       } catch let error as EtcdError where error.isSilence && limit > .zero {
         // The cluster may be electing a leader.

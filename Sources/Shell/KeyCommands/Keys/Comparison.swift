@@ -101,7 +101,7 @@ package struct Comparison {
   /// Reads a comparison from the words of a command line, with or without spaces around the operator.
   ///
   /// - Parameter target: replaces the one in the words.
-  private static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
+  static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
     let line = words.map(\.shown).joined(separator: " ")
     let malformed = ShellError(
       "malformed comparison: \(line)", remedy: "use the form `mod(/app/port) = 3`", at: words.first)

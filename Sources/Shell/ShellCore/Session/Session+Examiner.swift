@@ -10,4 +10,10 @@ extension Session {
     if !node.isEmbedded { examiner.host = connection.localHost }
     return examiner
   }
+
+  /// The verdict of `status`, and its first reason.
+  package func health(through etcd: any Etcd) async -> (verdict: String, reason: String) {
+    let diagnosis = Diagnosis(await examiner(through: etcd).examine())
+    return (diagnosis.verdict.rawValue, diagnosis.findings.first?.text ?? "")
+  }
 }

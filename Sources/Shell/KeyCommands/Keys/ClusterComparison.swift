@@ -1,0 +1,49 @@
+import EtcdAPI
+import ShellCore
+import ShellLanguage
+
+/// A comparison of `assert` that is about the cluster instead of a key: `cluster(revision) > 3`.
+struct ClusterComparison {
+  private enum Property: String { case id, revision, health }
+
+  private let property: Property
+  private let result: Compare.CompareResult
+  private let expected: String
+
+  /// Nil for the comparison of a key.
+  init?(_ words: ArraySlice<Word>) throws(ShellError) {
+    guard words.first?.bytes.starts(with: "cluster(".utf8) == true else { return nil }
+    let compare = try Comparison.parse(words, target: "value")
+    result = compare.result
+    expected = String(decoding: compare.value, as: UTF8.self)
+    guard let property = Property(rawValue: String(decoding: compare.key, as: UTF8.self)),
+      property == .revision ? Int64(expected) != nil : [.equal, .notEqual].contains(result)
+    else {
+      throw .badArguments(
+        "malformed comparison: \(words.map(\.shown).joined(separator: " "))",
+        remedy: "use `cluster(id) = HEX`, `cluster(revision) > NUMBER` or `cluster(health) = healthy`", at: words.first)
+    }
+    self.property = property
+  }
+
+  /// What was found instead; nil if the comparison holds.
+  func contradiction(for invocation: Invocation) async throws -> String? {
+    let actual: String
+    var reason = ""
+    switch property {
+    case .id: actual = memberText(try await invocation.etcd.memberList(MemberListRequest()).header.clusterID)
+    case .revision: actual = String(try await invocation.etcd.currentRevision())
+    case .health: (actual, reason) = await invocation.session.health(through: invocation.etcd)
+    }
+    return holds(for: actual) ? nil : "cluster(\(property)) is \(actual)" + (reason.isEmpty ? "" : ": \(reason)")
+  }
+
+  private func holds(for actual: String) -> Bool {
+    switch result {
+    case .less: Int64(actual) ?? 0 < Int64(expected) ?? 0
+    case .greater: Int64(actual) ?? 0 > Int64(expected) ?? 0
+    case .notEqual: actual != expected
+    default: actual == expected
+    }
+  }
+}
