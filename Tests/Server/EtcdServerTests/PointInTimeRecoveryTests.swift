@@ -73,6 +73,21 @@ import WAL
     for text in texts { #expect(explanation.contains(text), sourceLocation: sourceLocation) }
   }
 
+  @Test("A replay keeps the members of a cluster that allows several learners")
+  func learners() throws {
+    let additions = (1...3).map { (id: UInt64) in
+      RaftConfChange(
+        adding: .with {
+          $0.id = id
+          $0.peerUrls = ["http://m\(id):2380"]
+          $0.isLearner = id > 1
+        })
+    }
+    let changes = additions + [RaftConfChange(promoting: 2), RaftConfChange(promoting: 3)]
+    try writeLog(zip(1..., changes).map { RaftEntry($1, index: $0, term: 1).logRecord }, commit(5))
+    #expect(try replay().state.membership.confState.voters.sorted() == [1, 2, 3])
+  }
+
   @Test("Overwritten and uncommitted entries are skipped, unless the database shows that they were committed")
   func onlyCommitted() throws {
     try writeLog(entries(puts("axy")), commit(1), entries(puts("bcd"), from: 2, term: 3), commit(2))

@@ -150,6 +150,22 @@ struct GuidedRestoreTests {
       text.contains("http://new:2380 is not in the new cluster") && !text.contains("Copy the snapshot"), "\(text)")
   }
 
+  @Test("A voter without a name is never left out silently")
+  func unnamedVoter() async throws {
+    try await run("etch --nodes 3 -c 'member add new http://new:2380' -c 'snapshot save lab.db' >/dev/null")
+    let omitting = try await run("etch snapshot restore lab.db --member node-1")
+    #expect(omitting.contains("warning: the restored cluster omits") && omitting.contains("new=http://new:2380"))
+    let including = try await run("etch snapshot restore lab.db --member new")
+    #expect(!including.contains("warning") && including.contains("--initial-cluster 'new="), "\(including)")
+  }
+
+  @Test("A member that runs on moved files is noticed", .enabled(if: FileManager.default.fileExists(atPath: "/proc")))
+  func movedFiles() async throws {
+    let restore = "snapshot restore backup.db --member a --data-dir live"
+    let text = try await run("etch --data-dir live -c 'put a 1' -c '!mv live/member aside' -c '\(restore)'", status: 1)
+    #expect(text.contains("files have been moved"), "\(text)")
+  }
+
   @Test("snapshot status lists the members only at a terminal")
   func status() async throws {
     #expect(try await run("etch snapshot status backup.db").split(separator: "\n").count == 1)

@@ -181,10 +181,13 @@ extension LocalNodes {
   } restore: { restore in
     let restored = try restore.run()
     return (restored.memberID, restored.clusterID)
+  } clusterID: { restore in
+    restore.clusterID
   } reusesIDs: { restore in
     (try? SnapshotMembers(ofFile: restore.snapshot))?.areRecreated(by: restore) == true
   } members: { snapshot in
-    try SnapshotMembers(ofFile: snapshot).members
+    let list = try SnapshotMembers(ofFile: snapshot)
+    return (list.members, list.isOutdated)
   } hash: { file, revision in
     try HashKVResponse(ofFile: file, at: revision)
   } v2Content: { folder, walDirectory in

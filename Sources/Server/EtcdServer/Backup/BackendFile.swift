@@ -27,11 +27,23 @@ struct BackendFile {
     return digest == .right
   }
 
+  /// Reads a file as it is, except that Raft's configuration decides who votes. etcd 3.5.1 to 3.5.19 still list a
+  /// promoted member as a learner, and a restore would leave it out.
+  func uncheckedCheckpoint() throws(EtcdError) -> Checkpoint {
+    var (checkpoint, reader) = try Checkpoint.read(file)
+    if let confState = BackendConfState(in: reader),
+      let membership = try? checkpoint.state.membership.following(confState.raftConfState)
+    {
+      checkpoint.state.membership = membership
+    }
+    return checkpoint
+  }
+
   /// Reads a file that no SHA-256 vouches for.
   func checkpoint() throws(EtcdError) -> Checkpoint {
     let checkpoint = try whileUnchanged { () throws(EtcdError) in
       do throws(EtcdError) {
-        return try Checkpoint(file)
+        return try uncheckedCheckpoint()
       } catch {
         // The device has failed to read a page.
         throw error.code == .unavailable ? damage(error.cause ?? error.message) : error

@@ -62,7 +62,7 @@ public struct Backup: Sendable {
   private mutating func read(file path: String, on disk: any Disk) throws(EtcdError) {
     let file = try BackendFile(path, on: disk)
     if try file.hasDigest() {
-      state = try Checkpoint(file.file).state
+      state = try file.uncheckedCheckpoint().state
       return
     }
     state = try file.checkpoint().state

@@ -21,6 +21,8 @@ struct LogReplay {
   /// - Parameter isWhole: false if the checkpoint may lack something.
   init(onto checkpoint: Checkpoint, isWhole: Bool = true) {
     (state, index) = (checkpoint.state, checkpoint.position.index)
+    // The cluster's `--max-learners` is unknown. A restore skips a learner too many, but would miss a promoted one.
+    state.maxLearners = .max
     if !isWhole { lastExactRevision = state.store.revision }
   }
 

@@ -19,6 +19,13 @@ struct BackendConfState: Codable {
     autoLeave = confState.autoLeave
   }
 
+  var raftConfState: RaftConfState {
+    .with {
+      $0.voters = voters
+      $0.learners = learners ?? []
+    }
+  }
+
   /// Nil if the file has none, as those of etcd 3.4.
   init?(in reader: BoltReader) {
     var stored = Data()

@@ -6,6 +6,9 @@ import EtcdState
 /// The members of the cluster that a snapshot was taken from.
 public struct SnapshotMembers {
   public let members: [Member]
+  /// True if the records are provably those from when the members were added. etcd 3.5.1 to 3.5.19 never update them,
+  /// so a member without a name may have started.
+  public private(set) var isOutdated = false
   private let removedIDs: Set<UInt64>
 
   public init(ofFile path: String, on disk: any Disk = PosixDisk()) throws {
@@ -19,8 +22,18 @@ public struct SnapshotMembers {
       members = membership.members
       return
     }
-    let current = confState.voters + (confState.learners ?? [])
-    members = membership.members.filter { current.contains($0.id) }
+    do {
+      members = try membership.following(confState.raftConfState).members
+    } catch {
+      throw EtcdError(
+        .dataLoss, "cannot use the member list in \(path)", cause: "the snapshot \(error.what)",
+        remedy: "list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`")
+    }
+    let voters = members.filter { !$0.isLearner }
+    let wasPromoted = voters.contains { membership[$0.id]?.isLearner == true }
+    // A quorum of the others has to be running to add a voter.
+    let hasTooFewNames = voters.count { !$0.name.isEmpty } < (voters.count - 1) / 2 + 1
+    isOutdated = wasPromoted || hasTooFewNames
   }
 
   /// Whether a restore recreates this cluster's IDs. A snapshot doesn't record the cluster ID, but that is derived from

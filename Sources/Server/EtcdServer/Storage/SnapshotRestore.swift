@@ -39,7 +39,6 @@ extension SnapshotRestore {
       guard let own = members.first(where: { $0.name == name }) else {
         preconditionFailure("\(name) is not among the initial members")
       }
-      let clusterID = MemberIdentity.clusterID(memberIDs: members.map(\.id))
       let membership = Membership(members: members, removed: [], clusterVersion: "")
       // All members begin their logs with the same entries, in the order of the members' IDs.
       let position = LogPosition(index: UInt64(members.count), term: 1)
@@ -67,6 +66,9 @@ extension SnapshotRestore {
       preconditionFailure("restoring fails in one of four ways, not by \(error)")
     }
   }
+
+  /// The ID that the restored cluster will have.
+  public var clusterID: UInt64 { MemberIdentity.clusterID(memberIDs: members.map(\.id)) }
 
   private var memberDirectory: String { "\(folder)/member" }
 

@@ -1,4 +1,6 @@
 import Crypto
+import Diagnosis
+import DiskIO
 import EtcdAPI
 import ShellCore
 import ShellLanguage
@@ -6,27 +8,35 @@ import ShellLanguage
 /// `snapshot restore --member`, which takes from the snapshot whatever the flags leave open.
 struct GuidedRestore {
   /// The amount that etcd's recovery guide recommends. It covers a week of 1,500 writes per second.
-  private static let kubernetesRevisionBump: Int64 = 1_000_000_000
+  static let kubernetesRevisionBump: Int64 = 1_000_000_000
 
+  let invocation: Invocation
   private(set) var restore: SnapshotRestore
-  let hasKubernetesData: Bool
+  let contents: SnapshotFile.KubernetesContents?
   let snapshotRevision: Int64
-  /// The learners and unstarted members in the snapshot, which the new cluster doesn't have.
-  private(set) var omittedMembers: [Member] = []
+  /// Nil if `--initial-cluster` lists the members.
+  private(set) var members: RestoredMembers?
+  /// Nil unless this machine's configuration is for the member that is being restored.
+  private(set) var installation: Installation?
 
-  /// - Parameter given: the settings from the flags.
-  init(completing given: SnapshotRestore, for invocation: Invocation) throws {
+  /// - Parameters:
+  ///   - given: the settings from the flags.
+  ///   - configured: the member that is installed on this machine.
+  init(completing given: SnapshotRestore, on configured: Installation?, for invocation: Invocation) throws {
     let file = SnapshotFile(path: given.snapshot)
+    self.invocation = invocation
     restore = given
-    if !invocation.isGiven(RestoreFlags.cluster) {
-      let members = try invocation.session.localNodes.members(file.path)
-      omittedMembers = members.filter { !$0.isRestorable }
-      restore.initialMembers = try Self.initialMembers(from: members, for: given)
-    }
     snapshotRevision = try file.revision()
-    hasKubernetesData = try file.hasKubernetesData()
+    contents = try file.kubernetesContents()
+    if !invocation.isGiven(RestoreFlags.cluster) {
+      let found = try RestoredMembers(invocation.session.localNodes.members(file.path), for: given, on: configured)
+      members = found
+      restore.initialMembers = found.voters
+    }
+    if let configured, try appliesToMember(configured) { installation = configured }
     if hasKubernetesData, !invocation.isGiven(RestoreFlags.revisionBump) {
-      restore.revisionBump = Self.kubernetesRevisionBump
+      // The steps repeat the amount for the other members. Once data is written, they may already use the default.
+      restore.revisionBump = isBlockedByOldData ? requiredRevisionBump : Self.kubernetesRevisionBump
     }
     if !invocation.isGiven(RestoreFlags.clusterToken) {
       // Members with different data or revisions must not form a cluster, so the token depends on both.
@@ -35,43 +45,75 @@ struct GuidedRestore {
     }
   }
 
-  private static func initialMembers(from members: [Member], for restore: SnapshotRestore) throws(ShellError)
-    -> [InitialMember]
-  {
-    // After a restore by etcdctl 3.4, each member is listed under its old and its new ID.
-    var voters: [InitialMember] = []
-    for member in members.sorted(by: { $0.name < $1.name }) where member.isRestorable {
-      let voter = InitialMember(name: member.name, peerURLs: member.peerUrls.sorted())
-      if !voters.contains(voter) { voters.append(voter) }
+  var hasKubernetesData: Bool { contents != nil }
+
+  /// True if the member's configured data directory is the one to create.
+  var isInPlace: Bool { installation?.hasDataDirectory(restore.folder) == true }
+
+  /// True if the steps have to begin with stopping this member and moving its data aside.
+  var isBlockedByOldData: Bool { isInPlace && PeekedFile.isFolder("\(restore.folder)/member") }
+
+  /// Issues the warnings that belong before the restore.
+  func warn() throws(ShellError) {
+    let session = invocation.session
+    if let all = members?.allVoters {
+      let missing = all.filter { !restore.initialMembers.contains($0) }.flatMap(\.peerURLs).joined(separator: ", ")
+      try session.warn(
+        Warning(
+          "the restored cluster omits the voting member at \(missing), which seems never to have started",
+          cause: "the snapshot has no name for it, but etcd 3.5.1 to 3.5.19 never record the names of added members",
+          remedy: "if it did start, restore every member with `--initial-cluster \(all.flagValue)`"))
     }
-    let names = voters.map(\.name)
-    let urls = voters.flatMap(\.peerURLs)
-    let listMembers = "list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`"
-    if voters.isEmpty { throw ShellError("\(restore.snapshot) lists no voting members", remedy: listMembers) }
-    guard Set(names).count == names.count, Set(urls).count == urls.count else {
+    if let installation, !installation.peerURLs.isEmpty, let own = ownMember,
+      Set(installation.peerURLs).isDisjoint(with: own.peerURLs)
+    {
+      try session.warn(
+        Warning(
+          "\(own.text) is configured with another peer URL, \(installation.peerURLs.joined(separator: ","))",
+          remedy: "if the addresses have changed, restore every member with `--initial-cluster NAME=PEER-URL,…`"))
+    }
+    if hasKubernetesData, restore.revisionBump > 0, let reached = configuredRevision,
+      reached >= snapshotRevision + restore.revisionBump
+    {
+      try session.warn(
+        Warning(
+          "\(restore.name) has already reached revision \(reached), so Kubernetes would see the revision go back",
+          remedy: "restore every member with `--bump-revision \(requiredRevisionBump) --mark-compacted`"))
+    }
+  }
+
+  private var ownMember: InitialMember? { restore.initialMembers.first { $0.name == restore.name } }
+
+  /// Throws if the command was meant for another machine.
+  private func appliesToMember(_ configured: Installation) throws(ShellError) -> Bool {
+    if configured.describes(name: restore.name, peerURLs: ownMember?.peerURLs ?? []) { return true }
+    if configured.hasDataDirectory(restore.folder),
+      let other = restore.initialMembers.first(where: { configured.hasAddress(among: $0.peerURLs) })
+    {
       throw ShellError(
-        "cannot use the member list in \(restore.snapshot)",
-        cause: "some members have the same name or peer URL: \(voters.map(\.text).joined(separator: ", "))",
-        remedy: listMembers
-      )
+        "\(restore.folder) is the data directory of \(other.name), not of \(restore.name)",
+        remedy: "run this command on the machine of \(restore.name), or use `--member \(other.name)` here")
     }
-    guard names.contains(restore.name) else {
-      let isLearner = members.contains { $0.name == restore.name && $0.isLearner }
-      throw ShellError(
-        "\(restore.snapshot) has no voting member named \(Quoting.quoted(restore.name.utf8))",
-        cause: isLearner ? "this member is a learner, so add it again after the restore" : nil,
-        remedy: "choose from \(names.joined(separator: ", ")), or \(listMembers)")
-    }
-    return voters
+    guard case .distribution = configured.manager else { return false }
+    return hasKubernetesData
+  }
+
+  /// The revision of the data that the member has now.
+  private var configuredRevision: Int64? {
+    installation?.dataDirectory.flatMap { try? SnapshotFile(path: "\($0)/member/snap/db").revision() }
+  }
+
+  /// One more step than the earlier restores have taken since the snapshot.
+  private var requiredRevisionBump: Int64 {
+    let step = Self.kubernetesRevisionBump
+    let lead = max(0, (configuredRevision ?? 0) - snapshotRevision)
+    return ((lead + step / 2) / step + 1) * step
   }
 }
 
-extension Member {
-  /// A new cluster can't start with learners, and a member that never started has no name.
-  fileprivate var isRestorable: Bool { !isLearner && !name.isEmpty }
-}
-
-extension InitialMember {
-  /// `node-a at http://10.0.0.1:2380`
-  var text: String { "\(name) at \(peerURLs.joined(separator: ","))" }
+extension Installation {
+  func hasDataDirectory(_ path: String) -> Bool {
+    func components(_ path: String) -> [Substring] { PosixDisk.withoutLinks(path).split(separator: "/") }
+    return dataDirectory.map(components) == components(path)
+  }
 }

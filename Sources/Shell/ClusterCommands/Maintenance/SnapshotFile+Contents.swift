@@ -2,6 +2,7 @@ import BoltFile
 import DiskIO
 import Essentials
 import EtcdAPI
+import ShellCore
 
 // What a restore needs to know about a snapshot.
 extension SnapshotFile {
@@ -43,18 +44,34 @@ extension SnapshotFile {
     return alarms
   }
 
-  /// Looks for a namespace that every API server creates. The prefix `/registry/` would prove nothing: it can be
-  /// changed, and service registries use it too.
-  func hasKubernetesData() throws -> Bool {
+  struct KubernetesContents {
+    /// The namespaces that Kubernetes would delete again.
+    var deletions: [PendingDeletion]
+  }
+
+  /// Nil unless the snapshot has a namespace that every API server creates. The prefix `/registry/` would prove
+  /// nothing: it can be changed, and service registries use it too.
+  func kubernetesContents() throws -> KubernetesContents? {
     let file = try disk.open(path, .read)
     defer { file.close() }
-    let namespace = Data("/namespaces/kube-system".utf8)
+    let systemNamespace = Data("/namespaces/kube-system".utf8)
     var isFound = false
+    var deletions: [Data: PendingDeletion] = [:]
+    var unmarkedKeys: Set<Data> = []
     try BoltReader(file).forEach(in: "key") { _, value in
       try Task.checkCancellation()
-      if isFound { return }
-      isFound = try KeyValue(serializedBytes: Array(value)).key.suffix(namespace.count) == namespace
+      let kv = try KeyValue(serializedBytes: Array(value))
+      if kv.key.suffix(systemNamespace.count) == systemNamespace { isFound = true }
+      guard PendingDeletion.namespaces.contains(kv.key) else { return }
+      guard var deletion = PendingDeletion(kv) else {
+        deletions[kv.key] = nil
+        unmarkedKeys.insert(kv.key)
+        return
+      }
+      if unmarkedKeys.contains(kv.key) { deletion.lastRevisionWithoutMark = kv.modRevision - 1 }
+      deletions[kv.key] = deletions[kv.key] ?? deletion
     }
     return isFound
+      ? KubernetesContents(deletions: deletions.values.sorted { $0.key.lexicographicallyPrecedes($1.key) }) : nil
   }
 }

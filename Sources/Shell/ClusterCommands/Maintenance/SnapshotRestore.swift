@@ -1,5 +1,7 @@
+import Diagnosis
 import DiskIO
 import EtcdAPI
+import Platform
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -14,9 +16,9 @@ extension Command {
       To restore a cluster, run this command on each machine with the same snapshot and `--member NAME`. It does not
       need a running server, and never overwrites a data directory. See `help recovery` for the whole procedure.
 
-      With --member, etch takes the names and peer URLs from the snapshot, and prints the remaining steps. The cluster
-      gets new IDs, so members with old data can't join. If the addresses have changed, add --initial-cluster. If you
-      restore a cluster from the same snapshot a second time, add a new --initial-cluster-token.
+      With --member, etch takes the names and peer URLs from the snapshot, and prints the remaining steps. On a
+      member's machine, these are commands for the way that etcd is installed there, and they end with a check. The
+      cluster gets new IDs, so members with old data can't join. If the addresses have changed, add --initial-cluster.
 
       Clients that use watches may have seen revisions that are newer than the snapshot. If you have such clients, pass
       `--bump-revision 1000000000 --mark-compacted`. These flags keep the revision from going backwards and force the
@@ -26,7 +28,8 @@ extension Command {
     effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
     checkForm: { _ = try restoration(from: $0) }
   ) { invocation in
-    try await invocation.accountingForSignals { try restoreSnapshot(invocation) }
+    let installation = await invocation.session.connection.installationOnThisMachine()
+    try await invocation.accountingForSignals { try restoreSnapshot(on: installation, invocation) }
   }
 }
 
@@ -62,7 +65,7 @@ enum RestoreFlags {
   )
 }
 
-private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
+private func restoreSnapshot(on installation: Installation?, _ invocation: Invocation) throws(ShellError) {
   if invocation.session.conventions.pointsToEtcdutl {
     invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
   }
@@ -74,13 +77,26 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   let identity: LocalNodes.RestoredIdentity
   do {
     try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
-    if invocation.isGiven(RestoreFlags.member) { guide = try GuidedRestore(completing: restoration, for: invocation) }
+    if invocation.isGiven(RestoreFlags.member) {
+      guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
+    }
     if let guide { restoration = guide.restore }
     if let warning = warning(about: restoration, invocation) { try invocation.warn(warning) }
+    try guide?.warn()
     // An unreadable alarm must not prevent the restore.
     alarms = (try? SnapshotFile(path: path).alarms()) ?? []
     for warning in warnings(about: alarms) { try invocation.warn(warning) }
-    identity = try invocation.session.localNodes.restore(restoration)
+    try checkNoMemberUses(folder, installation)
+    do {
+      identity = try invocation.session.localNodes.restore(restoration)
+    } catch  where guide?.isBlockedByOldData == true {
+      guard let procedure = guide?.procedure(isRestored: false, hasAlarm: !alarms.isEmpty) else { throw error }
+      var refusal = ShellError(any: error)
+      refusal.remedy = "follow the procedure below"
+      refusal.commands = []
+      refusal.footnote = "\n" + procedure.joined(separator: "\n")
+      throw refusal
+    }
   } catch let error as DiskError {
     // etcdctl exits with status 1 here, unlike for other file errors.
     throw ShellError(error.description, remedy: error.remedy)
@@ -92,7 +108,20 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
   invocation.console.writeErrorLine(
     "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
-  guide?.showRemainingSteps(clusterID: cluster, hasAlarm: !alarms.isEmpty, for: invocation)
+  guide?.procedure(isRestored: true, hasAlarm: !alarms.isEmpty)?.forEach(invocation.console.writeErrorLine)
+}
+
+/// The restore itself finds a member by the locks on its files, but those may have been moved aside.
+private func checkNoMemberUses(_ folder: String, _ installation: Installation?) throws(ShellError) {
+  let isConfigured = installation?.hasDataDirectory(folder) == true
+  guard !PeekedFile.isFolder("\(folder)/member"),
+    ProcessDirectory.hasMember(using: PosixDisk.withoutLinks(folder), named: isConfigured ? installation?.name : nil)
+  else { return }
+  throw ShellError(
+    "cannot restore into \(folder)",
+    cause: "a member is still running with this data directory, although its files have been moved",
+    remedy: "stop the member, and try again when it has exited",
+    run: [isConfigured ? installation?.stopCommand : nil].compactMap(\.self))
 }
 
 private func warnings(about alarms: Set<AlarmType>) -> [String] {
@@ -119,7 +148,7 @@ private func warnings(about alarms: Set<AlarmType>) -> [String] {
 private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -> String? {
   let defaultURL = RestoreFlags.defaultPeerURL
   if restore.initialMembers.flatMap(\.peerURLs) == [defaultURL] {
-    let oldMembers = (try? invocation.session.localNodes.members(restore.snapshot)) ?? []
+    let oldMembers = (try? invocation.session.localNodes.members(restore.snapshot).members) ?? []
     // A standalone server with the default settings has no peers.
     if oldMembers.allSatisfy({ $0.peerUrls == [defaultURL] }) { return nil }
     if !invocation.isGiven(RestoreFlags.cluster), !invocation.isGiven(RestoreFlags.member) {

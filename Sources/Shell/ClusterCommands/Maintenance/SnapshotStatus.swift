@@ -35,9 +35,10 @@ extension Command {
 
 private func showMembers(in path: String, _ invocation: Invocation) throws {
   // A snapshot can be restored even if its member list is unreadable.
-  guard let members = try? invocation.session.localNodes.members(path), !members.isEmpty else { return }
+  guard let (members, isOutdated) = try? invocation.session.localNodes.members(path), !members.isEmpty else { return }
+  let missingName = isOutdated ? "(name not recorded)" : "(unstarted)"
   let rows = members.map { member -> [Records.Field] in
-    let name = member.name.isEmpty ? "(unstarted)" : member.name
+    let name = member.name.isEmpty ? missingName : member.name
     let role = member.isLearner ? "learner" : "voter"
     return [.text(name), .text(role), .text(member.peerUrls.joined(separator: ","))]
   }

@@ -23,7 +23,8 @@ struct ScriptCheck {
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     let none = LocalNodes.none
     let localNodes = LocalNodes(
-      boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, reusesIDs: none.reusesIDs,
+      boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, clusterID: none.clusterID,
+      reusesIDs: none.reusesIDs,
       members: none.members, hash: none.hash,
       v2Content: none.v2Content)
     session = Session(

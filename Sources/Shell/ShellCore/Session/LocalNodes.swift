@@ -50,12 +50,16 @@ public struct LocalNodes: Sendable {
   /// The IDs after a restore.
   public typealias RestoredIdentity = (memberID: UInt64, clusterID: UInt64)
 
+  /// The members in a snapshot. If the list is outdated, those without a name may have started.
+  public typealias MemberList = (members: [Member], isOutdated: Bool)
+
   /// Returns the flags of `etch serve`.
   package var serveFlags: @Sendable () -> [Flag] = { [] }
   package let boot: @Sendable (Start, _ listenURLs: [String]) async throws -> Node
   package let restore: @Sendable (SnapshotRestore) throws -> RestoredIdentity
+  package let clusterID: @Sendable (SnapshotRestore) -> UInt64
   package let reusesIDs: @Sendable (SnapshotRestore) -> Bool
-  package let members: @Sendable (_ snapshot: String) throws -> [Member]
+  package let members: @Sendable (_ snapshot: String) throws -> MemberList
   package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse
   package let v2Content: @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
 
@@ -65,6 +69,8 @@ public struct LocalNodes: Sendable {
   } restore: { _ in
     throw ShellError(
       "no snapshot can be restored here", plainly: "restoring a snapshot is not supported in this session")
+  } clusterID: { _ in
+    0
   } reusesIDs: { _ in
     false
   } members: { _ in
@@ -79,6 +85,7 @@ public struct LocalNodes: Sendable {
   /// - Parameters:
   ///   - boot: starts a node, and opens these ports for other clients.
   ///   - restore: restores a snapshot, and returns the new IDs of the member and the cluster.
+  ///   - clusterID: tells which ID a restore would give the cluster.
   ///   - reusesIDs: tells whether a restore would give the cluster its old IDs.
   ///   - members: lists the members in a snapshot.
   ///   - hash: hashes the keys in a backend file up to a revision; 0 for the newest.
@@ -86,13 +93,15 @@ public struct LocalNodes: Sendable {
   public init(
     boot: @escaping @Sendable (Start, _ listenURLs: [String]) async throws -> Node,
     restore: @escaping @Sendable (SnapshotRestore) throws -> RestoredIdentity,
+    clusterID: @escaping @Sendable (SnapshotRestore) -> UInt64,
     reusesIDs: @escaping @Sendable (SnapshotRestore) -> Bool,
-    members: @escaping @Sendable (_ snapshot: String) throws -> [Member],
+    members: @escaping @Sendable (_ snapshot: String) throws -> MemberList,
     hash: @escaping @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse,
     v2Content: @escaping @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
   ) {
     self.boot = boot
     self.restore = restore
+    self.clusterID = clusterID
     self.reusesIDs = reusesIDs
     self.members = members
     self.hash = hash

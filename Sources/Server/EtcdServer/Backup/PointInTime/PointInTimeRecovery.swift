@@ -27,7 +27,7 @@ public struct PointInTimeRecovery {
         backup = try directory.backendFile()?.checkpoint()
       } else {
         let file = try BackendFile(path, on: disk)
-        backup = try file.hasDigest() ? Checkpoint(file.file) : file.checkpoint()
+        backup = try file.hasDigest() ? file.uncheckedCheckpoint() : file.checkpoint()
       }
     } catch  where error.code == .dataLoss {
       throw EtcdError(

@@ -1,0 +1,88 @@
+import Diagnosis
+import EtcdAPI
+import ShellCore
+import ShellLanguage
+
+/// The members of a restored cluster, as far as the snapshot and this machine's configuration tell.
+struct RestoredMembers {
+  private static let listMembers = "list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`"
+
+  private(set) var voters: [InitialMember] = []
+  /// The learners and unstarted members, which the new cluster doesn't have.
+  private(set) var omitted: [Member] = []
+  /// True if the snapshot lacks the name of one of the voters.
+  private(set) var hasAssumedNames = false
+  /// The voters including those without a name; nil unless such a voter was omitted.
+  private(set) var allVoters: [InitialMember]?
+
+  init(_ list: LocalNodes.MemberList, for restore: SnapshotRestore, on installation: Installation?) throws(ShellError) {
+    let candidates = list.members.filter { !$0.isLearner }.map { member in
+      (member: member, name: Self.name(of: member, among: list.members, restoring: restore.name, installation))
+    }
+    let unnamed = candidates.filter(\.member.name.isEmpty)
+    // Restoring a member without a name shows that it did start, and so may the others have.
+    hasAssumedNames = !unnamed.isEmpty && (list.isOutdated || unnamed.contains { $0.name == restore.name })
+    let included = candidates.filter { hasAssumedNames || !$0.member.name.isEmpty }
+    voters = Self.initialMembers(included)
+    omitted = list.members.filter { member in !included.contains { $0.member == member } }
+    if included.count < candidates.count { allVoters = Self.initialMembers(candidates) }
+    try check(for: restore, isLearner: omitted.contains { $0.name == restore.name })
+  }
+
+  /// A member's ID doesn't depend on its name, and the member publishes its real name when it starts.
+  private static func name(
+    of member: Member, among members: [Member], restoring restoredName: String, _ installation: Installation?
+  ) -> String {
+    if let installation, installation.name == restoredName, installation.hasAddress(among: member.peerUrls),
+      !members.contains(where: { $0.name == restoredName })
+    {
+      return restoredName
+    }
+    if !member.name.isEmpty { return member.name }
+    if let listed = installation?.initialMembers.first(where: { $0.peerURLs == member.peerUrls.sorted() }),
+      !members.contains(where: { $0.name == listed.name })
+    {
+      return listed.name
+    }
+    return members.count { $0.host == member.host } == 1 ? member.host : memberText(member.id)
+  }
+
+  /// After a restore by etcdctl 3.4, each member is listed under its old and its new ID.
+  private static func initialMembers(_ members: [(member: Member, name: String)]) -> [InitialMember] {
+    var result: [InitialMember] = []
+    for (member, name) in members.sorted(by: { $0.name < $1.name }) {
+      let voter = InitialMember(name: name, peerURLs: member.peerUrls.sorted())
+      if !result.contains(voter) { result.append(voter) }
+    }
+    return result
+  }
+
+  private func check(for restore: SnapshotRestore, isLearner: Bool) throws(ShellError) {
+    let names = voters.map(\.name)
+    let urls = voters.flatMap(\.peerURLs)
+    if voters.isEmpty { throw ShellError("\(restore.snapshot) lists no voting members", remedy: Self.listMembers) }
+    guard Set(names).count == names.count, Set(urls).count == urls.count else {
+      throw ShellError(
+        "cannot use the member list in \(restore.snapshot)",
+        cause: "some members have the same name or peer URL: \(voters.map(\.text).joined(separator: ", "))",
+        remedy: Self.listMembers)
+    }
+    if names.contains(restore.name) { return }
+    var cause = isLearner ? "this member is a learner, so add it again after the restore" : nil
+    if hasAssumedNames || allVoters != nil { cause = cause ?? "members without a recorded name go by their address" }
+    let choices = (allVoters ?? voters).map(\.name).joined(separator: ", ")
+    throw ShellError(
+      "\(restore.snapshot) has no voting member named \(Quoting.quoted(restore.name.utf8))", cause: cause,
+      remedy: "choose from \(choices), or \(Self.listMembers)")
+  }
+}
+
+extension InitialMember {
+  /// `node-a at http://10.0.0.1:2380`
+  var text: String { "\(name) at \(peerURLs.joined(separator: ","))" }
+}
+
+extension [InitialMember] {
+  /// The value of `--initial-cluster`.
+  var flagValue: String { flatMap { member in member.peerURLs.map { "\(member.name)=\($0)" } }.joined(separator: ",") }
+}
