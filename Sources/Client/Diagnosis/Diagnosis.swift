@@ -92,7 +92,10 @@ package struct Diagnosis: Sendable {
       causes.contains { $0.code == .slowAnswers } || observation.reached.contains(where: causes.explainDelays)
     let hasLongWaits = findings.contains { $0.code == .longWaits }
     let hasLostMembers = findings.contains { $0.code == .staleEndpoint && $0.member == nil }
+    let hasProblems = findings.contains { $0.code != .recentStart }
     return findings.filter { finding in
+      // On its own, a recent start is usually a rolling restart.
+      if finding.code == .recentStart { return hasProblems }
       // etcd counts a read that waited for other members as a slow request.
       if hasDelays, finding.code == .slowRequests { return false }
       if hasLongWaits, finding.code == .slowRequests, finding.severity == .note { return false }

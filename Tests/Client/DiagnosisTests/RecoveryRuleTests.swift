@@ -53,7 +53,7 @@ struct RecoveryRuleTests {
     #expect(scene.commands == ["fix nospace"])
   }
 
-  @Test("A member that is much younger than the others gets a note")
+  @Test("A member that is much younger than the others gets a note only beside another finding")
   func recentStart() {
     func findings(uptimes: Double...) -> [String?] {
       var scene = Scene()
@@ -63,7 +63,8 @@ struct RecoveryRuleTests {
       scene.window = SamplingWindow(seconds: 5, initialProbes: scene.probes)
       var observation = scene.observation
       observation.time = Date(timeIntervalSince1970: 1_000_000)
-      #expect(Diagnosis(observation).severity == .note)
+      #expect(Diagnosis(observation).findings.isEmpty)
+      observation.alarms = [.with { $0.alarm = .nospace }]
       return Diagnosis(observation).findings.filter { $0.code == .recentStart }.map(\.member)
     }
     #expect(findings(uptimes: 60, 60, 8) == ["c"])

@@ -209,14 +209,14 @@ struct SymptomRuleTests {
 
   // MARK: Stability and load
 
-  @Test("A crash loop is found between two crashes, and a single restart is only a note")
+  @Test("A crash loop is found between two crashes, and a single restart is not reported")
   func crashLoop() {
     func scene(crashes: Int) -> Scene {
       let peer = uptime(30) + "etcd_network_disconnected_peers_total{Remote=\"c\"} \(crashes)"
       return steady(["a": peer, "b": peer, "c": uptime(20)])
     }
     #expect(scene(crashes: 0).ratings == [])
-    #expect(scene(crashes: 1).ratings == ["note: recent-start c"])
+    #expect(scene(crashes: 1).ratings == [])
     #expect(scene(crashes: 4).diagnosis.severity == .note)
     #expect(scene(crashes: 8).ratings == ["warning: disconnections c", "note: recent-start c"])
   }

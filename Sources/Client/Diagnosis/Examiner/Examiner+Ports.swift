@@ -15,7 +15,8 @@ extension Examiner {
     for probe in probes where probe.member?.name != "" && probe.wasContacted && remote.usesTLS(at: probe.endpoint) {
       ports.append(MemberPort(url: probe.endpoint, use: .server, member: probe.name))
     }
-    for member in observation.members where probes.contains(where: { $0.member?.id == member.id }) {
+    let withPeerPorts = probes + observation.probes(.foreign)
+    for member in observation.members where withPeerPorts.contains(where: { $0.member?.id == member.id }) {
       guard let url = mainPeerURL(of: member, in: observation) else { continue }
       ports.append(MemberPort(url: url, use: .peer, member: member.title))
     }

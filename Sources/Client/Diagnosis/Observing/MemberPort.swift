@@ -9,5 +9,6 @@ struct MemberPort: Sendable {
   var state = RemoteEtcd.PortState.silent
 
   var isOpen: Bool { if case .open = state { true } else { false } }
+  var isRefused: Bool { if case .refused = state { true } else { false } }
   var chain: CertificateChain? { if case .open(let chain) = state { chain } else { nil } }
 }

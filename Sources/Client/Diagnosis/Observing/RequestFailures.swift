@@ -9,11 +9,12 @@ struct RequestFailures {
   /// These are rare and important, so even one failure is worth knowing about, whichever side caused it.
   private static let maintenanceMethods: Set = ["Defragment", "Snapshot"]
   /// Depending on the release, etcd records one of these when a client stops waiting.
-  static let abandonmentCodes: Set = ["Canceled", "DeadlineExceeded", "Unavailable", "Unknown"]
+  private static let abandonmentCodes: Set = ["Canceled", "DeadlineExceeded", "Unavailable", "Unknown"]
   /// Errors that correct clients expect, such as for revoking a lease that has already expired.
   private static let expectedCodes = [
     "Authenticate": "FailedPrecondition", "Compact": "OutOfRange", "LeaseRevoke": "NotFound",
-    "MemberPromote": "FailedPrecondition", "RoleAdd": "FailedPrecondition", "UserAdd": "FailedPrecondition",
+    "MemberAdd": "Unavailable", "MemberPromote": "FailedPrecondition", "RoleAdd": "FailedPrecondition",
+    "UserAdd": "FailedPrecondition",
   ]
 
   var method: String
@@ -28,6 +29,9 @@ struct RequestFailures {
 
   /// Health checks by users without the root role end like this. A request without a user gets InvalidArgument.
   var areDeniedReads: Bool { method == "Range" && ["PermissionDenied", "InvalidArgument"].contains(code) }
+
+  /// Health checks end like this while a member waits for quorum after its start.
+  var areAbandonedReads: Bool { method == "Range" && Self.abandonmentCodes.contains(code) }
 
   /// The failures that are not part of normal operation, most frequent first.
   static func all(in page: MetricsPage) -> [RequestFailures] {
@@ -58,7 +62,7 @@ extension Observation {
       if failures.areDeniedReads, probe.successfulRead?.wasDenied != false {
         if failures.count <= ownReadsMax { return nil }
         failures.count -= sampledReads
-      } else if RequestFailures.abandonmentCodes.contains(failures.code) {
+      } else if failures.areAbandonedReads {
         failures.count -= Double(own.map(\.abandonedReads).reduce(0, +))
       }
       failures.total = max(failures.count, failures.total - sampledReads)

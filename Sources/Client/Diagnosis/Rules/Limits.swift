@@ -127,6 +127,8 @@ package enum Limits {
   static let unusedLeaseShare = 0.75
   /// In seconds. The leader looks for expired leases twice a second.
   static let leaseOverdue = 5.0
+  /// A Kubernetes API server asks its watches for their progress before it serves a list from its cache.
+  static let progressRequestsPerSecond = 3.0
   static let slowWatchers = 100.0
   static let watchers = 5000.0
   static let newWatchersPerSecond = 10.0

@@ -20,6 +20,14 @@ extension Rules {
           stop \(probe.name) and back up its data directory, which has the only copy of anything that clients wrote to \
           it. Then replace the member
           """)
+      // A member that has started without its data keeps its peer port.
+      if observation.ports.contains(where: { $0.use == .peer && $0.member == member.title && $0.isRefused }) {
+        finding.remedy = """
+          \(probe.name) is not running, and another server has its client address. Stop or move that server, and start \
+          \(probe.name) with its existing data directory
+          """
+        return finding
+      }
       if observation.isConnected(member) == false { finding.commands = observation.replacementCommands(for: member) }
       return finding
     }

@@ -14,7 +14,11 @@ extension Rules {
   }
 
   static func hungDisks(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
-    observation.probesWithMetrics.filter { hasHungDisk($0, observation, window) }.map { probe in
+    let suspects = observation.probesWithMetrics.filter { hasHungDisk($0, observation, window) }
+    // If Raft itself is stuck, no member has anything to sync.
+    let isAnySyncing = observation.probesWithMetrics.contains { window.growth(of: $0)?.histogram(.fsync) != nil }
+    guard suspects.count == 1 || isAnySyncing else { return [] }
+    return suspects.map { probe in
       Finding(
         .hungDisk, .degraded, of: probe,
         """

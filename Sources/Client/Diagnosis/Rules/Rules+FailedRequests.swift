@@ -30,7 +30,7 @@ extension Rules {
   private static func earlierFailures(at probe: Probe, _ observation: Observation) -> Finding? {
     guard let metrics = probe.metrics, let uptime = observation.uptime(of: probe) else { return nil }
     let failures = RequestFailures.all(in: metrics).filter {
-      $0.areMaintenance || ($0.areFrequent && !$0.areDeniedReads)
+      $0.areMaintenance || ($0.areFrequent && !$0.areDeniedReads && !$0.areAbandonedReads)
     }
     return finding(for: failures, .note, at: probe, period: "since it started \(durationText(uptime)) ago")
   }

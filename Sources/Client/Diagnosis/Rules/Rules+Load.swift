@@ -122,7 +122,7 @@ extension MetricsPage {
   }
 
   fileprivate var repeatedWatchRequests: Double {
-    let count = max(unproductiveWatchRequests, reopenedWatchStreams)
+    let count = max(unproductiveWatchRequests - Limits.progressRequestsPerSecond * seconds, reopenedWatchStreams)
     return count >= Limits.repeatedEvents ? count : 0
   }
 }

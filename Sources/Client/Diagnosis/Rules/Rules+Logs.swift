@@ -4,7 +4,11 @@ import GoText
 // Rules about the log messages of etcd members that run on this machine.
 extension Rules {
   /// Correct clients cause these too. The rules about failed and slow requests know when they matter.
-  private static let messagesCoveredByMetrics: Set = ["failed to apply request", "request stats"]
+  private static let messagesCoveredByMetrics: Set = [
+    "failed to apply request", "request stats", "apply request took too long", "slow fdatasync",
+    "waiting for ReadIndex response took too long, retrying",
+    "leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk",
+  ]
   private static let remedyForForeignPeer = """
     a member of another cluster, or one with data from before a restore, keeps contacting this member. Run \
     `status` on both sides to see which has the right data, and replace or stop the members of the other
@@ -85,11 +89,12 @@ private enum HandshakeFailure: CaseIterable {
 
   var remedy: String {
     switch self {
-    case .expired: "renew that client's certificate, and restart the client. If it is new, check the clocks"
-    case .unknownAuthority: "give that client a certificate from a CA that the member trusts"
-    case .serverRejected: "check that client's CA file, and that the certificate lists the host in its endpoint"
-    case .plainText: "give that client an https:// endpoint and the cluster's CA certificate"
-    case .other: "check that client's certificate and TLS settings"
+    case .expired: "renew the certificate of that client or peer, and restart a client. If it is new, check the clocks"
+    case .unknownAuthority: "give that client or peer a certificate from a CA that the member trusts"
+    case .serverRejected:
+      "check the CA file of that client or peer, and that the certificate lists the host in its endpoint"
+    case .plainText: "give that client or peer an https:// endpoint and the cluster's CA certificate"
+    case .other: "check the certificate and TLS settings of that client or peer"
     }
   }
 }

@@ -30,9 +30,11 @@ public struct Shell: Sendable {
     }
     let terminal = Terminal(environment: environment)
     var console = makeConsole(for: terminal)
+    var command: [Word] = []
     do {
       var launch = try Launch(
         arguments: arguments, environment: environment, isInteractive: terminal.isInputTerminal)
+      if case .oneShot(let words) = launch.mode, program == .etch { command = words }
       if launch.runsProgram {
         launch.programOutput = Self.reserveStandardOutput()
         console = makeConsole(for: Terminal(environment: environment))
@@ -40,7 +42,8 @@ public struct Shell: Sendable {
       for warning in launch.warnings { try warning.issue(on: console, with: launch.settings) }
       return try await run(launch, console, environment)
     } catch {
-      return Self.report(PasswordMask(arguments.dropFirst(), table: .standard).applied(to: error), console, program)
+      let masked = PasswordMask(arguments.dropFirst(), table: .standard).applied(to: error)
+      return CommandTable.standard.status(ofFailure: Self.report(masked, console, program), in: command)
     }
   }
 

@@ -12,7 +12,7 @@ extension Session {
     } catch let failure as ExitAfterReport {
       status = failure.status
     } catch {
-      status = report(error)
+      status = table.status(ofFailure: report(error), in: words)
     }
     return await HeldWrites(session: self).settle(after: status, show)
   }
@@ -22,5 +22,12 @@ extension Session {
     let error = ShellError(any: error)
     console.writeErrorLine("Error: \(describe(error))")
     return error.status
+  }
+}
+
+extension CommandTable {
+  /// The exit status of a single command that has failed. For `health`, 1 and 2 are verdicts, and 3 means unknown.
+  package func status(ofFailure status: Int32, in words: [Word]) -> Int32 {
+    words.first?.text == "health" && program == .etch && (1...2).contains(status) ? 3 : status
   }
 }
