@@ -159,6 +159,7 @@ let package = Package(
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing",
           "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "Documents", "TransportSecurity",
+          "StoredValues",
         ]),
       .target(
         name: "KeyCommands",
@@ -221,7 +222,7 @@ let package = Package(
           "Guides/README.md",
           "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
           "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
-          "SSH/control_plane.py", "SSH/scenarios.py",
+          "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm",
         ]),
     ],
     tests(

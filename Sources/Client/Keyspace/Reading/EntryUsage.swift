@@ -23,10 +23,15 @@ package struct EntryUsage: Sendable, Equatable {
 
 extension KeyScan {
   /// Reads to the end, and reports each entry below a prefix in key order.
-  package mutating func measure(below prefix: Data, _ report: (EntryUsage) -> Void) async throws {
+  ///
+  /// - Parameter visit: receives each page.
+  package mutating func measure(
+    below prefix: Data, _ report: (EntryUsage) -> Void, visiting visit: ([KeyValue]) -> Void = { _ in }
+  ) async throws {
     var entry: EntryUsage?
     while let page = try await next() {
       try Task.checkCancellation()
+      visit(page)
       for kv in page {
         let name = DirectoryPath.entry(of: kv.key, below: prefix).name
         if name != entry?.name, let done = exchange(&entry, with: EntryUsage(name: name)) { report(done) }

@@ -24,11 +24,16 @@ extension Invocation {
 
 extension Diagnosis {
   /// Prints the members, the number of failures that the cluster can tolerate, and the verdict.
-  func show(for invocation: Invocation) throws {
+  func show(for invocation: Invocation, withCertificates: Bool = false) throws {
     let console = invocation.console
     try invocation.show(invocation.audience == .person ? membersForPerson : members(isForProgram: false).forPipe)
     console.writeLine("")
-    if invocation.audience == .person, let waits = latencyText { console.writeLine(console.fitted(waits)) }
+    if invocation.audience == .person {
+      // During an incident, the findings need the room.
+      let expiries = withCertificates && verdict == .healthy ? certificateExpiryLines : []
+      let lines = (expiries.isEmpty ? [] : ["certificates expire on:"] + expiries) + [latencyText].compactMap(\.self)
+      for line in lines { console.writeLine(console.fitted(line)) }
+    }
     if let spare = faultToleranceText, observation.members.count > 1 {
       invocation.writeLine(spare, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }

@@ -1,4 +1,5 @@
 import Diagnosis
+import Essentials
 import GoText
 import ShellCore
 import ShellLanguage
@@ -12,11 +13,11 @@ extension Command {
       Runs the same checks as `status`, and also measures read and write latency on each member for five seconds, or
       for the duration that you specify. It then looks for problems with disks, processes, the network, clients, data,
       certificates and configuration. The report lists each problem with a remedy, followed by any checks that could
-      not be run. See `help incidents` for all checks and their thresholds.
+      not be run. It also shows when each certificate expires. See `help incidents` for all checks and their thresholds.
 
       The exit status follows the Nagios plugin convention: 0 for healthy, 1 for warnings or degraded, 2 for
-      unhealthy, and 3 for unknown. With `-w json`, the output is one object that contains the verdict, the findings
-      and the members.
+      unhealthy, and 3 for unknown. With `-w json`, the output is one object that contains the verdict, the findings,
+      the members and the certificates.
 
       The command does not modify any keys. It finishes within twice the duration, or within the duration plus five
       seconds, whichever is longer.
@@ -37,7 +38,9 @@ extension Command {
       }
     }
     let diagnosis = Diagnosis(cluster)
-    try invocation.show(diagnosis.record, asTable: Records(diagnosis.findings)) { try diagnosis.show(for: invocation) }
+    try invocation.show(diagnosis.record, asTable: Records(diagnosis.findings)) {
+      try diagnosis.show(for: invocation, withCertificates: true)
+    }
     if diagnosis.monitorStatus != 0 { throw ExitAfterReport(status: diagnosis.monitorStatus) }
   }
 }
@@ -58,7 +61,15 @@ extension Diagnosis {
       single: [
         "verdict": .text(verdict.rawValue), "spare members": faultTolerance.map { .count($0) } ?? .nothing,
         "findings": .records(Records(findings)), "not checked": .records(Records(omissions)),
-        "members": .records(members(isForProgram: true)),
+        "members": .records(members(isForProgram: true)), "certificates": .records(certificates),
       ])
+  }
+
+  private var certificates: Records {
+    Records(
+      ["member", "use", "subject", "expires"],
+      rows: certificateExpiries.map {
+        [$0.member.map { .text($0) } ?? .nothing, .text($0.use), .text($0.subject), .text($0.time.formatted(.iso8601))]
+      })
   }
 }

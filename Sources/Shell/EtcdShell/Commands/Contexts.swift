@@ -82,7 +82,7 @@ extension Connection {
     if !namesNodes {
       throw .badArguments(
         "the context \(name.shown) has no endpoint",
-        remedy: current.map { ContextAdvice.saving($0, as: name) }
+        remedy: ContextAdvice.listing(insteadOf: name) ?? current.map { ContextAdvice.saving($0, as: name) }
           ?? "add --endpoints, --local or --ssh to its definition",
         at: name)
     }

@@ -77,7 +77,10 @@ struct PromptInterpreter: Sendable {
     let pasted = PastedCommand(typed, session.table, session.settings)
     let original = pasted?.statement ?? typed
     var statement = original
-    let meaning = spellings.meaning(of: original)
+    var meaning = spellings.meaning(of: original)
+    if let words = await KubectlSpelling.translateCustomResource(original.commandWords, in: session.etcd) {
+      meaning = .command(original.replacingCommand(with: FlagSpelling.translate(words, session.table), pipedTo: nil))
+    }
     if case .command(let translated)? = meaning { statement = translated }
     let translation = translation(of: original, to: statement)
     statement = translation.statement
@@ -121,7 +124,7 @@ struct PromptInterpreter: Sendable {
     guard words.count == 2, words[0].isKeyword("get"), words[1].origin == .bare, session.viewpoint.directory.isEmpty
     else { return nil }
     if words[1].text == "members" { return Statement(words: [Word("member"), Word("list")]) }
-    guard let directory = KubectlSpelling.directory(of: words[1].text) else { return nil }
+    guard let directory = await KubectlSpelling.directory(of: words[1].text, in: session.etcd) else { return nil }
     let request = RangeRequest(KeyRange(prefix: Data(directory.utf8))) { $0.countOnly = true }
     guard let count = try? await session.etcd.range(request).count, count > 0 else { return nil }
     return Statement(words: [Word("ls"), Word("-r"), Word(directory)])

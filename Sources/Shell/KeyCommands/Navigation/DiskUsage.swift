@@ -18,6 +18,9 @@ extension Command {
       Prints the size, number of keys and name of each entry, followed by the total for the directory. Sizes include
       current keys and values, but not the history stored in the database. Because etcd does not report sizes, du
       reads every value; use --count-only to avoid this.
+
+      Under /registry/, du also counts the values that Kubernetes has encrypted with each key, and the Secrets that
+      are not encrypted.
       """,
     examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
   ) { typed in
@@ -37,9 +40,12 @@ extension Command {
       total.add(entry)
       if order == .name { table.add(entry) } else { held.append(entry) }
     }
+    var encryption = EncryptionTally()
     if isMeasured {
       var scan = invocation.scan(KeyRange(prefix: prefix))
-      try await scan.measure(below: prefix, take)
+      try await scan.measure(below: prefix, take) { page in
+        if Registry.contains(prefix) { for kv in page { encryption.add(kv) } }
+      }
     } else {
       try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take)
     }
@@ -52,6 +58,7 @@ extension Command {
     for entry in order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) { table.add(entry) }
     table.add(total)
     try table.end()
+    encryption.report(for: invocation)
   }
 }
 

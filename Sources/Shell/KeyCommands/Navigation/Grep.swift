@@ -36,8 +36,10 @@ extension Command {
     let prefersStored = invocation.format != .yaml && !invocation.audience.hasPerson
     while let page = try await pages.next() {
       for kv in page {
-        if EncryptedValue(kv.value) != nil { encryptedCount += 1 }
-        for line in pattern.lines(in: kv.value, decodes: decodes, prefersStored: prefersStored) {
+        let lines = pattern.lines(in: kv.value, decodes: decodes, prefersStored: prefersStored)
+        // The name of the encryption key is in plain text, and can match.
+        if lines.isEmpty, EncryptedValue(kv.value) != nil { encryptedCount += 1 }
+        for line in lines {
           if invocation[keysOnly] {
             listing.add(kv.key)
             break

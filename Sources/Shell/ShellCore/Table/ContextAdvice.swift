@@ -9,10 +9,16 @@ package enum ContextAdvice {
     return "to save this connection, add `context \(words.joined(separator: " "))` to ~/.etchrc"
   }
 
+  /// For a verb that was taken for the name of a new context.
+  package static func listing(insteadOf name: Word) -> String? {
+    ["list", "ls", "show"].contains(name.text) ? "to list the contexts, run `use`" : nil
+  }
+
   static func remedy(forVerb verb: String, name: Word) -> String? {
     switch verb {
     case "use", "switch": "type `use \(name.shown)` at the prompt, or start etch with `--context \(name.shown)`"
-    case "save": "add `context \(name.shown)`, followed by the connection flags, to ~/.etchrc"
+    case _ where savingVerbs.contains(verb):
+      "add `context \(name.shown)`, followed by the connection flags, to ~/.etchrc"
     default: nil
     }
   }

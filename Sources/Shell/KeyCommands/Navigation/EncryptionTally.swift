@@ -1,0 +1,33 @@
+import Essentials
+import EtcdAPI
+import ShellCore
+import ShellOutput
+import StoredValues
+
+/// Counts the values that Kubernetes has encrypted, by provider and key, and the Secrets that it has not.
+struct EncryptionTally {
+  private static let secrets = KubernetesClock.prefix + Data("secrets/".utf8)
+
+  private var counts: [String: Int] = [:]
+  private var plainSecretCount = 0
+
+  mutating func add(_ kv: KeyValue) {
+    if let encrypted = EncryptedValue(kv.value) {
+      counts[encrypted.description, default: 0] += 1
+    } else if kv.key.starts(with: Self.secrets) {
+      plainSecretCount += 1
+    }
+  }
+
+  /// Says nothing about keys that have no bearing on encryption.
+  func report(for invocation: Invocation) {
+    for (description, count) in counts.sorted(by: { $0.key < $1.key }) {
+      invocation.console.writeErrorLine("\(keyCount(count)) \(description)")
+    }
+    guard plainSecretCount > 0 else { return }
+    invocation.console.writeErrorLine(
+      "\(keyCount(plainSecretCount)) with a Secret that is not encrypted; to list them:")
+    let command = invocation.suggestion("grep -l '^kind: Secret$'", keys: [Self.secrets])
+    invocation.console.writeErrorLine("  " + invocation.session.formatted(command))
+  }
+}
