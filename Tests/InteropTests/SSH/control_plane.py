@@ -14,29 +14,30 @@ Hosts in the laptop's ~/.ssh/config:
     behind-asks   cp2, with `asks` as its jump host
     restricted    cp1, without forwarding
 Users: ops (the default, may use sudo), guest (may not) and root.
-As the kubelet does, cpN runs etcd while /etc/kubernetes/manifests/etcd.yaml exists. The logs are in /run/stage.
+On cpN, Kubeadm/kubelet.py runs the pods in /etc/kubernetes/manifests, and keeps their logs in /var/log/pods. Other logs
+are in /run/stage. Only etcd runs, unless --kubernetes is given: then `ssh cp1 sudo kubectl get namespaces` works too.
 
-Everything runs in namespaces with their own /etc, /var and /run. Needs root, kubeadm, sshd, sudo, openssl and ip.
+Everything runs in namespaces with their own /etc, /var and /run. Needs root, PyYAML, kubeadm, sshd, sudo, openssl, ip, and
+etcdctl next to etcd. --kubernetes also needs kube-apiserver, kube-controller-manager and kubectl.
 """
 
 import argparse
 import os
 import pathlib
-import shlex
 import shutil
 import subprocess
 import sys
-import time
-from collections.abc import Callable
+from collections.abc import Sequence
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Harness"))
+TESTS = pathlib.Path(__file__).resolve().parents[2]
+sys.path += [str(TESTS / "Harness"), str(TESTS / "InteropTests/Kubeadm")]
+import kubeadm  # noqa: E402
+from machines import STAGE, Machine, enter_namespaces, shell  # noqa: E402
+from node import KUBERNETES_PODS, Node  # noqa: E402
 from sshd import SSHKeys  # noqa: E402
 
-STAGE = pathlib.Path("/run/stage")
 MEMBERS = {f"cp{number}": f"10.0.0.{number}" for number in (1, 2, 3)}
 PASSWORD = "sesame"
-PATIENCE = 120
-MANIFEST = "/etc/kubernetes/manifests/etcd.yaml"
 
 SSH_CONFIG = f"""\
 Host asks
@@ -57,71 +58,26 @@ Host *
   User ops
 """
 
-KUBEADM_CONFIG = """\
-apiVersion: kubeadm.k8s.io/v1beta4
-kind: InitConfiguration
-nodeRegistration: {{name: {name}, criSocket: "unix:///run/none.sock"}}
-localAPIEndpoint: {{advertiseAddress: {address}}}
----
-apiVersion: kubeadm.k8s.io/v1beta4
-kind: ClusterConfiguration
-kubernetesVersion: {version}
-etcd: {{local: {{extraArgs: [{{name: initial-cluster, value: "{cluster}"}}]}}}}
-"""
 
-
-def shell(script: str, prefix: tuple[str, ...] = ()) -> str:
-    done = subprocess.run([*prefix, "sh", "-ec", script], stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                          timeout=PATIENCE)
-    assert done.returncode == 0, f"{script}\n{done.stdout}{done.stderr}"
-    return done.stdout.strip()
-
-
-def wait_until(condition: Callable[[], object], describe: Callable[[], object]) -> None:
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        assert time.monotonic() < deadline, f"timed out: {describe()}"
-        time.sleep(0.02)
-
-
-class Machine:
-    def __init__(self, name: str) -> None:
-        self.name = name
-        holder = subprocess.Popen(["unshare", "--net", "--mount", "--uts", "sh", "-c", "echo; exec sleep infinity"],
-                                  stdout=subprocess.PIPE, start_new_session=True)
-        assert holder.stdout and holder.stdout.readline()
-        self.pid = holder.pid
-        self.enter = ("nsenter", f"--target={self.pid}", "--net", "--mount", "--uts")
-        self.run(f"ip link set lo up; hostname {name}; mount -t tmpfs -o mode=755 tmpfs /var/lib")
-
-    def run(self, script: str) -> str:
-        return shell(script, self.enter)
-
-    def start(self, service: str, command: list[str]) -> None:
-        with open(STAGE / f"{self.name}-{service}.log", "w") as log:
-            subprocess.Popen([*self.enter, *command], stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
-
-    def log(self, service: str) -> str:
-        return (STAGE / f"{self.name}-{service}.log").read_text()
-
-    def wait_for(self, service: str, text: str) -> None:
-        wait_until(lambda: text in self.log(service), lambda: self.log(service)[-3000:])
-
-
-def enter_namespaces() -> None:
-    """Runs this script again in new namespaces. Their first process is a shell, which reaps orphans."""
-    if os.environ.get("STAGE_IS_ISOLATED") and os.getppid() == 1:
-        return
-    os.environ["STAGE_IS_ISOLATED"] = "1"
-    os.execvp("unshare", ["unshare", "--net", "--mount", "--pid", "--mount-proc", "--fork", "--kill-child",
-                          "sh", "-c", '"$@"; exit $?', "init", sys.executable, "-B", *sys.argv])
+def find_programs(options: argparse.Namespace, needs_kubernetes: bool) -> dict[str, str]:
+    def find(program: str) -> str:
+        return os.path.realpath(shutil.which(program) or sys.exit(f"{program} was not found"))
+    release = pathlib.Path(find(options.etcd)).parent
+    programs = {"etch": options.etch, "etcd": options.etcd, "etcdctl": f"{release}/etcdctl", "kubeadm": "kubeadm"}
+    if (release / "etcdutl").exists():
+        programs["etcdutl"] = f"{release}/etcdutl"
+    if needs_kubernetes:
+        programs |= {name: name for name in [*KUBERNETES_PODS, "kubectl"]}
+    return {name: find(program) for name, program in programs.items()}
 
 
 def replace_system_files(programs: dict[str, str]) -> None:
     os.umask(0o022)
     shell(f"""
         mount -t tmpfs -o mode=755 tmpfs /run; mount -t tmpfs -o mode=755 tmpfs /var
-        mkdir -p /var/lib {STAGE}; cd {STAGE}; mkdir -p bin tmp keys root/.ssh ops guest etc/kubernetes etc/pam.d
+        mkdir -p /var/lib /var/log {STAGE}; cd {STAGE}
+        mkdir -p bin tmp keys root/.ssh root/.kube ops guest etc/kubernetes etc/pam.d
+        ln -s /etc/kubernetes/admin.conf root/.kube/config
         cp -a /etc/ld.so.cache /etc/alternatives etc/""")
     users = {"root": 0, "sshd": 100, "ops": 1000, "guest": 1001}
     hashed = shell(f"openssl passwd -6 {PASSWORD}")
@@ -138,7 +94,9 @@ def replace_system_files(programs: dict[str, str]) -> None:
         (STAGE / "etc" / name).write_text("\n".join(lines) + "\n")
     (STAGE / "ops/.bashrc").write_text("echo 'Welcome, ops!'\n")
     for name, path in programs.items():
-        (STAGE / "bin" / name).symlink_to(os.path.realpath(shutil.which(path) or path))
+        # Unlike a link, this works for users who can't enter the program's folder.
+        (STAGE / "bin" / name).touch()
+        subprocess.run(["mount", "--bind", "-o", "ro", path, STAGE / "bin" / name], check=True)
     shell(f"mount --bind {STAGE}/etc /etc")
     for name in [name for name in os.environ if name.startswith(("ETCD", "ETCH", "XDG_", "SSH_", "KUBE"))]:
         del os.environ[name]
@@ -158,39 +116,16 @@ def connect(machines: dict[str, Machine]) -> None:
         machines[name].run(f"ip address add {network}.2/24 dev wan; ip link set wan up")
 
 
-def run_kubeadm(machine: Machine) -> None:
-    """Runs the phases that need no network. The first machine creates the CA."""
-    config = STAGE / f"{machine.name}.yaml"
-    config.write_text(KUBEADM_CONFIG.format(
-        name=machine.name, address=MEMBERS[machine.name], version=shell("kubeadm version -o short"),
-        cluster=",".join(f"{name}=https://{address}:2380" for name, address in MEMBERS.items())))
-    machine.run(f"""
-        mount -t tmpfs -o mode=755 tmpfs /etc/kubernetes; mkdir -p /etc/kubernetes/pki/etcd; cd /etc/kubernetes/pki/etcd
-        if [ -e {STAGE}/ca.crt ]; then cp -p {STAGE}/ca.* .; fi
-        for name in ca server peer healthcheck-client; do kubeadm init phase certs etcd-$name --config {config}; done
-        cp -p ca.* {STAGE}
-        kubeadm init phase etcd local --config {config}""")
+def start(options: argparse.Namespace, kubernetes: Sequence[str] = (), back_off: float = 2) -> dict[str, Node]:
+    """Returns the nodes. The calling script starts again, as a process on the laptop.
 
-
-def start_etcd(machine: Machine) -> None:
-    flags = machine.run(f"sed -n 's/^ *- --/--/p' {MANIFEST}").splitlines()
-    # kubeadm may expect a later release of etcd.
-    usage = shell("etcd --help 2>&1 || true")
-    known = [flag for flag in flags if flag.split("=")[0] in usage]
-    machine.start("etcd", ["sh", "-c", f"""
-        while sleep 0.2; do
-          [ -e {MANIFEST} ] || continue
-          etcd {shlex.join(known)} &
-          while [ -e {MANIFEST} ] && kill -0 $!; do sleep 0.5; done
-          kill $!; wait
-        done"""])
-
-
-def start(options: argparse.Namespace) -> dict[str, Machine]:
-    """Returns the other machines. The calling script starts again, as a process on the laptop."""
+    kubernetes: the nodes that run the API server and the controller manager.
+    back_off: the seconds between the restarts of a pod that keeps crashing.
+    """
     enter_namespaces()
-    replace_system_files({"etch": options.etch, "etcd": options.etcd})
-    machines = {name: Machine(name) for name in ["bastion", *MEMBERS]}
+    replace_system_files(find_programs(options, bool(kubernetes)))
+    nodes = {name: Node(name, address, name in kubernetes, back_off) for name, address in MEMBERS.items()}
+    machines = {"bastion": Machine("bastion"), **nodes}
     connect(machines)
     keys = SSHKeys(STAGE / "keys")
     (STAGE / "root/.ssh/config").write_text(SSH_CONFIG + keys.client_configuration())
@@ -199,16 +134,11 @@ def start(options: argparse.Namespace) -> dict[str, Machine]:
             "PasswordAuthentication=yes", "ClientAliveInterval=1", "ClientAliveCountMax=30",
             f"SetEnv=PATH={STAGE}/bin:/usr/bin:/usr/sbin"))
     machines["cp1"].start("restricted", keys.server_command("Port=2222", "AllowTcpForwarding=no"))
-    for step in run_kubeadm, start_etcd:
-        for name in MEMBERS:
-            step(machines[name])
-    for name in MEMBERS:
-        machines[name].wait_for("etcd", "ready to serve client requests")
-        machines[name].wait_for("etcd", "enabled capabilities for version")
+    kubeadm.create_cluster(list(nodes.values()))
     for machine in machines.values():
         machine.wait_for("sshd", "Server listening")
     machines["cp1"].wait_for("restricted", "Server listening")
-    return machines
+    return nodes
 
 
 def parser(description: str | None) -> argparse.ArgumentParser:
@@ -220,7 +150,9 @@ def parser(description: str | None) -> argparse.ArgumentParser:
 
 if __name__ == "__main__":
     arguments = parser(__doc__)
+    arguments.add_argument("--kubernetes", action="store_const", const=["cp1"], default=[], help="run Kubernetes on cp1")
+    arguments.add_argument("--kubernetes-on", dest="kubernetes", action="append", choices=MEMBERS, help="or on this node")
     arguments.add_argument("command", nargs=argparse.REMAINDER)
     chosen = arguments.parse_args()
-    start(chosen)
+    start(chosen, chosen.kubernetes)
     sys.exit(subprocess.call(chosen.command or ["bash"]))

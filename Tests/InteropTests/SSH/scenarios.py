@@ -17,7 +17,8 @@ import time
 import traceback
 
 import control_plane
-from control_plane import MEMBERS, PASSWORD, PATIENCE, STAGE, shell, wait_until
+from control_plane import MEMBERS, PASSWORD
+from machines import PATIENCE, STAGE, shell, wait_until
 
 
 def etch(host: str, *words: str, fails: bool = False, stdin: str = "") -> str:
@@ -138,7 +139,7 @@ def rolling_defragmentation() -> None:
     etch("cp3", "--local", "defrag", "--rolling")
     assert logins("cp3") == before + 1
     for name in MEMBERS:
-        expect(machines[name].log("etcd"), "finished defragmenting")
+        expect(machines[name].pod_log("etcd"), "finished defragmenting")
 
 
 def refused_connection() -> None:
@@ -196,7 +197,7 @@ def errors() -> None:
 def unusual_path() -> None:
     """The remote shell takes a path literally."""
     file = STAGE / "it's $HOME `a` \\ *!.yaml"
-    file.write_text(machines["cp1"].run(f"cat {control_plane.MANIFEST}"))
+    file.write_text(machines["cp1"].manifest("etcd").read_text())
     etch("cp1", f"--local={file}", "member", "list")
 
 
@@ -237,21 +238,23 @@ def files_are_local() -> None:
 
 
 def stopped_member() -> None:
-    """The host's member is listed once, although etch knows two addresses for it. This leaves cp1 stopped."""
-    moved = "/etc/kubernetes/etcd.yaml"
+    """The host's member is listed once, although etch knows two addresses for it. This leaves cp3 stopped."""
     with Terminal("--ssh", "cp1", "--local") as terminal:
         terminal.after("> ", "health\r")
         terminal.after("cluster is")
-        machines["cp1"].run(f"mv {control_plane.MANIFEST} {moved}")
+        machines["cp1"].stop_pod("etcd")
         terminal.after("failed over")
-        wait_until(lambda: ":2380" not in machines["cp1"].run("ss -Hltn"), lambda: "etcd is still running")
         terminal.after("", f"status -w json > {STAGE}/status\r")
         wait_until(lambda: (STAGE / "status").exists() and (STAGE / "status").read_text(), terminal.read)
     report = json.loads((STAGE / "status").read_text())
     assert [member.get("name") for member in report if member["state"] == "down"] == ["cp1"], report
     expect(etch("cp1", "--local", "get", "a", fails=True), "start etcd on cp1", "another node")
-    expect(etch("cp1", f"--local={moved}", "member", "list"), "cp1", "cp2", "cp3")
     etch("cp1", "--local", "--endpoints=https://10.0.0.2:2379", "member", "list")
+    machines["cp1"].start_pod("etcd")
+    machines["cp1"].wait_for_etcd()
+    # Only the manifest of a member that joined names other members.
+    machines["cp3"].stop_pod("etcd")
+    expect(etch("cp3", "--local=/etc/kubernetes/etcd.yaml", "member", "list"), "cp1", "cp2", "cp3")
 
 
 SCENARIOS = [health, large_transfers, killed_tunnel, rolling_defragmentation, refused_connection, questions, errors, unusual_path,
