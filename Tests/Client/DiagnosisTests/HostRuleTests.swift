@@ -1,0 +1,129 @@
+import EtcdAPI
+import Foundation
+import Testing
+
+@testable import Diagnosis
+
+@Suite("The member on the machine of --local")
+struct HostRuleTests {
+  private let installation = {
+    var installation = Installation(.staticPod(manifest: "/etc/kubernetes/manifests/etcd.yaml"))
+    installation.name = "c"
+    installation.dataDirectory = "/data"
+    installation.peerURLs = ["http://c:2380"]
+    installation.listenURLs = ["https://10.0.0.3:2380", "https://127.0.0.1:2379"]
+    installation.tlsFiles = ["/pki/peer.crt", "/pki/peer.key"]
+    installation.servesKubernetes = true
+    return installation
+  }()
+
+  private func entry(_ level: String, _ message: String, error: String = "") -> String {
+    let time = Date.now.formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
+    let field = error.isEmpty ? "" : #","error":"\#(error)""#
+    return #"\#(time) stderr F {"level":"\#(level)","ts":"\#(time)","msg":"\#(message)"\#(field)}"#
+  }
+
+  private func diagnosis(_ scene: Scene, log: [String] = []) -> Diagnosis {
+    var observation = scene.observation
+    observation.host = LocalHost(installation, clientURLs: ["c:2379"])
+    observation.hostInspection = HostInspection(log: MemberLog(log.joined(separator: "\n")))
+    // The entries must seem recent however long the test is delayed.
+    observation.time = .distantPast
+    return Diagnosis(observation)
+  }
+
+  private var loneMember: Scene {
+    Scene().with {
+      $0.members.removeFirst(2)
+      $0.probes.removeFirst(2)
+      $0.elect("c", term: 2)
+    }
+  }
+
+  @Test("The first fatal message of the last failed run is shown")
+  func fatalMessage() {
+    let start = entry("info", "Running: ")
+    let full = entry("fatal", "discovery failed", error: "no space left")
+    let cases: [(lines: [String], message: String?)] = [
+      ([start, full, start], "no space left"),
+      ([start, full, start, entry("panic", "unheard of", error: "why"), "panic: unheard of"], "unheard of: why"),
+      (
+        [start, entry("warn", "server error", error: MemberLog.removal), entry("fatal", "listener failed")],
+        "server error: \(MemberLog.removal)"
+      ),
+      ([start, full, "flag provided but not defined: -x", "Usage:"], "flag provided but not defined: -x"),
+      (["2026-01-31 12:00:00.000000 C | etcdmain: cannot listen"], "etcdmain: cannot listen"),
+      ([start, full, start, entry("info", "ready to serve client requests")], nil),
+    ]
+    for (lines, message) in cases { #expect(MemberLog(lines.joined(separator: "\n")).fatalMessage == message) }
+  }
+
+  @Test("Only damaged data leads to a replacement")
+  func remedies() {
+    let scene = Scene().with { $0.stop("c") }
+    func commands(after error: String) -> [String] {
+      let found = diagnosis(scene, log: [entry("fatal", "discovery failed", error: error)])
+      #expect(found.text.contains("it exited with: \(error)"))
+      return found.findings.flatMap(\.commands).map(\.text)
+    }
+    #expect(commands(after: "walpb: crc mismatch") == ["member replace c"])
+    for error in ["wal: no space left on device", "open /data/member/wal: permission denied", "something new"] {
+      #expect(commands(after: error) == [])
+    }
+  }
+
+  @Test("The disk, data files, addresses, ports and certificates are checked")
+  func inspection() async {
+    let outputs = [
+      "df": "Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/sda 900 900 0 100% /data",
+      "ip": "1: lo inet 127.0.0.1/8 scope host\n2: lan inet 10.0.0.30/24 scope global",
+      "ss": #"LISTEN 0 5 0.0.0.0:2379 0.0.0.0:* users:(("nginx",pid=7,fd=3))"#,
+      "env": "ls: cannot access '/data/member/wal': No such file or directory\n"
+        + "ls: cannot access '/pki/peer.crt': No such file or directory\n"
+        + "ls: cannot access '/pki/peer.key': Permission denied",
+    ]
+    let found = await HostInspection(of: installation, isStopped: true) { outputs[$0[0]] ?? "" }
+    let expected = ["has only 0 B free", "member/wal does not", "10.0.0.3, which", "by nginx", "peer.crt does not"]
+    #expect(found.problems.count == expected.count && zip(found.problems, expected).allSatisfy { $0.contains($1) })
+    #expect(await HostInspection(of: installation, isStopped: true) { _ in "" }.problems == [])
+  }
+
+  @Test("A lone member that others keep contacting is not healthy")
+  func splitOff() {
+    let calls = Array(repeating: entry("warn", "request cluster ID mismatch"), count: 3)
+    #expect(diagnosis(loneMember, log: calls).findings.map(\.code) == [.splitOff])
+    #expect(diagnosis(loneMember, log: calls).verdict == .degraded)
+    #expect(diagnosis(loneMember).verdict == .healthy && diagnosis(Scene(), log: calls).verdict == .healthy)
+  }
+
+  @Test("Nor is an empty cluster under Kubernetes, or a node whose member was removed")
+  func emptyOrRemoved() {
+    let empty = loneMember.with { $0["c"].read = .success(.init(latency: .zero, revision: 1)) }
+    #expect(diagnosis(empty).findings.map(\.code) == [.noData] && empty.findings == [])
+    let removed = diagnosis(
+      Scene().with {
+        $0.members.removeLast()
+        $0.probes.removeLast()
+      })
+    #expect(removed.verdict == .degraded && removed.text.contains("member add c http://c:2380 --wait"))
+  }
+
+  @Test("A finding concerns one of two members with the same name")
+  func sameNames() {
+    var twin = Scene.member("b")
+    twin.name = "a"
+    let finding = Finding(.dataDeleted, .degraded, of: twin, "")
+    #expect(finding.concerns(twin) && !finding.concerns(Scene.member("a")))
+  }
+
+  @Test("A stranger at a stopped member's address is no reason to discard that member's data")
+  func stranger() {
+    var scene = Scene().with {
+      $0["c"].header?.clusterID = 2
+      for name in ["a", "b"] { $0[name].metrics = Scene.page(name, Scene.connections(to: ["a", "b"])) }
+    }
+    #expect(scene.commands.contains { $0.hasPrefix("member replace c") })
+    scene.ports = [MemberPort(url: "http://c:2380", use: .peer, member: "c", state: .refused)]
+    #expect(scene.commands == [] && scene.advice.contains("existing data directory"))
+  }
+}
