@@ -6,12 +6,10 @@ import Testing
 /// also on etch's own members, and so do 150 incidents of `judge.py` and the runs on sound clusters. That takes about an hour.
 @Suite(.serialized, .timeLimit(.minutes(60)), .needsProgram("python3"), .needsOpenSSL) struct IncidentTests {
   private static let runsAll = ProcessInfo.processInfo.environment["ETCH_INCIDENTS"] == "all"
-  /// These wait for conditions, and judge no times.
+  /// A sample. These wait for conditions, and judge no times.
   private static let quick = [
-    "nospace", "nospace-with-a-member-down", "nospace-with-a-learner", "nospace-of-live-keys", "one-endpoint-given",
-    "member-down-behind-a-forwarded-port", "member-cut-off", "two-clusters", "diverged-data", "quorum-lost-for-good",
-    "certificates-end-soon", "stale-auth-token", "wrong-client-url", "wrong-peer-scheme",
-    "leftover-force-new-cluster", "stuck-lock", "prefix-deleted",
+    "nospace", "nospace-with-a-learner", "member-down-behind-a-forwarded-port", "member-cut-off", "two-clusters",
+    "diverged-data", "quorum-lost-for-good", "certificates-end-soon", "wrong-peer-scheme", "prefix-deleted",
   ]
 
   private func run(_ script: String, on release: RealEtcd.Release, _ arguments: [String]) async throws {

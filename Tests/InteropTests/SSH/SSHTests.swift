@@ -3,25 +3,6 @@ import TestSupport
 import Testing
 
 @Suite struct SSHTests {
-  /// sshd and sudo switch users, so a user namespace isn't enough.
-  private static var canCreateNetworks: Bool {
-    let probe = ["--net", "--mount", "--pid", "--fork", "ip", "link", "add", "name", "lan", "type", "bridge"]
-    return (try? Program.runBlocking("unshare", probe))?.status == 0
-  }
-
-  @Test(
-    "A kubeadm cluster is reached through a real sshd", .needsEtcd35, .needsOpenSSL, .needsProgram("python3"),
-    .needsProgram("sshd", package: "openssh-server"), .needsProgram("sudo"),
-    .enabled(if: Program.isInstalled("kubeadm"), "kubeadm (conda-forge: kubernetes-server) is not installed"),
-    .enabled("creating network namespaces needs root and iproute2") { canCreateNetworks })
-  func controlPlane() async throws {
-    let script = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "scenarios.py").path
-    let etcd = try #require(RealEtcd.program("etcd", RealEtcd.newest))
-    let output = try await Program.run(
-      "python3", ["-B", script, "--etch", Program.etch, "--etcd", etcd], timeout: .seconds(900))
-    #expect(output.status == 0, "\(output)")
-  }
-
   @Test("ssh stays in the foreground, whatever its configuration says", .needsProgram("ssh", package: "openssh-client"))
   func forkAfterAuthentication() async throws {
     // The wrapper prints the settings with which ssh would connect. An old ssh rejects the option.

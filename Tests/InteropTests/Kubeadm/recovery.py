@@ -1,0 +1,234 @@
+#!/usr/bin/env python3
+"""Follows etch's recovery procedures on the nodes of SSH/control_plane.py, and checks the result with kubectl.
+
+Runs the named scenarios, or all. Each leaves the cluster healthy, with the namespace `shop`.
+"""
+
+import json
+import pathlib
+import re
+import sys
+import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
+import control_plane  # noqa: E402
+from machines import wait_until  # noqa: E402
+from node import KUBECTL, Node  # noqa: E402
+from procedure import Action, actions, as_ops, commands, follow, is_refused, start_as_ops  # noqa: E402
+
+DATA = "/var/lib/etcd"
+STEPS_MAX = 12
+SHOP_KEYS = "/registry/namespaces/shop '/registry/*/shop/' '/registry/*/*/shop/'"
+
+
+def create_shop() -> None:
+    cp1.kubectl("create", "namespace", "shop")
+    cp1.kubectl("-n", "shop", "create", "configmap", "prices", "--from-literal=tea=3")
+    cp1.kubectl("-n", "shop", "create", "deployment", "web", "--image=web")
+    cp1.kubectl("-n", "shop", "expose", "deployment", "web", "--port=80")
+
+
+def check_shop() -> None:
+    """The objects must also stay, because the controllers take a while to delete those of a marked namespace."""
+    cp1.wait_for_api_server()
+    end = time.monotonic() + options.stay
+    while True:
+        assert cp1.kubectl("get", "namespace", "shop", "-o", "jsonpath={.status.phase}") == "Active"
+        assert cp1.kubectl("-n", "shop", "get", "configmap", "prices", "-o", "jsonpath={.data.tea}") == "3"
+        assert "web" in cp1.kubectl("-n", "shop", "get", "deployments")
+        if time.monotonic() > end:
+            break
+        time.sleep(2)
+    # The controllers work if a new namespace gets its service account.
+    name = f"probe-{time.monotonic_ns()}"
+    cp1.kubectl("create", "namespace", name)
+    cp1.retry(f"{KUBECTL} -n {name} get serviceaccount default")
+    for node in nodes.values():
+        assert len(json.loads(node.etcdctl("member", "list", "-w", "json"))["members"]) == 3
+        assert name in node.etcdctl("get", "--keys-only", f"/registry/namespaces/{name}")
+
+
+def revision() -> int:
+    return json.loads(cp1.etcdctl("endpoint", "status", "-w", "json"))[0]["Status"]["header"]["revision"]
+
+
+def lose_quorum() -> None:
+    """One member loses its data, and the other keeps data that must not be used."""
+    for node in cp2, cp3:
+        node.stop_pod("etcd")
+    cp2.run(f"rm -r {DATA}/member")
+    for node in cp2, cp3:
+        node.set_flags("etcd", {"broken": "true"})
+        node.start_pod("etcd")
+
+
+def repair_manifests() -> None:
+    for node in cp2, cp3:
+        node.run("sed -i /--broken/d /etc/kubernetes/*/etcd.yaml")
+
+
+def restore(directory: str) -> None:
+    before = revision()
+    lose_quorum()
+    reports = []
+    wait_until(lambda: reports.append(as_ops(cp1, "sudo etch --local status || true")) or "quorum requires 2" in reports[-1],
+               lambda: reports[-1])
+    as_ops(cp1, commands(reports[-1])[-1])
+    advised = re.search(r"`(etch snapshot restore .*?)`", reports[-1])
+    assert advised, reports[-1]
+    line = "sudo " + advised[1].replace(DATA, directory)
+    output = as_ops(cp1, line, fails=directory == DATA)
+    if larger_bump := re.search(r"`(--bump-revision .*?)`", output):
+        output = as_ops(cp1, f"sudo rm -r {directory}; {line} {larger_bump[1]}")
+    steps = actions(output, cp1, nodes)
+    assert len(steps) + 2 <= STEPS_MAX, output
+    follow(steps[:3])
+    repair_manifests()
+    follow(steps[3:])
+    assert revision() > before + 500_000_000
+    check_shop()
+
+
+def restore_in_place() -> None:
+    restore(DATA)
+
+
+def restore_into_new_directory() -> None:
+    restore("/var/lib/etcd-restored")
+
+
+def restore_with_mistakes() -> None:
+    """The check fails after each mistake, and passes once the rest of the procedure has been followed."""
+    as_ops(cp1, "sudo etch --local snapshot save backup.db")
+    steps = actions(as_ops(cp1, f"sudo etch snapshot restore backup.db --member cp1 --data-dir {DATA}", fails=True), cp1, nodes)
+    first, second, third = restores = [step for step in steps if "snapshot restore" in step.line]
+    check = steps[-1].line.replace("--within 2m", "--within 2s")
+    is_refused(cp1, check, "cluster(id) is")
+    # The data is moved aside under a running member.
+    cp1.run(f"mv {DATA}/member {DATA}.early")
+    is_refused(cp1, first.line.split("; ")[1], "still running")
+    is_refused(cp1, "sudo etch --local health 1s", "were moved")
+    follow(steps[:steps.index(restores[0])])
+    for node in nodes.values():
+        node.wait_for_pod("etcd", lambda status: not status)
+    # The restore is skipped, so that the first node forms an empty cluster.
+    as_ops(cp1, first.line.split(" && ")[-1])
+    cp1.wait_for_etcd()
+    is_refused(cp1, check, "cluster(id) is")
+    is_refused(cp1, "sudo etch --local status", "never stored a key")
+    cp1.run("mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/stopped")
+    is_refused(cp3, second.line, "not of")
+    follow([first, second])
+    cp1.wait_for_etcd()
+    is_refused(cp1, check, "cluster(health) is degraded")
+    follow([third, *steps[-3:]])
+    check_shop()
+
+
+def replace(member: Node, helper: Node) -> None:
+    process = start_as_ops(helper, f"sudo etch --local member replace {member.name} --yes")
+    assert process.stdout
+    output = ""
+    while not commands(output):
+        line = process.stdout.readline()
+        assert line, output
+        output += line
+    assert f"on {member.address}, " in output, output
+    follow([Action(member, commands(output)[0])])
+    output += process.communicate()[0]
+    assert process.returncode == 0 and "is a voting member" in output, output
+    check_shop()
+
+
+def replace_first_member() -> None:
+    replace(cp1, cp1)
+
+
+def replace_other_member() -> None:
+    replace(cp3, cp2)
+
+
+def split_off_member() -> None:
+    """The first node starts without its data, and with the flags that `kubeadm init` gave it."""
+    cp1.stop_pod("etcd")
+    cp1.run(f"mv {DATA}/member {DATA}.lost")
+    cp1.set_flags("etcd", {"initial-cluster": f"cp1={cp1.peer_url}", "initial-cluster-state": None,
+                           "initial-cluster-token": "split"})
+    cp1.start_pod("etcd")
+    cp1.wait_for_etcd()
+    cp1.etcdctl("put", "written", "by the API server")
+    for command in "status", "health 1s":
+        is_refused(cp1, f"sudo etch --local {command}", "may have split off")
+    replace(cp1, cp2)
+
+
+def deleted_namespace() -> None:
+    as_ops(cp1, "sudo etch --local snapshot save backup.db")
+    cp1.kubectl("delete", "namespace", "shop")
+    cp1.etcdctl("compact", "--physical", str(revision()))
+    replay = f"sudo etch --from-snapshot backup.db --replay {DATA}"
+    log = as_ops(cp1, f"{replay} log /registry/configmaps/shop/prices -w ndjson")
+    deletion = json.loads(log.splitlines()[-1])["mod_revision"]
+    output = as_ops(cp1, f"{replay} --until {deletion - 1} snapshot save before.db")
+    warning = as_ops(cp1, f"sudo etch --local --warnings-as-errors import before.db {SHOP_KEYS}", fails=True)
+    good = re.search(r"recover revision (\d+)", output)
+    assert good and good[0] in warning, output + warning
+    as_ops(cp1, f"{replay} --until {good[1]} snapshot save before.db")
+    assert "warning" not in (output := as_ops(cp1, f"sudo etch --local import before.db {SHOP_KEYS}")), output
+    check_shop()
+
+
+def replay_until_a_time() -> None:
+    as_ops(cp1, "sudo etch --local snapshot save backup.db")
+    leases = f"{KUBECTL} -n kube-system get lease kube-controller-manager -o jsonpath={{.spec.renewTime}}"
+    start = cp1.run(leases)
+    cp1.retry(f'[ "$({leases})" != {start} ]')
+    moment = time.strftime("%H:%M:%S")
+    wait_until(lambda: time.strftime("%H:%M:%S") != moment, lambda: moment)
+    cp1.kubectl("create", "configmap", "late")
+    output = as_ops(cp1, f"sudo etch --from-snapshot backup.db --replay {DATA} --until {moment} ls /registry/configmaps/default")
+    assert "using revision" in output and "kube-root-ca.crt" in output and "/late" not in output, output
+
+
+def encryption_keys() -> None:
+    def use_keys(*names: str) -> None:
+        keys = [{"name": name, "secret": "c2VjcmV0IGlzIHNlY3VyZQ=="} for name in names]
+        cp1.set_encryption(json.dumps({
+            "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
+            "resources": [{"resources": ["secrets"], "providers": [{"aescbc": {"keys": keys}}, {"identity": {}}]}]}))
+
+    cp1.kubectl("create", "secret", "generic", "plain")
+    use_keys("old")
+    for name in "first", "second":
+        cp1.kubectl("create", "secret", "generic", name)
+    output = as_ops(cp1, "sudo etch --local du /registry/secrets")
+    assert "2 keys encrypted by Kubernetes (aescbc v1, old)" in output and "1 key with a Secret that is not" in output, output
+    assert re.findall(r"^/registry/secrets/.*", as_ops(cp1, commands(output)[0]), re.MULTILINE) == [
+        "/registry/secrets/default/plain"]
+
+
+def quiet_health() -> None:
+    """Depends on the machine's speed."""
+    reports = [json.loads(as_ops(cp1, "sudo etch --local health -w json 2>/dev/null")) for _ in range(20)]
+    noisy = [report["findings"] for report in reports if report["findings"]]
+    print(f"{len(noisy)} of {len(reports)} runs had a note", *noisy, sep="\n")
+    assert len(noisy) <= 2
+    assert sorted(each["use"] for each in reports[0]["certificates"]) == ["authority", "client", *["peer"] * 3, *["server"] * 3]
+
+
+SCENARIOS = [quiet_health, deleted_namespace, replay_until_a_time, replace_other_member, replace_first_member,
+             restore_in_place, restore_into_new_directory, restore_with_mistakes, split_off_member, encryption_keys]
+
+if __name__ == "__main__":
+    by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
+    arguments = control_plane.parser(__doc__)
+    arguments.add_argument("--stay", type=float, default=60, help="for how many seconds recovered objects must stay")
+    arguments.add_argument("names", nargs="*", default=list(by_name))
+    options = arguments.parse_args()
+    nodes = control_plane.start(options, ["cp1"])
+    cp1, cp2, cp3 = nodes.values()
+    create_shop()
+    for name in options.names:
+        began = time.monotonic()
+        by_name[name]()
+        print(f"{name}: passed in {time.monotonic() - began:.1f} s", flush=True)
