@@ -72,6 +72,18 @@ struct HostRuleTests {
     }
   }
 
+  @Test("A stopped member is started only if it has its data")
+  func stoppedMember() {
+    var stopped = installation
+    stopped.isPodStopped = true
+    var observation = Scene().with { $0.stop("c") }.observation
+    observation.host = LocalHost(stopped, clientURLs: [])
+    for (lacksData, command) in [(false, "mv /etc/kubernetes/stopped/etcd.yaml "), (true, "member replace c")] {
+      observation.hostInspection = HostInspection(lacksData: lacksData)
+      #expect(Diagnosis(observation).findings.flatMap(\.commands).map { $0.text.hasPrefix(command) } == [true])
+    }
+  }
+
   @Test("The disk, data files, addresses, ports and certificates are checked")
   func inspection() async {
     let outputs = [

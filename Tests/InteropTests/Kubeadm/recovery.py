@@ -111,6 +111,7 @@ def restore_with_mistakes() -> None:
     follow(steps[:steps.index(restores[0])])
     for node in nodes.values():
         node.wait_for_pod("etcd", lambda status: not status)
+    assert not commands(as_ops(cp1, "sudo etch --local status", fails=True))
     # The restore is skipped, so that the first node forms an empty cluster.
     as_ops(cp1, first.line.split(" && ")[-1])
     cp1.wait_for_etcd()
@@ -202,7 +203,7 @@ def encryption_keys() -> None:
     for name in "first", "second":
         cp1.kubectl("create", "secret", "generic", name)
     output = as_ops(cp1, "sudo etch --local du /registry/secrets")
-    assert "2 keys encrypted by Kubernetes (aescbc v1, old)" in output and "1 key with a Secret that is not" in output, output
+    assert "(aescbc v1, old): 2" in output and "not encrypted: 1" in output, output
     assert re.findall(r"^/registry/secrets/.*", as_ops(cp1, commands(output)[0]), re.MULTILINE) == [
         "/registry/secrets/default/plain"]
 

@@ -63,7 +63,7 @@ struct KubernetesRecoveryTests {
     let values = ["k8s:enc:aescbc:v1:old:x", "k8s:enc:aescbc:v1:old:y", "k8s:enc:kms:v2:new:z", "plain"]
     let puts = values.enumerated().map { "put /registry/secrets/shop/\($0) \($1)" }
     let text = try await etch(["--nodes", "1"], puts + ["du /registry/secrets"]).errorText
-    for expected in ["2 keys encrypted by Kubernetes (aescbc v1, old)", "(kms v2, new)", "1 key with a Secret"] {
+    for expected in ["encrypted by Kubernetes (aescbc v1, old): 2", "(kms v2, new): 1", "not encrypted: 1"] {
       #expect(text.contains(expected), "\(text)")
     }
   }

@@ -6,6 +6,8 @@ struct HostInspection: Sendable {
   var log = MemberLog("")
   /// Sentences about what would keep etcd from starting.
   var problems: [String] = []
+  /// True if the data directory has no WAL, so that etcd would start as a new member.
+  var lacksData = false
 
   /// Runs a program on the machine, and returns its output and errors.
   typealias Runner = @Sendable ([String]) async -> String
@@ -20,7 +22,10 @@ extension HostInspection {
     let urls = installation.listenURLs.compactMap { try? EtcdURL($0) }
     if let directory = installation.dataDirectory {
       problems += await Self.diskProblems(at: directory, run)
-      problems += await Self.dataProblems(in: directory, run)
+      let wal = "\(directory)/member/wal"
+      let missing = await Self.missingFiles(among: [wal, "\(directory)/member/snap/db"], run)
+      lacksData = missing.contains(wal)
+      problems += missing.count == 2 ? ["\(directory) contains no data"] : missing.map { "\($0) does not exist" }
     }
     problems += Self.addressProblems(urls, addresses: await run(["ip", "-o", "address"]))
     problems += Self.portProblems(urls, listeners: await run(["ss", "-Hltnp"]))
@@ -38,11 +43,6 @@ extension HostInspection {
       return ["the disk of \(directory) has only \(sizeText(kibibytes * 1024)) free"]
     }
     return await available("-Pi") == 0 ? ["the disk of \(directory) has no free inodes"] : []
-  }
-
-  private static func dataProblems(in directory: String, _ run: Runner) async -> [String] {
-    let missing = await missingFiles(among: ["\(directory)/member/wal", "\(directory)/member/snap/db"], run)
-    return missing.count == 2 ? ["\(directory) contains no data"] : missing.map { "\($0) does not exist" }
   }
 
   /// Goes by the error message, because a file that this user may not see isn't missing.

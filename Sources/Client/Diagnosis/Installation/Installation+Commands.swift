@@ -6,7 +6,7 @@ extension Installation {
   package static let stoppedManifestsDirectory = "stopped"
   private static let controlPlaneManifests = "kube-{apiserver,controller-manager,scheduler}.yaml"
   /// The kubelet looks at its manifests every 20 seconds, and then gives a pod 30 seconds to exit.
-  private static let podExitSeconds = 120
+  private static let podExitSeconds = 60
 
   package var stopCommand: SuggestedCommand? {
     if let manifests { return manifests.stop(manifests.etcd) }
@@ -26,6 +26,7 @@ extension Installation {
   package var stopControlPlaneCommand: SuggestedCommand? {
     guard servesKubernetes, let manifests else { return nil }
     return manifests.stop("{\(manifests.etcd),\(syntax: Self.controlPlaneManifests)}")
+      .onSuccess("while pgrep -x kube-apiserver >/dev/null; do sleep 1; done")
   }
 
   package var startControlPlaneCommand: SuggestedCommand? {
@@ -38,10 +39,10 @@ extension Installation {
     return stopCommand?.onSuccess(afterExit("true", in: dataDirectory)).onSuccess(startCommand)
   }
 
-  /// Moves the member's data next to its directory, which stays because it may be a mount point. Fails if there is no
-  /// data.
+  /// Moves the member's data next to its directory, which stays because it may be a mount point. An earlier copy of
+  /// that name is kept under a number. Fails if there is no data.
   package func commandToMoveDataAside(suffix: String) -> SuggestedCommand? {
-    dataDirectory.map { afterExit("mv \("\($0)/member") \("\($0).\(suffix)")", in: $0) }
+    dataDirectory.map { afterExit("mv -T --backup=t \("\($0)/member") \("\($0).\(suffix)")", in: $0) }
   }
 
   /// What to do on a member's machine so that the member joins its cluster with an empty data directory.

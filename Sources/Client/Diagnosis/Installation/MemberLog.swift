@@ -15,8 +15,9 @@ struct MemberLog: Sendable {
   ]
   /// etcd exits after logging this as a mere warning.
   static let removal = "the member has been permanently removed"
+  private static let shutdown = "received signal; shutting down"
   /// Problems before one of these lines belong to an earlier run.
-  private static let recoveryMarkers = ["ready to serve client requests", "received signal; shutting down"]
+  private static let recoveryMarkers = ["ready to serve client requests", shutdown]
 
   /// One of these is among the first lines of each run.
   private static let startMarkers = ["Running: ", "etcd Version: ", "flag provided but", "invalid value "]
@@ -36,7 +37,7 @@ struct MemberLog: Sendable {
     var messages: [String] = []
     for line in recentLines.reversed() {
       if let message = Self.fatalMessage(in: line) { messages.append(message) }
-      if !messages.isEmpty, Self.startMarkers.contains(where: { line.contains($0) }) { break }
+      if !messages.isEmpty, Self.isStart(line) { break }
     }
     // The later messages of a run are only effects of the first.
     return messages.last
@@ -44,7 +45,9 @@ struct MemberLog: Sendable {
 
   /// The last warning that names an error, such as a peer that can't be reached.
   var lastError: String? {
-    recentLines.reversed().lazy.compactMap { LoggedWarning(line: String($0)) }.first {
+    // A member loses its peers as it shuts down.
+    if recentLines.first?.contains(Self.shutdown) == true, !recentLines.contains(where: Self.isStart) { return nil }
+    return recentLines.reversed().lazy.compactMap { LoggedWarning(line: String($0)) }.first {
       $0.error != nil && !$0.isRejectedConnection && $0.error?.contains("etcdserver: request") == false
     }.map { Self.text($0.message, $0.error) }
   }
@@ -57,6 +60,8 @@ struct MemberLog: Sendable {
     let start = lines.lastIndex { line in Self.recoveryMarkers.contains { line.contains($0) } }
     return lines[(start ?? 0)...]
   }
+
+  private static func isStart(_ line: Substring) -> Bool { startMarkers.contains { line.contains($0) } }
 
   private static func fatalMessage(in line: Substring) -> String? {
     if fatalPrefixes.contains(where: line.hasPrefix) { return String(line) }

@@ -84,41 +84,52 @@ extension Observation {
     else { return finding }
     var finding = finding
     finding.evidence = inspection.evidence
-    guard let fatal = inspection.log.fatalMessage?.lowercased() else {
-      // The remedy for a member that was left out of a restore matters more than how to start it.
-      if !probe.mayRespondLater, probe.member?.isAbsentInitialMember != true,
-        let start = installation?.startCommandIfStopped
-      {
-        finding.commands = [start]
-      }
-      return finding
-    }
+    let fatal = inspection.log.fatalMessage?.lowercased() ?? ""
+    // A member that is new, or was left out of a restore, already has the remedy that fits it.
+    let isJoining = probe.member.map { $0.name.isEmpty || $0.isAbsentInitialMember } == true
     if fatal.contains(MemberLog.removal) {
       finding.remedy = remedyForRemovedMember
+    } else if inspection.lacksData, !isJoining {
+      finding.remedy = """
+        don't start the member without data, because it may form a separate, empty cluster. If you have moved its data \
+        aside, finish the restore or move the data back. Otherwise,
+        """
+      suggestReplacement(of: probe, in: &finding)
     } else if Self.dataFailures.contains(where: fatal.contains),
       !Self.environmentFailures.contains(where: fatal.contains)
     {
-      finding.commands = probe.member.map(replacementCommands) ?? []
-      finding.remedy = "its data appears to be damaged or incomplete, so replace the member"
-      if finding.commands.isEmpty {
-        finding.remedy? += """
-           by running `member replace \(installation?.name ?? "NAME")` on another node. If the other members have no \
-          quorum, see `help recovery`
-          """
-      }
-    } else {
+      finding.remedy = "its data appears to be damaged or incomplete, so"
+      suggestReplacement(of: probe, in: &finding)
+    } else if !fatal.isEmpty {
       finding.remedy = "correct this problem, and keep the member's data directory; see `help incidents`"
+    } else if !probe.mayRespondLater, !isJoining, let start = installation?.startCommandIfStopped {
+      finding.remedy = "the member appears to have been stopped, so start it"
+      finding.commands = [start]
     }
     return finding
+  }
+
+  /// Ends the remedy's last sentence.
+  private func suggestReplacement(of probe: Probe, in finding: inout Finding) {
+    finding.commands = probe.member.map(replacementCommands) ?? []
+    finding.remedy? += " replace the member"
+    guard finding.commands.isEmpty else { return }
+    finding.remedy? += """
+       by running `member replace \(installation?.name ?? "NAME")` on another node. If the other members have no \
+      quorum, see `help recovery`
+      """
   }
 }
 
 extension HostInspection {
-  private static let messageLengthMax = 240
+  private static let excerptEndLength = 120
 
   fileprivate var evidence: [String] {
-    func excerpt(_ text: String) -> String {
-      String(text.prefix(Self.messageLengthMax)).filter { $0.unicodeScalars.allSatisfy(\.isPrintable) }
+    // Go's errors end with their cause.
+    func excerpt(_ message: String) -> String {
+      let text = message.filter { $0.unicodeScalars.allSatisfy(\.isPrintable) }
+      if text.count <= 2 * Self.excerptEndLength { return text }
+      return "\(text.prefix(Self.excerptEndLength)) ... \(text.suffix(Self.excerptEndLength))"
     }
     if let message = log.fatalMessage { return ["it exited with: \(excerpt(message))"] + problems }
     return problems + (log.lastError.map { ["its last error was: \(excerpt($0))"] } ?? [])

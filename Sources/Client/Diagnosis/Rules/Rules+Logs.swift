@@ -93,7 +93,8 @@ private enum HandshakeFailure: CaseIterable {
     case .unknownAuthority: "give that client or peer a certificate from a CA that the member trusts"
     case .serverRejected:
       "check the CA file of that client or peer, and that the certificate lists the host in its endpoint"
-    case .plainText: "give that client or peer an https:// endpoint and the cluster's CA certificate"
+    case .plainText:
+      "give that client or peer an https:// endpoint and the cluster's CA certificate. It may have been etch or etcdctl"
     case .other: "check the certificate and TLS settings of that client or peer"
     }
   }

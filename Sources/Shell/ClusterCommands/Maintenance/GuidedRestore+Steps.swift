@@ -26,8 +26,12 @@ extension GuidedRestore {
       guard isRestored else { return nil }
       steps = generalSteps(hasAlarm: hasAlarm)
     }
-    var lines = notes + ["", "Members of the new cluster:"] + restore.initialMembers.map { "  \($0.text)" }
-    lines += memberNotes + ["", isRestored ? "Remaining steps:" : "Nothing was changed. To restore the cluster:"]
+    var lines =
+      notes(isRestored: isRestored).flatMap { [$0, ""] } + ["Members of the new cluster:"]
+      + restore.initialMembers.map { "  \($0.text)" }
+    let heading =
+      isRestored ? "Remaining steps (skip those that you have done):" : "Nothing was changed. To restore the cluster:"
+    lines += memberNotes + ["", heading]
     for (index, step) in steps.enumerated() {
       lines.append("  \(index + 1).  \(step.text)")
       lines += step.commands.map { "      " + invocation.session.formatted($0) }
@@ -39,19 +43,20 @@ extension GuidedRestore {
   private var revision: Int64 { snapshotRevision + restore.revisionBump }
   private var otherNames: [String] { restore.initialMembers.map(\.name).filter { $0 != restore.name } }
 
-  private var notes: [String] {
+  private func notes(isRestored: Bool) -> [String] {
+    let subject = "the restored data \(isRestored ? "is" : "will be")"
     var notes: [String] = []
     if restore.revisionBump > 0 {
       let clients = hasKubernetesData ? "Kubernetes controllers" : "clients"
       notes.append(
         """
-        the restored data is at revision \(revision), with its history marked as compacted, so that \(clients) reload \
+        \(subject) at revision \(revision), with its history marked as compacted, so that \(clients) reload \
         their caches. If an earlier restore has taken the cluster past that revision, use a larger --bump-revision
         """)
     } else {
       notes.append(
         """
-        the restored data is at revision \(revision). Clients that have watched later revisions can miss changes, so \
+        \(subject) at revision \(revision). Clients that have watched later revisions can miss changes, so \
         restart them, or restore every member with `--bump-revision 1000000000 --mark-compacted`
         """)
     }
@@ -91,15 +96,19 @@ extension GuidedRestore {
     else { return nil }
     let startControlPlane = installation.startControlPlaneCommand
     let stopText =
-      if startControlPlane != nil { "stop the control plane" } else if hasKubernetesData {
+      if startControlPlane != nil { "stop the control plane, and wait until it has exited" } else if hasKubernetesData {
         "stop etcd, after stopping all Kubernetes API servers"
       } else { "stop etcd" }
     var steps = [Step(text: "On every member's machine, \(stopText).", commands: [stop])]
     if !otherNames.isEmpty {
-      steps.append(Step(text: "Copy \(restore.snapshot) to \(otherNames.joined(separator: " and "))."))
+      steps.append(Step(text: "Copy \(restore.snapshot) to every member's machine."))
     }
-    if isRestored { steps.append(stepStartingOwnMember(installation, in: directory, after: moveAside)) }
-    for name in isRestored ? otherNames : [restore.name] + otherNames {
+    // The steps have the same numbers on every machine.
+    for name in restore.initialMembers.map(\.name) {
+      if isRestored, name == restore.name {
+        steps.append(stepStartingOwnMember(installation, in: directory, after: moveAside))
+        continue
+      }
       let restoration = etch(command(restoring: name, into: path(directory, for: name)))
       var other = installation
       other.dataDirectory = path(directory, for: name)
@@ -126,7 +135,9 @@ extension GuidedRestore {
     -> Step
   {
     if isInPlace {
-      return Step(text: "On \(restore.name), start etcd.", commands: [installation.startCommand].compactMap(\.self))
+      return Step(
+        text: "On \(restore.name), which is now restored, start etcd.",
+        commands: [installation.startCommand].compactMap(\.self))
     }
     let member = "\(PosixDisk.withoutLinks(restore.folder))/member"
     var move = SuggestedCommand.asRoot("mkdir -p \(directory)").onSuccess(.asRoot("mv \(member) \(directory)"))

@@ -27,13 +27,17 @@ struct ClusterComparison {
   }
 
   /// What was found instead; nil if the comparison holds.
-  func contradiction(for invocation: Invocation) async throws -> String? {
+  func contradiction(for invocation: Invocation) async throws(EtcdError) -> String? {
     let actual: String
     var reason = ""
-    switch property {
-    case .id: actual = memberText(try await invocation.etcd.memberList(MemberListRequest()).header.clusterID)
-    case .revision: actual = String(try await invocation.etcd.currentRevision())
-    case .health: (actual, reason) = await invocation.session.health(through: invocation.etcd)
+    do throws(EtcdError) {
+      switch property {
+      case .id: actual = memberText(try await invocation.etcd.memberList(MemberListRequest()).header.clusterID)
+      case .revision: actual = String(try await invocation.etcd.currentRevision())
+      case .health: (actual, reason) = await invocation.session.health(through: invocation.etcd)
+      }
+    } catch {
+      throw error.isSilence ? error.explained(remedy: "use `status` to see why the cluster does not respond") : error
     }
     return holds(for: actual) ? nil : "cluster(\(property)) is \(actual)" + (reason.isEmpty ? "" : ": \(reason)")
   }

@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 import ShellCore
-import ShellOutput
 import StoredValues
 
 /// Counts the values that Kubernetes has encrypted, by provider and key, and the Secrets that it has not.
@@ -22,11 +21,11 @@ struct EncryptionTally {
   /// Says nothing about keys that have no bearing on encryption.
   func report(for invocation: Invocation) {
     for (description, count) in counts.sorted(by: { $0.key < $1.key }) {
-      invocation.console.writeErrorLine("\(keyCount(count)) \(description)")
+      invocation.console.writeErrorLine("\(description): \(count)")
     }
     guard plainSecretCount > 0 else { return }
     invocation.console.writeErrorLine(
-      "\(keyCount(plainSecretCount)) with a Secret that is not encrypted; to list them:")
+      "Secrets that are not encrypted: \(plainSecretCount); to list them:")
     let command = invocation.suggestion("grep -l '^kind: Secret$'", keys: [Self.secrets])
     invocation.console.writeErrorLine("  " + invocation.session.formatted(command))
   }

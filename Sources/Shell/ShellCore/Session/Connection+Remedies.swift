@@ -24,7 +24,7 @@ extension Connection {
   }
 
   private func remedyForStoppedMember(at endpoint: String) -> String? {
-    let start = "start etcd on \(hostName) (`status` shows why it has stopped)"
+    let start = "start etcd on \(hostName) once `status` has shown why it stopped"
     if let url = localConfiguration?.otherMemberURLs.first {
       let action = isAtPrompt ? "type `connect \(url)`" : "add `--endpoints \(url)`"
       return "\(start), or \(action) to try another member"

@@ -114,7 +114,8 @@ package struct Guards {
     case .session where session.mode == .oneShot:
       throw ShellError(
         "\(command.name) works only at the prompt and in scripts",
-        remedy: "to run several commands in one session, use `etch -c '\(command.name) …' -c '…'`",
+        remedy: ContextAdvice.remedy(forSingleCommand: command.name)
+          ?? "to run several commands in one session, use `etch -c '\(command.name) …' -c '…'`",
         status: ExitStatus.badFeature)
     default: break
     }

@@ -9,6 +9,14 @@ package enum ContextAdvice {
     return "to save this connection, add `context \(words.joined(separator: " "))` to ~/.etchrc"
   }
 
+  static func remedy(forSingleCommand name: String) -> String? {
+    guard name == "context" || name == "use" else { return nil }
+    return """
+      define contexts with `context` lines in ~/.etchrc, list them with `etch -c use`, and select one with \
+      `etch --context NAME`
+      """
+  }
+
   /// For a verb that was taken for the name of a new context.
   package static func listing(insteadOf name: Word) -> String? {
     ["list", "ls", "show"].contains(name.text) ? "to list the contexts, run `use`" : nil

@@ -45,6 +45,7 @@ package enum HelpTopics {
     ("transaction atomic cas compare condition", ["txn", "put"]),
     ("expect verify ensure", ["assert"]),
     ("encryption encrypted secrets", ["du"]),
+    ("certs certificates", ["health"]),
     ("mutex", ["lock", "locks"]),
     ("switch profile environment contexts config", ["use", "context", "connect"]),
     ("password credentials account", ["login", "user add", "user passwd"]),

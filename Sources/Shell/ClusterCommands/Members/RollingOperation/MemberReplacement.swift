@@ -308,7 +308,7 @@ struct MemberReplacement {
     // The members of a cluster are presumably installed alike.
     let installation = invocation.session.connection.localConfiguration?.installation ?? Installation(.plain)
     let (text, command) = installation.instructionToRejoin(settings.initialCluster, as: new.id)
-    console.writeErrorLine("on \(new.host), \(text)")
+    console.writeErrorLine("while etch waits here, on \(new.host), \(text)")
     if let command { console.writeErrorLine("  " + invocation.session.formatted(command)) }
   }
 
