@@ -17,7 +17,7 @@ package struct Diagnosis: Sendable {
     Rules.storageFailures, Rules.peerSchemes, Rules.peerURLsAtClientPorts, Rules.lastMember, Rules.backups,
     Rules.deletedData, Rules.movedData, Rules.diskSpace, Rules.riskyFlags, Rules.differingFlags, Rules.streamLimits,
     Rules.writeBacklog,
-    Rules.splitOffMember, Rules.emptyKubernetesCluster, Rules.removedLocalMember,
+    Rules.splitOffMember, Rules.emptyKubernetesCluster, Rules.removedLocalMember, Rules.unfinishedRestore,
   ]
   /// Rules that run only after the cluster has been sampled for a while, as `health` does.
   private static let samplingRules: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [

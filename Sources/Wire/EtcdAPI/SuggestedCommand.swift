@@ -42,6 +42,17 @@ public struct SuggestedCommand: Sendable, Hashable {
   /// A line that runs `next` even if this command fails.
   public func followed(by next: SuggestedCommand?) -> SuggestedCommand { joined(by: "; ", to: next) }
 
+  /// A line that runs this one if the test succeeds, and otherwise fails with the message.
+  public func guarded(by test: SuggestedCommand, otherwise message: String) -> SuggestedCommand {
+    func conditional(_ test: String, _ body: String) -> String {
+      "if \(test); then \(body); else echo \(shellQuoted(message.utf8)); false; fi"
+    }
+    var line = self
+    line.text = conditional(test.text, text)
+    line.textWithSudo = conditional(test.withSudo.text, withSudo.text)
+    return line
+  }
+
   private func joined(by separator: String, to next: SuggestedCommand?) -> SuggestedCommand {
     guard let next else { return self }
     var line = self

@@ -113,6 +113,18 @@ struct SpeedRuleTests {
     #expect(scene(sent: 180, synced: 0).with { $0["c"].metrics = nil }.findings == ["member-stalled c"])
   }
 
+  @Test("The disks are not blamed if Raft is stuck on several members and none has anything to sync")
+  func stuckRaft() {
+    var scene = Scene()
+    let fsyncs = histogram(.fsync, [0.001])
+    for name in ["a", "b", "c"] { scene[name].metrics = Scene.page(name, fsyncs + bytes(from: "a", 0, sent: 0)) }
+    for name in ["a", "b", "c"] {
+      scene.grow(name, fsyncs + bytes(from: "a", 5000, sent: 0))
+      scene[name].write = .failure(.timeout)
+    }
+    #expect(scene.findings == ["no-leader"])
+  }
+
   @Test("A leader that hangs is not shown as one beside its successor")
   func hungLeader() {
     var scene = Scene()

@@ -106,23 +106,25 @@ def restore_with_mistakes() -> None:
     is_refused(cp1, check, "cluster(id) is")
     # The data is moved aside under a running member.
     cp1.run(f"mv {DATA}/member {DATA}.early")
-    is_refused(cp1, first.line.split("; ")[1], "still running")
+    is_refused(cp1, f"sudo etch snapshot restore backup.db --member cp1 --data-dir {DATA}", "still running")
     is_refused(cp1, "sudo etch --local health 1s", "were moved")
     follow(steps[:steps.index(restores[0])])
     for node in nodes.values():
         node.wait_for_pod("etcd", lambda status: not status)
     assert not commands(as_ops(cp1, "sudo etch --local status", fails=True))
     # The restore is skipped, so that the first node forms an empty cluster.
-    as_ops(cp1, first.line.split(" && ")[-1])
+    cp1.run("mv /etc/kubernetes/stopped/etcd.yaml /etc/kubernetes/manifests")
     cp1.wait_for_etcd()
     is_refused(cp1, check, "cluster(id) is")
     is_refused(cp1, "sudo etch --local status", "never stored a key")
     cp1.run("mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/stopped")
-    is_refused(cp3, second.line, "not of")
+    is_refused(cp3, second.line, "is not for")
     follow([first, second])
     cp1.wait_for_etcd()
     is_refused(cp1, check, "cluster(health) is degraded")
-    follow([third, *steps[-3:]])
+    follow([third])
+    assert "still stopped" in as_ops(cp1, "sudo etch --local status || true")
+    follow(steps[-3:])
     check_shop()
 
 
@@ -135,6 +137,7 @@ def replace(member: Node, helper: Node) -> None:
         assert line, output
         output += line
     assert f"on {member.address}, " in output, output
+    is_refused(cp2, commands(output)[0], "is not for")
     follow([Action(member, commands(output)[0])])
     output += process.communicate()[0]
     assert process.returncode == 0 and "is a voting member" in output, output
@@ -211,14 +214,16 @@ def encryption_keys() -> None:
 def quiet_health() -> None:
     """Depends on the machine's speed."""
     reports = [json.loads(as_ops(cp1, "sudo etch --local health -w json 2>/dev/null")) for _ in range(20)]
-    noisy = [report["findings"] for report in reports if report["findings"]]
+    # The warning about an old release of etcd is right.
+    noisy = [found for report in reports if (found := [each for each in report["findings"] if each["code"] != "faulty-release"])]
     print(f"{len(noisy)} of {len(reports)} runs had a note", *noisy, sep="\n")
-    assert len(noisy) <= 2
+    assert len(noisy) <= 2 and all(each["severity"] == "note" for found in noisy for each in found)
     assert sorted(each["use"] for each in reports[0]["certificates"]) == ["authority", "client", *["peer"] * 3, *["server"] * 3]
 
 
-SCENARIOS = [quiet_health, deleted_namespace, replay_until_a_time, replace_other_member, replace_first_member,
-             restore_in_place, restore_into_new_directory, restore_with_mistakes, split_off_member, encryption_keys]
+# restore_with_mistakes needs the first node's original flags, which its replacement changes.
+SCENARIOS = [quiet_health, deleted_namespace, replay_until_a_time, replace_other_member, restore_in_place,
+             restore_into_new_directory, restore_with_mistakes, replace_first_member, split_off_member, encryption_keys]
 
 if __name__ == "__main__":
     by_name = {scenario.__name__: scenario for scenario in SCENARIOS}

@@ -45,11 +45,19 @@ extension Installation {
     dataDirectory.map { afterExit("mv -T --backup=t \("\($0)/member") \("\($0).\(suffix)")", in: $0) }
   }
 
+  /// Keeps a line that moves a member's data from running on another machine. Only kubeadm's manifests have a known
+  /// layout to check.
+  package func restrict(_ line: SuggestedCommand, to member: InitialMember) -> SuggestedCommand {
+    guard isKubeadm, let manifests, let url = member.peerURLs.first else { return line }
+    return line.guarded(
+      by: manifests.test(for: "advertise-peer-urls=\(url)"), otherwise: "etcd.yaml here is not for \(member.text)")
+  }
+
   /// What to do on a member's machine so that the member joins its cluster with an empty data directory.
   ///
   /// - Parameter id: the new member's, which makes the name of the old data unique.
   /// - Returns: a sentence without its capital, which refers to the startup settings as "these settings".
-  package func instructionToRejoin(_ initialCluster: String, as id: UInt64) -> (
+  package func instructionToRejoin(_ initialCluster: String, as member: InitialMember, id: UInt64) -> (
     text: String, command: SuggestedCommand?
   ) {
     let moveAside = commandToMoveDataAside(suffix: "before-\(memberText(id))")
@@ -64,7 +72,7 @@ extension Installation {
         #"s|^\( *- \)--initial-cluster=.*|\1--initial-cluster=\#(initialCluster)\n\1--initial-cluster-state=existing|"#)
       return (
         "\(empty), put these settings into the flags in its manifest, and start it",
-        stopCommand?.onSuccess(moveAside).followed(by: edit).onSuccess(startCommand)
+        stopCommand.map { restrict($0.onSuccess(moveAside).followed(by: edit).onSuccess(startCommand), to: member) }
       )
     case .systemd:
       return (
@@ -92,13 +100,16 @@ extension Installation {
 
   /// Nil if the certificates are managed in some unknown way.
   func renewalCommand(for use: Certificate.Use) -> SuggestedCommand? {
-    guard case .staticPod = manager, tlsFiles.contains(where: { $0.hasSuffix("/kubernetes/pki/etcd/ca.crt") }) else {
-      return nil
-    }
+    guard isKubeadm else { return nil }
     let names: [Certificate.Use: String] = [
       .server: "etcd-server", .peer: "etcd-peer", .client: "apiserver-etcd-client",
     ]
     return names[use].map { .asRoot("kubeadm certs renew \($0)") }
+  }
+
+  private var isKubeadm: Bool {
+    guard case .staticPod = manager else { return false }
+    return tlsFiles.contains { $0.hasSuffix("/kubernetes/pki/etcd/ca.crt") }
   }
 
   private var unit: String? {
@@ -139,6 +150,9 @@ private struct Manifests {
   }
 
   func start(_ files: SuggestedCommand) -> SuggestedCommand { .asRoot("mv \(stopped)/\(files) \(running)") }
+
+  /// Succeeds if etcd's manifest contains the text, whether or not the pod is stopped.
+  func test(for text: String) -> SuggestedCommand { .asRoot("grep -qsF \(text) \(running)/\(etcd) \(stopped)/\(etcd)") }
 
   /// Changes etcd's manifest while the pod is stopped.
   func edit(_ scripts: String...) -> SuggestedCommand {

@@ -45,6 +45,8 @@ package struct Installation: Sendable, Equatable {
   package var servesKubernetes = false
   /// True if the manifest of the member's pod is among those of stopped pods.
   package var isPodStopped = false
+  /// The same for the API server, which only a restore stops.
+  package var isControlPlaneStopped = false
 
   package init(_ manager: Manager) { self.manager = manager }
 

@@ -46,3 +46,8 @@ extension EtcdError {
     isDenial || code == .unauthenticated || self.is(.authFailed, .notSupportedForLearner)
   }
 }
+
+extension InitialMember {
+  /// `node-a at http://10.0.0.1:2380`
+  package var text: String { "\(name) at \(peerURLs.joined(separator: ","))" }
+}

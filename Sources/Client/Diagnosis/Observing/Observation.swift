@@ -119,10 +119,21 @@ package struct Observation: Sendable {
   func isConnected(_ member: Member?) -> Bool? {
     let pages = reached.compactMap(\.metrics) + otherMetrics
     guard let member, !pages.isEmpty else { return nil }
+    // etcd can go on counting a peer as active after that peer has exited during its startup.
+    if refusesAllConnections(member) { return false }
     return pages.preferring { $0[.isLeader] == 1 }.contains { page in
       if page.memberID == member.id, page[.hasLeader] == 1 { return true }
       return page.isConnected(to: member.id)
     }
+  }
+
+  /// An open port of another member shows that the refusals don't come from a firewall around the cluster.
+  private func refusesAllConnections(_ member: Member) -> Bool {
+    let peerPorts = ports.filter { $0.use == .peer }
+    let own = probes.filter { $0.member?.id == member.id }
+    return peerPorts.contains { $0.isRefused && member.peerUrls.contains($0.url) }
+      && peerPorts.contains(where: \.isOpen) && !own.isEmpty
+      && own.allSatisfy { $0.failure?.connectionProblem == .refused }
   }
 }
 

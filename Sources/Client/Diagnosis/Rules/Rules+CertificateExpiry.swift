@@ -121,7 +121,7 @@ extension Certificate {
   fileprivate func expiryRemedy(_ observation: Observation) -> String {
     if !isIssuer, let command = observation.installation?.renewalCommand(for: use) {
       let restart = member == nil ? ", and restart its API server" : "; no restart is needed"
-      return "run `\(command.text)` as root on that node\(restart)"
+      return "run `\(command.text)` as root on that node\(restart). `kubeadm certs check-expiration` lists the others"
     }
     // etcd reads its own certificates for each handshake, but its CA bundle only at startup.
     guard member != nil, !isIssuer else { return renewal }

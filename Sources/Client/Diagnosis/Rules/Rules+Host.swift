@@ -45,6 +45,18 @@ extension Rules {
     ]
   }
 
+  static func unfinishedRestore(_ observation: Observation) -> [Finding] {
+    guard observation.installation?.isControlPlaneStopped == true else { return [] }
+    return [
+      Finding(
+        .restored, .note, "the Kubernetes control plane on this node is still stopped",
+        remedy: """
+          finish the restore: every member must be restored and started, and the last step starts the control plane. \
+          To see the steps again, repeat the `snapshot restore` command
+          """)
+    ]
+  }
+
   /// `--local` has fallen back to another member, whose list lacks the host's own.
   static func removedLocalMember(_ observation: Observation) -> [Finding] {
     guard let name = observation.installation?.name, observation.localProbe == nil, !observation.members.isEmpty,
@@ -103,6 +115,10 @@ extension Observation {
     } else if !fatal.isEmpty {
       finding.remedy = "correct this problem, and keep the member's data directory; see `help incidents`"
     } else if !probe.mayRespondLater, !isJoining, let start = installation?.startCommandIfStopped {
+      if installation?.isControlPlaneStopped == true {
+        finding.remedy = "the member was stopped for a restore, so continue with the restore's next step"
+        return finding
+      }
       finding.remedy = "the member appears to have been stopped, so start it"
       finding.commands = [start]
     }

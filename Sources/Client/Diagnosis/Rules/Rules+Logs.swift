@@ -89,7 +89,8 @@ private enum HandshakeFailure: CaseIterable {
 
   var remedy: String {
     switch self {
-    case .expired: "renew the certificate of that client or peer, and restart a client. If it is new, check the clocks"
+    case .expired:
+      "renew the certificate of that client or peer; a client also needs a restart. If it is new, check the clocks"
     case .unknownAuthority: "give that client or peer a certificate from a CA that the member trusts"
     case .serverRejected:
       "check the CA file of that client or peer, and that the certificate lists the host in its endpoint"

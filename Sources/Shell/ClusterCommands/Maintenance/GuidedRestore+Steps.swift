@@ -80,7 +80,7 @@ extension GuidedRestore {
     if members?.hasAssumedNames == true {
       notes.append(
         """
-        The snapshot lacks some names, so those members go by their address until they start. It may also lack later \
+        The snapshot lacks some names, so etch has assumed them until the members start. It may also lack later \
         changes to peer URLs; if one is wrong, use --initial-cluster.
         """)
     }
@@ -104,7 +104,8 @@ extension GuidedRestore {
       steps.append(Step(text: "Copy \(restore.snapshot) to every member's machine."))
     }
     // The steps have the same numbers on every machine.
-    for name in restore.initialMembers.map(\.name) {
+    for member in restore.initialMembers {
+      let name = member.name
       if isRestored, name == restore.name {
         steps.append(stepStartingOwnMember(installation, in: directory, after: moveAside))
         continue
@@ -117,7 +118,7 @@ extension GuidedRestore {
       steps.append(
         Step(
           text: "On \(name), move any old data aside, restore the snapshot, and start etcd.",
-          commands: [line?.onSuccess(installation.startCommand)].compactMap(\.self)))
+          commands: line.map { [installation.restrict($0.onSuccess(installation.startCommand), to: member)] } ?? []))
     }
     if hasAlarm { steps.append(Self.alarmStep) }
     let localCheck = etch("\(invocation.session.connection.localArgument ?? "--local") \(check)")

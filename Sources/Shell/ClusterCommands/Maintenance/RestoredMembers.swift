@@ -77,11 +77,6 @@ struct RestoredMembers {
   }
 }
 
-extension InitialMember {
-  /// `node-a at http://10.0.0.1:2380`
-  var text: String { "\(name) at \(peerURLs.joined(separator: ","))" }
-}
-
 extension [InitialMember] {
   /// The value of `--initial-cluster`.
   var flagValue: String { flatMap { member in member.peerURLs.map { "\(member.name)=\($0)" } }.joined(separator: ",") }

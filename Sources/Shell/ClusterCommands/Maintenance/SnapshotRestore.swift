@@ -152,7 +152,7 @@ private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -
     // A standalone server with the default settings has no peers.
     if oldMembers.allSatisfy({ $0.peerUrls == [defaultURL] }) { return nil }
     if !invocation.isGiven(RestoreFlags.cluster), !invocation.isGiven(RestoreFlags.member) {
-      let names = Set(oldMembers.map(\.name)).subtracting([""]).sorted().joined(separator: ", ")
+      let names = Set(oldMembers.map { $0.name.isEmpty ? $0.host : $0.name }).sorted().joined(separator: ", ")
       return """
         the restored cluster has one member with the peer URL \(defaultURL), which other machines can't reach. etcd \
         keeps this URL regardless of its flags, so correct it with `member update` before you add a member. To keep \

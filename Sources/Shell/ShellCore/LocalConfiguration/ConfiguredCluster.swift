@@ -80,6 +80,7 @@ struct ConfiguredCluster {
         continue
       }
       clusters[index].installation?.servesKubernetes = true
+      clusters[index].installation?.isControlPlaneStopped = apiServer.location.runningPath != nil
       clusters[index].overrides = apiServer.overrides
       if clusters[index].clientKeyPairs.isEmpty {
         clusters[index].clientKeyPairs = apiServer.clientKeyPairs

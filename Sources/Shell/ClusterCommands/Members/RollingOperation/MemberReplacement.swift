@@ -307,8 +307,9 @@ struct MemberReplacement {
     console.flush()
     // The members of a cluster are presumably installed alike.
     let installation = invocation.session.connection.localConfiguration?.installation ?? Installation(.plain)
-    let (text, command) = installation.instructionToRejoin(settings.initialCluster, as: new.id)
-    console.writeErrorLine("while etch waits here, on \(new.host), \(text)")
+    let (text, command) = installation.instructionToRejoin(
+      settings.initialCluster, as: InitialMember(name: name, peerURLs: new.peerUrls), id: new.id)
+    console.writeErrorLine("to do that on \(new.host), \(text)")
     if let command { console.writeErrorLine("  " + invocation.session.formatted(command)) }
   }
 
