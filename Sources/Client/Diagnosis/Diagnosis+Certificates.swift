@@ -24,8 +24,9 @@ extension Diagnosis {
     Dictionary(grouping: sortedCertificates, by: \.expiryDate).sorted { $0.key < $1.key }.map { day, certificates in
       let ofMembers = [Certificate.Use.server, .peer].compactMap { use -> String? in
         let names = certificates.filter { $0.use == use && !$0.isIssuer }.compactMap(\.member).sorted()
-        return names.isEmpty
-          ? nil : "the \(use) \(names.count == 1 ? "certificate" : "certificates") of \(proseList(names))"
+        if names.isEmpty { return nil }
+        let noun = names.count == 1 ? "certificate" : "certificates"
+        return "the \(use) \(noun) of \(proseList(names))"
       }
       let others = certificates.filter { $0.member == nil || $0.isIssuer }.map(\.title)
       return "  \(day)  \((ofMembers + others).joined(separator: "; "))"

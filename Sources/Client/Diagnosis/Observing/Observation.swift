@@ -119,7 +119,7 @@ package struct Observation: Sendable {
   func isConnected(_ member: Member?) -> Bool? {
     let pages = reached.compactMap(\.metrics) + otherMetrics
     guard let member, !pages.isEmpty else { return nil }
-    // etcd can go on counting a peer as active after that peer has exited during its startup.
+    // etcd may still report a peer as active after that peer has exited during its startup.
     if refusesAllConnections(member) { return false }
     return pages.preferring { $0[.isLeader] == 1 }.contains { page in
       if page.memberID == member.id, page[.hasLeader] == 1 { return true }

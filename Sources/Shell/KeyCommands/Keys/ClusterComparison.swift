@@ -39,7 +39,9 @@ struct ClusterComparison {
     } catch {
       throw error.isSilence ? error.explained(remedy: "use `status` to see why the cluster does not respond") : error
     }
-    return holds(for: actual) ? nil : "cluster(\(property)) is \(actual)" + (reason.isEmpty ? "" : ": \(reason)")
+    if holds(for: actual) { return nil }
+    let fact = "cluster(\(property)) is \(actual)"
+    return reason.isEmpty ? fact : "\(fact): \(reason)"
   }
 
   private func holds(for actual: String) -> Bool {
