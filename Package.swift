@@ -312,7 +312,7 @@ let package = Package(
           "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Launch/IsolationStories.txt",
           "Launch/LaunchStories.txt", "Scripts/ChildProgramStories.txt",
           "Released.txt",
-          "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt",
+          "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt", "Table/Modes.txt",
         ])
     ),
   ].flatMap { $0 },

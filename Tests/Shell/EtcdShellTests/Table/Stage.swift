@@ -43,6 +43,7 @@ final class Stage: Sendable {
   let node: any Etcd
   let session: Session
   private let witness: Witness
+  private let interpreter: PromptInterpreter
 
   /// - Parameter command: decides between a single node and a cluster.
   convenience init(for command: Command, mode: Session.Mode = .script) async throws {
@@ -56,7 +57,8 @@ final class Stage: Sendable {
 
   /// - Parameter whenCalled: runs before each call to the node.
   init(
-    on node: any Etcd, lab: (any Lab)? = nil, mode: Session.Mode = .script,
+    on node: any Etcd, lab: (any Lab)? = nil, mode: Session.Mode = .script, program: ProgramName = .etch,
+    isTerminal: Bool = false,
     whenCalled: @escaping @Sendable () -> Void = {}
   ) throws {
     self.node = node
@@ -64,28 +66,47 @@ final class Stage: Sendable {
     var used = Session.Node(etcd: witness, name: "memory", isEmbedded: true)
     (used.isInMemory, used.lab) = (true, lab)
     session = Session(
-      node: used, console: Console(sink: witness, isTerminal: false),
-      input: mode == .prompt ? AgreeingPerson() : CapturedSession.NoInput(), mode: mode, table: .standard,
-      program: .etch,
+      node: used, console: Console(sink: witness, isTerminal: isTerminal, passesControls: program != .etch),
+      input: mode == .prompt ? AgreeingPerson(screen: witness) : CapturedSession.NoInput(), mode: mode,
+      table: program == .etch ? .standard : .etcdctl, program: program,
       localNodes: .forTests, connection: Connection()
     ) { _ in throw CancellationError() }
+    interpreter = PromptInterpreter(session: session, environment: [:])
     try folder.write("put /app/port 8080\n", to: "setup.etch")
   }
 
-  /// Runs lines as a script or types them at the prompt, with the names of files moved into the folder.
+  /// Runs lines in the way of the session's mode, with the names of files moved into the folder.
   @discardableResult
   func run(_ lines: String) async -> Outcome {
-    guard session.mode == .prompt else {
-      let reader = ScriptReader(name: "script", text: Array((placed(lines) + "\n").utf8))
-      return outcome(await Script(in: session).run([reader], showing: session.show))
+    if session.mode == .prompt { return outcome(await type(placed(lines))) }
+    if session.mode == .oneShot, let arguments = Self.arguments(in: placed(lines)) {
+      return outcome(await session.runSingleCommand(arguments, showing: session.show))
     }
+    let reader = ScriptReader(name: "script", text: Array((placed(lines) + "\n").utf8))
+    return outcome(await Script(in: session).run([reader], showing: session.show))
+  }
+
+  private func type(_ lines: String) async -> Int32 {
     do {
-      for statement in try Tokenizer.statements(in: placed(lines)) { try await session.run(statement) }
-      return outcome(0)
+      for statement in try Tokenizer.statements(in: lines, rule: session.systemLineRule) {
+        try await interpreter.runWithoutEditor(statement)
+      }
+      return 0
+    } catch let failure as ExitAfterReport {
+      return failure.status
+    } catch let request as ExitRequest {
+      return request.status ?? 0
     } catch {
-      session.console.writeErrorLine(ShellError(any: error).message)
-      return outcome(ShellError(any: error).status)
+      return session.report(error)
     }
+  }
+
+  /// The words that a system shell would pass; nil if the lines need a script.
+  private static func arguments(in lines: String) -> [Word]? {
+    guard !lines.contains("\n"), let statement = try? Tokenizer.firstStatement(in: lines), statement.tail == nil,
+      !statement.isBackground
+    else { return nil }
+    return statement.words.map { Word($0.bytes, endsBare: false) }
   }
 
   /// Runs a command's examples, each of its own in the form that `change` gives it, and ends the session.
@@ -190,8 +211,13 @@ private final class Witness: EtcdWrapper, Console.Sink {
 }
 
 private struct AgreeingPerson: LineInput {
+  let screen: Witness
+
   var isTyped: Bool { true }
   var lineNumber: Int { 1 }
-  func nextLine(prompt: String) async throws -> [UInt8]? { Array("y".utf8) }
+  func nextLine(prompt: String) async throws -> [UInt8]? {
+    screen.write(Array("\(prompt)y\n".utf8), toErrors: true)
+    return Array("y".utf8)
+  }
   func remainingBytes() async throws -> [UInt8]? { nil }
 }
