@@ -143,7 +143,7 @@ let package = Package(
       .target(
         name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "Platform"]),
       .target(
-        name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents"],
+        name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
       .target(
         name: "ShellOutput",
@@ -153,39 +153,70 @@ let package = Package(
         ]),
       .target(
         name: "ShellTerminal",
-        dependencies: ["Platform", "EtcdAPI", "LineEditing", "ShellLanguage", "ShellOutput"]),
+        dependencies: ["Platform", "EtcdAPI", "LineEditing", "ShellLanguage", "ShellOutput", "Essentials"]),
+      .target(name: "ShellInput", dependencies: ["Platform", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal"]),
+      .target(
+        name: "ShellFlags",
+        dependencies: [
+          "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
+        ]),
+      .target(
+        name: "Connections",
+        dependencies: [
+          "Platform", "Essentials", "GoText", "Documents", "DiskIO", "EtcdAPI", "TransportSecurity", "Keyspace",
+          "EtcdClient", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags",
+        ]),
+      .target(
+        name: "KeyFileFormats",
+        dependencies: [
+          "Platform", "Essentials", "GoText", "JSONSyntax", "Documents", "DiskIO", "EtcdAPI", "Keyspace",
+          "ShellLanguage", "ShellOutput", "ShellInput", "ShellFlags",
+        ]),
       .target(
         name: "ShellCore",
         dependencies: [
-          "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing",
-          "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "Documents", "TransportSecurity",
-          "StoredValues",
+          "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis",
+          "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections",
         ]),
       .target(
         name: "KeyCommands",
         dependencies: [
           "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
-          "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues",
+          "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues", "ShellInput", "ShellFlags",
+          "KeyFileFormats",
         ]),
       .target(
         name: "ClusterCommands",
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "AccessControl", "Keyspace",
           "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore",
-          crypto,
+          "ShellInput", "ShellFlags", "Connections", crypto,
         ]),
       .target(
         name: "Browse",
         dependencies: [
           "Essentials", "GoText", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "ShellCore", "ShellFlags",
+        ]),
+      .target(
+        name: "ShellHelp",
+        dependencies: [
+          "Platform", "Roff", "EtcdAPI", "ManualPages", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellFlags",
           "ShellCore",
+        ]),
+      .target(
+        name: "ShellPrompt",
+        dependencies: [
+          "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing",
+          "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections",
+          "ShellCore", "KeyCommands", "ShellHelp",
         ]),
       .target(
         name: "EtcdShell",
         dependencies: [
-          "Platform", "Essentials", "GoText", "Roff", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ManualPages",
-          "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse",
-          "Diagnosis", "EtcdClient", "StoredValues", protobuf,
+          "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage",
+          "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse", "EtcdClient",
+          "ShellInput", "ShellFlags", "Connections", "ShellHelp", "ShellPrompt", protobuf,
         ])
     ),
     [
@@ -193,7 +224,7 @@ let package = Package(
         name: "etch",
         dependencies: [
           "Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices",
-          "EtcdServer", "EtcdAPI", "DiskIO",
+          "EtcdServer", "EtcdAPI", "DiskIO", "ShellFlags",
         ],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
         linkerSettings: [
@@ -213,7 +244,7 @@ let package = Package(
         name: "InteropTests",
         dependencies: [
           "etch", "EtcdShell", "ShellCore", "Keyspace", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity",
-          "GRPCWire", "TestSupport", nioCore, nioPosix, nioSSL, x509, protobuf,
+          "GRPCWire", "TestSupport", "Connections", "ShellPrompt", nioCore, nioPosix, nioSSL, x509, protobuf,
         ],
         exclude: [
           "Kubernetes/objects.yaml",
@@ -306,10 +337,12 @@ let package = Package(
         dependencies: [
           "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
           "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
-          "LineEditing", "GoText", "Documents", "Platform", "TestSupport", protobuf,
+          "LineEditing", "GoText", "Documents", "Platform", "TestSupport", "ShellInput", "ShellFlags", "Connections",
+          "KeyFileFormats", "ShellHelp", "ShellPrompt", protobuf,
         ],
         exclude: [
-          "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Launch/IsolationStories.txt",
+          "BadInput.txt", "ClusterStories.txt", "ShellPrompt/Highlights.txt", "ShellPrompt/Hints.txt",
+          "Launch/IsolationStories.txt",
           "Launch/LaunchStories.txt", "Scripts/ChildProgramStories.txt",
           "Released.txt",
           "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt", "Table/Modes.txt",

@@ -19,16 +19,16 @@ struct EmbeddedBoot {
       return node
     } catch let error as EtcdError where error.code == .failedPrecondition {
       if case .copy = start { throw error }
-      throw start.folder.map(error.explainingUse) ?? error
+      throw start.directory.map(error.explainingUse) ?? error
     }
   }
 
   private func boot(_ start: LocalNodes.Start) async throws -> LocalNodes.Node {
     switch start {
     case .cluster(let count, let folder): return try await cluster(of: count, in: folder)
-    case .folder(let folder) where try EmbeddedCluster.isCluster(at: folder):
+    case .directory(let folder) where try EmbeddedCluster.isCluster(at: folder):
       return try await cluster(of: nil, in: folder)
-    case .folder(let folder):
+    case .directory(let folder):
       try Self.checkDepth(of: folder)
       return try await single(in: folder)
     case .empty: return try await single(in: nil)

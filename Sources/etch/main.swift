@@ -2,6 +2,7 @@ import EtcdShell
 import Platform
 import ServerProcess
 import ShellCore
+import ShellFlags
 
 // Bytes, because a key or value on the command line need not be text.
 let arguments = (0..<Int(CommandLine.argc)).map { index in

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellPrompt
 
 @Suite(.needsEtcd35, .timeLimit(.minutes(2))) struct GRPCProxyTests {
   @Test("Through etcd's gRPC proxy, Tab sees new keys, a watch sends no progress request, and health is unknown")

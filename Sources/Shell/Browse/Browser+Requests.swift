@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
-import ShellCore
+import ShellFlags
 
 extension Browser {
   enum Request: Sendable, Hashable {

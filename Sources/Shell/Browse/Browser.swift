@@ -2,6 +2,7 @@ import Essentials
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellTerminal
 

@@ -4,6 +4,7 @@ import Keyspace
 import TestSupport
 import Testing
 
+@testable import Connections
 @testable import ShellCore
 
 @Suite("The files that --local reads", .timeLimit(.minutes(5)))

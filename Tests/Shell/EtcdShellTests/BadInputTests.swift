@@ -4,6 +4,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellInput
 
 @Suite("Bad input", .timeLimit(.minutes(5)))
 struct BadInputTests {

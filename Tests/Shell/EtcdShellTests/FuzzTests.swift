@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellPrompt
 @testable import ShellCore
 @testable import ShellLanguage
 

@@ -3,6 +3,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellInput
 
 /// Input of ten times the size takes about ten times as long.
 @Suite(.timeLimit(.minutes(1))) struct GrowthTests {

@@ -8,6 +8,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellInput
 @testable import ShellLanguage
 
 /// Runs the shell against what etcd 3.7 does differently, without that release.

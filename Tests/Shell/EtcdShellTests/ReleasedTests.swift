@@ -3,7 +3,9 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellHelp
 @testable import ShellCore
+@testable import ShellFlags
 
 /// Scripts depend on the released commands, flags and variables, so they must keep working.
 @Suite struct ReleasedTests {
@@ -11,7 +13,7 @@ import Testing
   func commandLines() throws {
     var lines = Self.lines(of: GlobalFlags.program + GlobalFlags.all, after: "etch")
     lines += Self.lines(of: .standard, "etch")
-    lines += EtcdctlHelp.names.filter { CommandTable.etcdctl[$0] != nil }.map { "etcdctl \($0)" }
+    lines += EtcdctlCommands.names.filter { CommandTable.etcdctl[$0] != nil }.map { "etcdctl \($0)" }
     lines += Self.lines(of: .etcdutl, "etcdutl")
     lines += Self.lines(of: .etcdctlV2, "ETCDCTL_API=2 etcdctl")
     lines += CompletionScript.allCases.map { "etch completions \($0.rawValue)" }

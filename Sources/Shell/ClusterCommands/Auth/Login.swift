@@ -1,5 +1,7 @@
+import Connections
 import EtcdAPI
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 extension Command {

@@ -2,6 +2,7 @@ import Diagnosis
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellOutput
 
 enum MetricsURLs {

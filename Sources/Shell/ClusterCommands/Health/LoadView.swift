@@ -2,7 +2,6 @@ import Diagnosis
 import EtcdAPI
 import GoText
 import LineEditing
-import ShellCore
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

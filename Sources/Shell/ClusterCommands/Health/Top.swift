@@ -3,6 +3,7 @@ import EtcdAPI
 import GoText
 import LineEditing
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

@@ -1,6 +1,7 @@
 import DiskIO
 import Platform
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 /// The lock that etcd holds on its backend file while it runs.

@@ -3,6 +3,7 @@ import EtcdAPI
 import EtcdClient
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

@@ -1,14 +1,15 @@
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 extension Command {
-  private static let folder = Flag.file("data-dir", "the data directory of a stopped member")
+  private static let directory = Flag.file("data-dir", "the data directory of a stopped member")
   private static let walDirectory = Flag.file(
     "wal-dir", "the WAL directory, if it is outside the data directory")
 
   package static let checkV2Store = Command(
     "check v2store", group: .maintenance, summary: "Checks a data directory for keys in the legacy v2 store",
-    flags: [folder, walDirectory],
+    flags: [directory, walDirectory],
     details: """
       etcd 3.6 does not start if its data directory contains v2 keys. Before you upgrade a member from 3.5, stop it
       and run this check on its data directory. The exit status is 1 if any v2 keys are found.
@@ -16,12 +17,12 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "check v2store --data-dir restored.etcd",
-    ], place: .offline, checkForm: { try $0.require(folder) }
+    ], place: .offline, checkForm: { try $0.require(directory) }
   ) { invocation in
-    try invocation.require(folder)
-    let folder = invocation[folder]
+    try invocation.require(directory)
+    let directory = invocation[directory]
     let content = try invocation.session.localNodes.v2Content(
-      folder, invocation.given(walDirectory) ?? "\(folder)/member/wal")
+      directory, invocation.given(walDirectory) ?? "\(directory)/member/wal")
     let message =
       switch (content.contains(.snapshot), content.contains(.log)) {
       case (true, true): "detected custom v2 content in both v2store and WAL records"

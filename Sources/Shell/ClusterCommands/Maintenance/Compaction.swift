@@ -1,5 +1,6 @@
 import EtcdAPI
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 

@@ -1,8 +1,9 @@
-import DiskIO
 import Diagnosis
+import DiskIO
 import EtcdAPI
 import GoText
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 
@@ -40,20 +41,20 @@ extension Command {
   ) { invocation in
     try checkDefragmentationFlags(invocation)
     if invocation.session.conventions.needsDataDirectory { try invocation.require(offlineDirectory) }
-    let folder = invocation[offlineDirectory]
-    if !folder.isEmpty {
+    let directory = invocation[offlineDirectory]
+    if !directory.isEmpty {
       if invocation.session.conventions.pointsToEtcdutl {
         invocation.console.writeErrorLine(
           "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.\n")
       }
       do {
-        let backend = try await OfflineBackend(folder: folder, until: invocation.lockDeadline)
+        let backend = try await OfflineBackend(directory: directory, until: invocation.lockDeadline)
         let (before, after) = try await invocation.accountingForSignals { try backend.rewrite() }
-        invocation.reportRow(["folder": .text(folder), "size_before": .count(before), "size": .count(after)]) {}
+        invocation.reportRow(["folder": .text(directory), "size_before": .count(before), "size": .count(after)]) {}
         return invocation.console.writeErrorLine(
-          "finished defragmenting directory \(folder) from \(sizeText(Int64(before))) to \(sizeText(Int64(after)))")
+          "finished defragmenting directory \(directory) from \(sizeText(Int64(before))) to \(sizeText(Int64(after)))")
       } catch {
-        var failure = ShellError(ofFile: error).rewording { "Failed to defragment etcd data[\(folder)] (\($0))" }
+        var failure = ShellError(ofFile: error).rewording { "Failed to defragment etcd data[\(directory)] (\($0))" }
         if case .locked = (error as? DiskError)?.reason {
           failure.remedy = "stop the member first, or omit --data-dir to defragment it while it is running"
         }

@@ -2,7 +2,7 @@ import Diagnosis
 import DiskIO
 import EtcdAPI
 import Platform
-import ShellCore
+import ShellInput
 
 // The procedure that a guided restore prints.
 extension GuidedRestore {
@@ -142,7 +142,7 @@ extension GuidedRestore {
     }
     let member = "\(PosixDisk.withoutLinks(restore.folder))/member"
     var move = SuggestedCommand.asRoot("mkdir -p \(directory)").onSuccess(.asRoot("mv \(member) \(directory)"))
-    if !Self.belongsToRoot(directory), PeekedFile.isFolder(directory) {
+    if !Self.belongsToRoot(directory), PeekedFile.isDirectory(directory) {
       move = move.onSuccess(.asRoot("chown -R --reference \(directory) \("\(directory)/member")"))
     }
     return Step(

@@ -3,6 +3,7 @@ import Diagnosis
 import DiskIO
 import EtcdAPI
 import ShellCore
+import ShellInput
 import ShellLanguage
 
 /// `snapshot restore --member`, which takes from the snapshot whatever the flags leave open.
@@ -51,7 +52,7 @@ struct GuidedRestore {
   var isInPlace: Bool { installation?.hasDataDirectory(restore.folder) == true }
 
   /// True if the steps have to begin with stopping this member and moving its data aside.
-  var isBlockedByOldData: Bool { isInPlace && PeekedFile.isFolder("\(restore.folder)/member") }
+  var isBlockedByOldData: Bool { isInPlace && PeekedFile.isDirectory("\(restore.folder)/member") }
 
   /// Issues the warnings that belong before the restore.
   func warn() throws(ShellError) {

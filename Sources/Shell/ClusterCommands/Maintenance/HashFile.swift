@@ -1,4 +1,5 @@
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 

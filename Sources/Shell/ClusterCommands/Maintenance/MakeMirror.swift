@@ -1,6 +1,8 @@
+import Connections
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 

@@ -1,10 +1,11 @@
 import EtcdAPI
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let folder = Flag.file("data-dir", "the data directory of a stopped member")
+  private static let directory = Flag.file("data-dir", "the data directory of a stopped member")
   private static let targetVersion = Flag.text(
     "target-version", "the etcd version to migrate to, such as 3.6; must be 3.5 or later")
   private static let isForced = Flag.bool(
@@ -12,7 +13,7 @@ extension Command {
 
   package static let migrate = Command(
     "migrate", group: .maintenance, summary: "Migrates a data directory to another etcd version",
-    flags: [folder, targetVersion, isForced, GlobalFlags.lockTimeout],
+    flags: [directory, targetVersion, isForced, GlobalFlags.lockTimeout],
     details: """
       etcd 3.6 and later record a storage version in the database. This command sets the storage version in a stopped
       member's data directory, or removes it if the target is 3.5. Nothing else is changed. To downgrade a running
@@ -26,21 +27,23 @@ extension Command {
     let target = try migrationTarget(of: invocation)
     let typed = invocation[targetVersion]
     do {
-      let backend = try await OfflineBackend(folder: invocation[folder], until: invocation.lockDeadline)
+      let backend = try await OfflineBackend(directory: invocation[directory], until: invocation.lockDeadline)
       let migration = StorageMigration(meta: try backend.meta())
       let meta = try migration.meta(of: target, isForced: invocation[isForced])
       if let meta { _ = try await invocation.accountingForSignals { try backend.rewrite(newMeta: meta) } }
-      invocation.report(["folder": .text(invocation[folder]), "version": .text(typed), "changed": .flag(meta != nil)]) {
+      invocation.report([
+        "folder": .text(invocation[directory]), "version": .text(typed), "changed": .flag(meta != nil),
+      ]) {
       }
       invocation.console.writeErrorLine(
-        "\(invocation[folder]) \(meta == nil ? "already has" : "now has") the storage format of etcd \(typed)")
+        "\(invocation[directory]) \(meta == nil ? "already has" : "now has") the storage format of etcd \(typed)")
     } catch {
       throw ShellError(ofFile: error)
     }
   }
 
   private static func migrationTarget(of invocation: Invocation) throws(ShellError) -> MinorVersion {
-    try invocation.require(folder)
+    try invocation.require(directory)
     try invocation.require(targetVersion)
     let typed = invocation[targetVersion]
     guard let target = MinorVersion(typed), typed.filter({ $0 == "." }).count == 1 else {

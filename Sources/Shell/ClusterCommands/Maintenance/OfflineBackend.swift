@@ -10,9 +10,9 @@ final class OfflineBackend: Sendable {
   private let fileLock: BackendLock
 
   /// - Parameter deadline: when to stop waiting for a running etcd; nil for never.
-  init(folder: String, until deadline: ContinuousClock.Instant?) async throws {
-    path = "\(folder)/member/snap/db"
-    let lockPath = "\(folder)/member/lock"
+  init(directory: String, until deadline: ContinuousClock.Instant?) async throws {
+    path = "\(directory)/member/snap/db"
+    let lockPath = "\(directory)/member/lock"
     directoryLock = try disk.exists(lockPath) ? disk.open(lockPath, .update) : nil
     fileLock = try await BackendLock(path, until: deadline)
     try directoryLock?.lock()

@@ -4,7 +4,7 @@ import DiskIO
 import Essentials
 import EtcdAPI
 import GoText
-import ShellCore
+import ShellInput
 import ShellLanguage
 import ShellOutput
 

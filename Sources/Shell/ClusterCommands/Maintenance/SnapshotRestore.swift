@@ -3,6 +3,8 @@ import DiskIO
 import EtcdAPI
 import Platform
 import ShellCore
+import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellOutput
 
@@ -114,7 +116,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
 /// The restore itself finds a member by the locks on its files, but those may have been moved aside.
 private func checkNoMemberUses(_ folder: String, _ installation: Installation?) throws(ShellError) {
   let isConfigured = installation?.hasDataDirectory(folder) == true
-  guard !PeekedFile.isFolder("\(folder)/member"),
+  guard !PeekedFile.isDirectory("\(folder)/member"),
     ProcessDirectory.hasMember(using: PosixDisk.withoutLinks(folder), named: isConfigured ? installation?.name : nil)
   else { return }
   throw ShellError(

@@ -2,6 +2,7 @@ import Diagnosis
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 /// `member remove`. Checks that quorum is kept, and sends the request to a member other than the one being removed.

@@ -2,6 +2,7 @@ import Essentials
 import EtcdAPI
 import GoText
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 

@@ -41,5 +41,5 @@ extension CommandTable {
 
   /// The same commands under the name `etcdctl`. Help lists only etcdctl's own.
   static let etcdctl = CommandTable(
-    standard.commands, for: .etcdctl, listing: EtcdctlHelp.names.union(EtcdctlHelp.laterNames))
+    standard.commands, for: .etcdctl, listing: EtcdctlCommands.names.union(EtcdctlCommands.laterNames))
 }

@@ -3,6 +3,7 @@ import Essentials
 import EtcdAPI
 import KeyCommands
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 

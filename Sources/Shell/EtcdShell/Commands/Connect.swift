@@ -1,7 +1,9 @@
+import Connections
 import EtcdAPI
 import EtcdClient
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 extension Command {

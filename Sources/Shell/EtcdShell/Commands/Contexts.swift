@@ -1,4 +1,6 @@
+import Connections
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 

@@ -1,5 +1,6 @@
 import Essentials
 import ShellCore
+import ShellFlags
 import ShellOutput
 
 extension Command {

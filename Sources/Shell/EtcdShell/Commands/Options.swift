@@ -1,4 +1,6 @@
+import ShellHelp
 import ShellCore
+import ShellFlags
 
 extension Command {
   static let options = Command(

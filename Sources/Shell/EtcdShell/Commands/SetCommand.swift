@@ -1,3 +1,4 @@
+import ShellHelp
 import ShellCore
 import ShellLanguage
 import ShellOutput

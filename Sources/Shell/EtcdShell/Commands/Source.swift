@@ -1,5 +1,7 @@
 import Platform
 import ShellCore
+import ShellFlags
+import ShellInput
 import ShellLanguage
 
 extension Command {

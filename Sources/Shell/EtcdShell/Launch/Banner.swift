@@ -22,16 +22,16 @@ enum Banner {
         To keep your data, start etch with --data-dir DIR.
         \(connectAdvice(launch))
         """
-      case .durable(let folder): "an embedded node; its data is kept in \(folder)"
+      case .durable(let directory): "an embedded node; its data is kept in \(directory)"
       case .copy(_, nil):
         """
         a \(node.name) in memory: \(await contents(of: node.etcd)).
         The original is not changed. The copy is lost at exit unless you use --data-dir.
         """
-      case .copy(let snapshot, let folder?):
+      case .copy(let snapshot, let directory?):
         """
         an embedded node restored from \(snapshot): \(await contents(of: node.etcd)).
-        Its data is kept in \(folder)
+        Its data is kept in \(directory)
         """
       case .remote, .cluster: node.name
       }
@@ -52,7 +52,8 @@ enum Banner {
     let nodes = "a cluster of \(count) \(count == 1 ? "node" : "nodes") in this process"
     let more = "Type help @lab to list the faults you can inject."
     switch launch.node {
-    case .cluster(_, let folder?), .durable(let folder): return "\(nodes); its data is kept in \(folder)\n\(more)"
+    case .cluster(_, let directory?), .durable(let directory):
+      return "\(nodes); its data is kept in \(directory)\n\(more)"
     default:
       return "\(nodes), whose data is lost at exit\nUse --data-dir DIR to keep it. \(more)"
     }

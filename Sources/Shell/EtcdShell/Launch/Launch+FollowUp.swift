@@ -1,5 +1,7 @@
+import Connections
 import Platform
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 // The parts of the command line that keep etch running after its script: `-- PROGRAM` and `--stay`.

@@ -1,5 +1,7 @@
+import Connections
 import Platform
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 // The parts of the command line that concern scripts.
@@ -64,9 +66,9 @@ extension Launch {
       throw .badArguments(
         "--atomic and --keep-going cannot be combined", cause: "an atomic script writes nothing if any command fails")
     }
-    if settings.writes.isDryRun, case .copy(_, let folder?) = node {
+    if settings.writes.isDryRun, case .copy(_, let directory?) = node {
       throw .badArguments(
-        "cannot restore a snapshot to \(folder) during a dry run",
+        "cannot restore a snapshot to \(directory) during a dry run",
         remedy: "omit --data-dir to load the snapshot into memory")
     }
     if case .prompt = mode, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {

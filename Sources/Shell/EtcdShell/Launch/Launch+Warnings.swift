@@ -1,4 +1,6 @@
+import Connections
 import ShellCore
+import ShellFlags
 
 // The ways in which a command line can select something other than the user meant.
 extension Launch {
@@ -19,7 +21,7 @@ extension Launch {
         remedy: "omit --\(flag.name), or select a cluster with --endpoints")
     }
     // A script or a prompt can still save its changes.
-    guard case .copy(_, folder: nil) = node, command?.allEffects.writes == true else { return nil }
+    guard case .copy(_, directory: nil) = node, command?.allEffects.writes == true else { return nil }
     return Warning(
       "changes to this temporary copy are discarded, and no cluster is changed",
       remedy: "to keep the changes, add `--data-dir NEW-DIRECTORY`")

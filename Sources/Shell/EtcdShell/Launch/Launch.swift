@@ -1,4 +1,6 @@
+import Connections
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 /// The parsed command line: where the commands come from, and which node runs them.
@@ -14,11 +16,11 @@ struct Launch: Sendable {
 
   enum Node: Sendable, Equatable {
     case memory
-    case durable(folder: String)
+    case durable(directory: String)
     /// Starts with a copy of a snapshot, in memory or in a new directory.
-    case copy(snapshot: String, folder: String?)
+    case copy(snapshot: String, directory: String?)
     /// Several nodes in this process, in memory or each in its own directory below this one.
-    case cluster(nodeCount: Int, folder: String?)
+    case cluster(nodeCount: Int, directory: String?)
     case remote
   }
 
@@ -233,8 +235,8 @@ struct Launch: Sendable {
         "--\(one.name) and --\(other.name) cannot be combined",
         cause: "--\(one.name) starts an embedded node, but --\(other.name) connects to an existing cluster")
     }
-    let folder = flags.given(GlobalFlags.dataDirectory)
-    if folder?.isEmpty == true { throw .badArguments("--data-dir requires a path, but its value is empty") }
+    let directory = flags.given(GlobalFlags.dataDirectory)
+    if directory?.isEmpty == true { throw .badArguments("--data-dir requires a path, but its value is empty") }
     replay = try ReplayOptions(flags)
     salvages = flags[GlobalFlags.salvage]
     if salvages, !flags.isGiven(GlobalFlags.snapshot) {
@@ -252,7 +254,7 @@ struct Launch: Sendable {
         throw .badArguments(
           "--\(copy.name) and --nodes cannot be combined", cause: "--\(copy.name) always starts a single node")
       }
-      node = .cluster(nodeCount: Int(count), folder: folder)
+      node = .cluster(nodeCount: Int(count), directory: directory)
       return
     }
     if let snapshot = flags.given(GlobalFlags.snapshot) ?? replay?.directory {
@@ -261,11 +263,11 @@ struct Launch: Sendable {
           "cannot read both the snapshot and the commands from standard input",
           remedy: "pass a command as an argument, or use -c or -f")
       }
-      node = .copy(snapshot: snapshot, folder: folder)
+      node = .copy(snapshot: snapshot, directory: directory)
       return
     }
-    if let folder {
-      node = .durable(folder: folder)
+    if let directory {
+      node = .durable(directory: directory)
       return
     }
     if !listenURLs.isEmpty { return }
@@ -364,13 +366,13 @@ struct Launch: Sendable {
       return connection.arguments()
     case .memory:
       return flag(GlobalFlags.nodeCount.flag, "1")
-    case .durable(let folder), .copy(_, let folder?):
-      return flag(GlobalFlags.dataDirectory.flag, folder)
+    case .durable(let directory), .copy(_, let directory?):
+      return flag(GlobalFlags.dataDirectory.flag, directory)
     case .copy(let snapshot, nil):
       if let replay { return flag(GlobalFlags.snapshot.flag, replay.hasBackup ? snapshot : nil) + replay.arguments }
       return flag(GlobalFlags.snapshot.flag, snapshot) + (salvages ? ["--\(GlobalFlags.salvage.flag.name)"] : [])
-    case .cluster(let nodeCount, let folder):
-      return flag(GlobalFlags.nodeCount.flag, String(nodeCount)) + flag(GlobalFlags.dataDirectory.flag, folder)
+    case .cluster(let nodeCount, let directory):
+      return flag(GlobalFlags.nodeCount.flag, String(nodeCount)) + flag(GlobalFlags.dataDirectory.flag, directory)
     }
   }
 

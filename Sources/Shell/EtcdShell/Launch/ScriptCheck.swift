@@ -1,5 +1,6 @@
 import EtcdAPI
 import ShellCore
+import ShellInput
 import ShellLanguage
 import ShellTerminal
 

@@ -1,5 +1,6 @@
 import Platform
-import ShellCore
+import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellTerminal
 

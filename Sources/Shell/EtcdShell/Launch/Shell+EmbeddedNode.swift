@@ -9,22 +9,22 @@ extension Shell {
   func boot(_ requested: LocalNodes.Start, _ name: String, _ launch: Launch, _ console: Console) async throws
     -> Session.Node
   {
-    let directory = requested.folder.map(DataDirectory.init)
-    let start = directory?.isNew == true ? try launch.start(inNewDirectory: requested, console) : requested
+    let dataDirectory = requested.directory.map(DataDirectory.init)
+    let start = dataDirectory?.isNew == true ? try launch.start(inNewDirectory: requested, console) : requested
     let local = try await localNodes.boot(start, launch.listenURLs)
-    if let folder = start.folder, directory?.isNew == true, console.isTerminal {
-      console.writeErrorLine("created a new data directory in \(folder)")
+    if let directory = start.directory, dataDirectory?.isNew == true, console.isTerminal {
+      console.writeErrorLine("created a new data directory in \(directory)")
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
     node.lab = local.lab
     node.monitor = local.monitor
     node.writerOfRevision = local.writerOfRevision
-    node.dataDirectory = directory
+    node.dataDirectory = dataDirectory
     if case .copy(let source, _) = start { node.protectedFiles = ProtectedFiles(forCopyOf: source) }
-    if case .copy(_, folder: nil) = start { node.isTemporaryCopy = true }
+    if case .copy(_, directory: nil) = start { node.isTemporaryCopy = true }
     if case .empty = start { node.isInMemory = true }
-    if case .cluster(_, folder: nil) = start { node.isInMemory = true }
+    if case .cluster(_, directory: nil) = start { node.isInMemory = true }
     if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }
     node.urls = local.urls
     node.closePorts = local.closePorts
@@ -45,8 +45,8 @@ extension Launch {
   fileprivate func start(inNewDirectory requested: LocalNodes.Start, _ console: Console) throws(ShellError)
     -> LocalNodes.Start
   {
-    guard case .folder(let folder) = requested, onlyReads else { return requested }
-    let message = "there is no data directory at \(folder)"
+    guard case .directory(let directory) = requested, onlyReads else { return requested }
+    let message = "there is no data directory at \(directory)"
     if opensPrompt || command?.allEffects.contains(.judgesHealth) == true {
       throw ShellError(
         message, remedy: "check the path; read-only commands and dry runs never create a data directory")

@@ -1,9 +1,13 @@
+import Connections
 import EtcdAPI
 import KeyCommands
 import LineEditing
 import Platform
 import ShellCore
+import ShellFlags
+import ShellInput
 import ShellLanguage
+import ShellPrompt
 import ShellTerminal
 
 /// The program, except for its embedded nodes, which ``LocalNodes`` provides.
@@ -49,10 +53,8 @@ public struct Shell: Sendable {
 
   private func run(_ launch: Launch, _ console: Console, _ environment: [String: String]) async throws -> Int32 {
     switch launch.mode {
-    case .usage:
-      let page = UsagePage(table: launch.table, layout: HelpLayout(for: console))
-      console.write(console.isTerminal ? page.briefText : page.text)
-    case .manual: console.write(ShellManual(table: launch.table).text)
+    case .usage: console.write(launch.table.usagePage(for: console))
+    case .manual: console.write(launch.table.manualPage)
     default: return try await runSession(launch, console, environment)
     }
     console.flush()
@@ -94,10 +96,16 @@ public struct Shell: Sendable {
       case .oneShot(let words):
         await runOneShot(words, session(node, launch, console, .oneShot, Self.standardInput(console)))
       case .script where !launch.opensPrompt: await runScript(readers, node, launch, console)
-      case .prompt, .script: await runPrompt(node, launch, console, environment, after: readers)
+      case .prompt, .script: await prompt(for: node, launch, environment).run(launch.table, on: console, after: readers)
       }
     }
     return node.exitStatus(after: status)
+  }
+
+  private func prompt(for node: Session.Node, _ launch: Launch, _ environment: [String: String]) -> PromptRunner {
+    PromptRunner(
+      environment: environment, makeSession: { session(node, launch, $0, .prompt, $1, historyFile: $2) },
+      greet: { await Banner.show($0.node, launch, on: $0.console) }, runStartupFile: runStartupFile)
   }
 
   private func runScript(
@@ -164,20 +172,20 @@ public struct Shell: Sendable {
     switch launch.node {
     case .remote: return try launch.connection.open(console)
     case .memory: return try await boot(.empty, "memory", launch, console)
-    case .durable(let folder): return try await boot(.folder(folder), folder, launch, console)
-    case .cluster(let count, let folder):
-      return try await boot(.cluster(nodeCount: count, folder: folder), folder ?? "memory", launch, console)
-    case .copy(let snapshot, let folder):
+    case .durable(let directory): return try await boot(.directory(directory), directory, launch, console)
+    case .cluster(let count, let directory):
+      return try await boot(.cluster(nodeCount: count, directory: directory), directory ?? "memory", launch, console)
+    case .copy(let snapshot, let directory):
       var source = try await BackupSource(snapshot, salvages: launch.salvages)
       source.replay = launch.replay
       if launch.replay?.lastTime != nil {
-        let history = try await localNodes.boot(.copy(of: source, folder: nil), []).etcd
+        let history = try await localNodes.boot(.copy(of: source, directory: nil), []).etcd
         if let note = try await launch.replay?.resolveTime(in: history) { console.writeErrorLine(note) }
         await history.close()
         source.replay = launch.replay
       }
       let name = launch.replay.map { "replay of \($0.directory)" } ?? "copy of \(source.path)"
-      let node = try await boot(.copy(of: source, folder: folder), folder ?? name, launch, console)
+      let node = try await boot(.copy(of: source, directory: directory), directory ?? name, launch, console)
       guard launch.replay?.lastRevision != nil else { return node }
       for deletion in await PendingDeletion.ofNamespaces(in: node.etcd) {
         console.writeErrorLine("note: \(deletion.namespaceText)")

@@ -1,5 +1,7 @@
+import Connections
 import DiskIO
 import ShellCore
+import ShellInput
 import ShellLanguage
 
 /// `~/.etchrc`: commands that run at the start of every prompt. Scripts and one-shots use only its contexts, so that

@@ -1,6 +1,7 @@
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 extension Invocation {

@@ -1,6 +1,7 @@
 import Essentials
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import StoredValues

@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 

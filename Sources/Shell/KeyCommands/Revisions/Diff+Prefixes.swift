@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
+import KeyFileFormats
 import Keyspace
-import ShellCore
 import ShellLanguage
 
 extension Comparer {

@@ -2,6 +2,8 @@ import Essentials
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellOutput
 

@@ -2,6 +2,7 @@ import EtcdAPI
 import GoText
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 extension Command {

@@ -1,5 +1,6 @@
 import DiskIO
 import EtcdAPI
+import ShellInput
 import ShellLanguage
 
 /// A snapshot, a backend file or a member's directory that a user has named. One that comes through a pipe is held in
@@ -18,7 +19,7 @@ public struct BackupSource: Sendable {
   package init(_ name: String, salvages: Bool, opened: PeekedFile? = nil) async throws {
     self.salvages = salvages
     path = name == "-" ? "standard input" : name
-    if PeekedFile.isFolder(name) {
+    if PeekedFile.isDirectory(name) {
       disk = PosixDisk()
       return
     }

@@ -1,6 +1,7 @@
 import DiskIO
 import Essentials
 import Keyspace
+import ShellInput
 import ShellLanguage
 
 /// A value in a temporary file for an editor.
@@ -19,7 +20,7 @@ package struct EditedFile {
     // Named after the key, so that the editor recognizes the type of text.
     let name = String(decoding: key.split(separator: DirectoryPath.separator).last ?? Data(), as: UTF8.self)
       .filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "." || $0 == "-") }
-    let directory = environmentVariable("TMPDIR").flatMap { PeekedFile.isFolder($0) ? $0 : nil } ?? "/tmp"
+    let directory = environmentVariable("TMPDIR").flatMap { PeekedFile.isDirectory($0) ? $0 : nil } ?? "/tmp"
     path = "\(directory)/etch-\(String(UInt64.random(in: 0...UInt64.max), radix: 36))-\(name.suffix(64))"
     hasNewline = value.last == Self.newline
     do throws(DiskError) {

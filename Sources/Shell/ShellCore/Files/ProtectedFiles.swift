@@ -1,4 +1,5 @@
 import DiskIO
+import ShellInput
 import ShellLanguage
 
 /// The files that no command may write: a running member's database and WAL, and the sources of a replay.
@@ -12,7 +13,7 @@ package struct ProtectedFiles: Sendable {
     guard let replay = source.replay else { return }
     if replay.hasBackup { replayedBackup = resolvedPath(source.path) }
     // --replay also accepts `member` itself, or a WAL directory.
-    let member = PeekedFile.isFolder("\(replay.directory)/member") ? "\(replay.directory)/member" : replay.directory
+    let member = PeekedFile.isDirectory("\(replay.directory)/member") ? "\(replay.directory)/member" : replay.directory
     // The subdirectories may be symbolic links to other disks.
     replayedDirectories = [member, "\(member)/wal", "\(member)/snap"].map(resolvedPath)
   }

@@ -1,5 +1,6 @@
 import EtcdAPI
 import Keyspace
+import ShellFlags
 import ShellLanguage
 
 /// The values of `--replay` and `--until`.
@@ -61,15 +62,4 @@ public struct ReplayOptions: Sendable, Equatable {
     let until = lastRevision.map { ["--\(GlobalFlags.until.flag.name)", String($0)] } ?? []
     return ["--\(GlobalFlags.replay.flag.name)", directory] + until
   }
-}
-
-extension Session {
-  /// What to try if a revision has been compacted; nil for a node in memory, which has no WAL.
-  package var replayAdvice: String? {
-    if node.isEmbedded, node.dataDirectory == nil { return nil }
-    return "--replay may recover older revisions from a member's WAL; see `help replay`"
-  }
-
-  /// Appends ``replayAdvice`` to a remedy.
-  package func addingReplayAdvice(to remedy: String) -> String { replayAdvice.map { "\(remedy). \($0)" } ?? remedy }
 }

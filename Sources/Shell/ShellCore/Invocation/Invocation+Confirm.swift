@@ -1,6 +1,8 @@
 import EtcdAPI
 import GoText
 import Keyspace
+import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

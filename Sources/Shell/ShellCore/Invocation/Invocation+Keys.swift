@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellFlags
 import ShellLanguage
 
 extension Invocation {
@@ -155,7 +156,7 @@ extension CommandTable.Parsed {
       let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: withTimes) != nil
       guard [.key, .pastKey, .revision, .directory].contains(kind), !isRevision else { return word }
       // A revision must not hide the steps before it: `..@3`.
-      let mayHaveRevision = kind == .pastKey || kind == .revision || withTimes && command.spellings != nil
+      let mayHaveRevision = kind == .pastKey || kind == .revision || withTimes && command.resolver != nil
       let name = (mayHaveRevision ? word.splitAtRevision(withTimes: withTimes)?.key : nil) ?? word.bytes
       let isDirectory = kind == .directory && !flags[Scope.prefix]
       word.rewrite(to: (isDirectory ? viewpoint.directory(name) : viewpoint.key(name)) + word.bytes[name.count...])

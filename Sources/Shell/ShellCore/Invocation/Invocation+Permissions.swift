@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellFlags
 import ShellLanguage
 
 extension Invocation {

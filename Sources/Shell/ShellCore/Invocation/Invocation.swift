@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
@@ -40,7 +41,7 @@ package struct Invocation: Sendable {
     wordsBeforeDashes = parsed.wordsBeforeDashes
     nesting = parsed.nesting
     redirection = parsed.redirection
-    flags = parsed.flags.resolved(from: viewpoint)
+    flags = parsed.flags.resolvingKeys(by: viewpoint.key)
     isBackground = parsed.isBackground
     self.session = session
     self.viewpoint = viewpoint
@@ -58,7 +59,7 @@ package struct Invocation: Sendable {
     }
     let nested = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
-    return try await parsed.command.spellings?.reduced(nested) ?? nested
+    return try await parsed.command.resolver?.reduced(nested) ?? nested
   }
 
   package func run() async throws {

@@ -32,11 +32,6 @@ package struct Question: Sendable {
   var choices: String { "[\(isYesByDefault ? "Y/n" : "y/N")\(listAll == nil ? "" : "/l")]" }
 }
 
-/// `--yes`, for commands that ask before they do harm.
-package enum Confirmation {
-  package static let yes = Flag.bool("yes", short: "y", "do not ask for confirmation")
-}
-
 /// An answer to a yes-or-no question.
 package enum Answer: String {
   case y, yes, n, no

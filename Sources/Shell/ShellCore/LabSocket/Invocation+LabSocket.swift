@@ -44,3 +44,8 @@ extension Invocation {
     }
   }
 }
+
+extension Session {
+  /// True if the etch that started this program has a single node.
+  var isParentWithoutLab: Bool { usesNodeOfParent && environmentVariable(LabSocket.variable) == nil }
+}

@@ -1,3 +1,5 @@
+import Connections
+
 struct LabRequest: SocketMessage {
   /// The command's name, flags and arguments.
   var words: [String]

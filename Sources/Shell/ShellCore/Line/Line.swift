@@ -1,3 +1,4 @@
+import ShellFlags
 import ShellLanguage
 
 /// A parsed statement. Running it, `--check`, `--batch`, the warnings and the highlighter all use this value.

@@ -1,4 +1,5 @@
 import EtcdAPI
+import ShellFlags
 import ShellLanguage
 
 /// Reads a statement from left to right: aliases, variables, wrappers, the command's words, and the operator.

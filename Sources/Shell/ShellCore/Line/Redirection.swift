@@ -1,5 +1,7 @@
 import Essentials
 import Platform
+import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellTerminal
 import Synchronization

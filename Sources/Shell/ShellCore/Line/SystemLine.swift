@@ -1,3 +1,4 @@
+import ShellFlags
 import ShellLanguage
 
 /// A line for the system shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its pipes and the

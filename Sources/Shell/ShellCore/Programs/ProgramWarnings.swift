@@ -1,3 +1,4 @@
+import Connections
 import EtcdAPI
 import Platform
 import ShellLanguage

@@ -1,6 +1,8 @@
+import Connections
 import EtcdAPI
 import Keyspace
 import Platform
+import ShellFlags
 import ShellLanguage
 import ShellTerminal
 

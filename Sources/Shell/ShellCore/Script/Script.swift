@@ -1,6 +1,7 @@
 import EtcdAPI
 import Keyspace
 import LineEditing
+import ShellInput
 import ShellLanguage
 
 /// Runs files in order as one script, and waits for what it has started.

@@ -1,5 +1,6 @@
 import EtcdAPI
 import Keyspace
+import ShellFlags
 import ShellLanguage
 import ShellTerminal
 

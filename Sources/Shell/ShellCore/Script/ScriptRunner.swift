@@ -1,5 +1,7 @@
 import Keyspace
 import LineEditing
+import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

@@ -1,4 +1,5 @@
 import Keyspace
+import ShellInput
 import ShellLanguage
 import Synchronization
 

@@ -1,5 +1,6 @@
 import EtcdAPI
 import Keyspace
+import ShellFlags
 import ShellLanguage
 
 /// Decides whether a command may run, by its effects and the session's state.
@@ -102,7 +103,7 @@ package struct Guards {
     case .lab where node.lab == nil && node.labSocket == nil:
       let message =
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)"
-      if session.usesNodeOfParent, environmentVariable(LabSocket.variable) == nil {
+      if session.isParentWithoutLab {
         throw ShellError(
           message,
           remedy: "add --nodes to the etch command that started this program, as in `etch --nodes 3 -- PROGRAM`",

@@ -1,4 +1,5 @@
 import EtcdAPI
+import ShellFlags
 import ShellLanguage
 
 /// Starts embedded nodes, and works with the files of nodes that don't run. The program provides it, because the shell
@@ -9,17 +10,17 @@ public struct LocalNodes: Sendable {
     /// No data; kept in memory.
     case empty
     /// The data in this directory, which is created if necessary.
-    case folder(String)
+    case directory(String)
     /// A copy of a backup, kept in memory or in a new directory.
-    case copy(of: BackupSource, folder: String?)
+    case copy(of: BackupSource, directory: String?)
     /// A cluster with this many nodes, and the data in the directory. Kept in memory if there is no directory.
-    case cluster(nodeCount: Int, folder: String?)
+    case cluster(nodeCount: Int, directory: String?)
 
-    package var folder: String? {
+    package var directory: String? {
       switch self {
       case .empty: nil
-      case .folder(let folder): folder
-      case .copy(_, let folder), .cluster(_, let folder): folder
+      case .directory(let directory): directory
+      case .copy(_, let directory), .cluster(_, let directory): directory
       }
     }
   }
@@ -61,7 +62,7 @@ public struct LocalNodes: Sendable {
   package let reusesIDs: @Sendable (SnapshotRestore) -> Bool
   package let members: @Sendable (_ snapshot: String) throws -> MemberList
   package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse
-  package let v2Content: @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
+  package let v2Content: @Sendable (_ directory: String, _ walDirectory: String) throws -> V2Content
 
   /// For sessions without embedded nodes.
   package static let none = LocalNodes { _, _ in
@@ -97,7 +98,7 @@ public struct LocalNodes: Sendable {
     reusesIDs: @escaping @Sendable (SnapshotRestore) -> Bool,
     members: @escaping @Sendable (_ snapshot: String) throws -> MemberList,
     hash: @escaping @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse,
-    v2Content: @escaping @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
+    v2Content: @escaping @Sendable (_ directory: String, _ walDirectory: String) throws -> V2Content
   ) {
     self.boot = boot
     self.restore = restore

@@ -1,3 +1,4 @@
+import Connections
 import Diagnosis
 import EtcdAPI
 import EtcdClient

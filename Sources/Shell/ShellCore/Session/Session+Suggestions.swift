@@ -54,3 +54,14 @@ extension Session {
     return table[words.joined(separator: " ")] ?? words.first.flatMap { table[String($0)] }
   }
 }
+
+extension Session {
+  /// What to try if a revision has been compacted; nil for a node in memory, which has no WAL.
+  package var replayAdvice: String? {
+    if node.isEmbedded, node.dataDirectory == nil { return nil }
+    return "--replay may recover older revisions from a member's WAL; see `help replay`"
+  }
+
+  /// Appends ``replayAdvice`` to a remedy.
+  package func addingReplayAdvice(to remedy: String) -> String { replayAdvice.map { "\(remedy). \($0)" } ?? remedy }
+}

@@ -1,6 +1,8 @@
+import Connections
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellInput
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

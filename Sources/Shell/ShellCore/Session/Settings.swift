@@ -1,3 +1,4 @@
+import Connections
 import ShellLanguage
 import ShellOutput
 

@@ -1,4 +1,5 @@
 import Platform
+import ShellFlags
 import ShellLanguage
 
 /// The parameters of a script, and the results that `let` has kept.

@@ -1,4 +1,5 @@
 import EtcdAPI
+import ShellFlags
 import ShellLanguage
 import ShellTerminal
 

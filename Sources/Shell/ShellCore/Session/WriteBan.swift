@@ -1,4 +1,5 @@
 import EtcdAPI
+import ShellFlags
 import ShellLanguage
 
 /// The reason why a command may not change the cluster.

@@ -1,4 +1,5 @@
 import EtcdAPI
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 
@@ -20,7 +21,7 @@ package final class Command: Sendable {
   package let effects: Effects
   let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
   let flagsWithEffects: [Flag]
-  let spellings: Spellings?
+  let resolver: ArgumentResolver?
   /// The kind of result, which decides the formats that the command takes.
   package let output: CommandOutput.Kind
   package let place: Place
@@ -135,10 +136,10 @@ package final class Command: Sendable {
     self.runsInBackground = runsInBackground
     self.wordsMessage = wordsMessage
     self.checkForm = checkForm
-    spellings = Spellings(own: ownFlags, all: self.flags)
-    if let spellings {
-      self.plainWrite = plainWrite.map { write in { @Sendable in try await write(try await spellings.reduced($0)) } }
-      self.run = { [run] in try await run(try await spellings.reduced($0)) }
+    resolver = ArgumentResolver(own: ownFlags, all: self.flags)
+    if let resolver {
+      self.plainWrite = plainWrite.map { write in { @Sendable in try await write(try await resolver.reduced($0)) } }
+      self.run = { [run] in try await run(try await resolver.reduced($0)) }
     } else {
       self.plainWrite = plainWrite
       self.run = run
@@ -179,4 +180,22 @@ package final class Command: Sendable {
   package var usage: String {
     ([name] + (flags.isEmpty ? [] : ["[flags]"]) + parameters.map(\.usage)).joined(separator: " ")
   }
+}
+
+extension [Flag] {
+  /// Adds the flags that follow from a command's parameters and effects, and from its other flags.
+  func completed(for parameters: [Parameter], _ effects: Effects) -> [Flag] {
+    var implied: [Flag] = []
+    let scopes = Flag.list(Scope.prefix, Scope.directory)
+    if parameters.contains(where: \.isPrefix) || scopes.contains(where: hasScope) { implied += scopes }
+    if effects.contains(.readsKeys) {
+      implied.append(Revision.read.flag)
+    } else if parameters.first?.isKey == true, parameters.contains(where: { $0.kind == .revision }) {
+      implied.append(Revision.start.flag)
+    }
+    if effects.contains(.writesKeys) { implied += Flag.list(DryRun.flag, Confirmation.yes) }
+    return self + implied.filter { flag in !contains { $0.name == flag.name } }
+  }
+
+  func hasScope(_ flag: Flag) -> Bool { contains { $0.role == .scope && $0.name == flag.name } }
 }

@@ -1,3 +1,4 @@
+import ShellFlags
 import ShellLanguage
 
 extension CommandTable {
@@ -143,8 +144,8 @@ extension CommandTable {
     case .etch: return isKnown(typed.lowercased()) ? typed.lowercased() : typed
     case .etcdctl:
       // What 3.5 accepted as an abbreviation stays one, even if a later command begins with it, too.
-      let first = only(EtcdctlHelp.names.map(Self.firstWord), beginningWith: typed)
-      return first != typed ? first : only(EtcdctlHelp.laterNames.map(Self.firstWord), beginningWith: typed)
+      let first = only(EtcdctlCommands.names.map(Self.firstWord), beginningWith: typed)
+      return first != typed ? first : only(EtcdctlCommands.laterNames.map(Self.firstWord), beginningWith: typed)
     case .etcdutl: return typed
     }
   }
@@ -294,4 +295,14 @@ extension Command {
 
 extension ShellError {
   static let noCommand = badArguments("no command given", remedy: "use `help` to list the commands")
+}
+
+extension CommandTable.Parsed {
+  /// Expands `~` in the words that name files.
+  mutating func expandPaths() {
+    guard command.parameters.contains(where: { $0.kind == .file }) else { return }
+    for index in words.indices where command.parameters[min(index, command.parameters.count - 1)].kind == .file {
+      words[index].bytes = HomePath.expanded(words[index].bytes, in: words[index])
+    }
+  }
 }

@@ -1,3 +1,4 @@
+import ShellFlags
 import ShellLanguage
 
 extension CommandTable {

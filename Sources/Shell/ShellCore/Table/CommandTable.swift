@@ -1,3 +1,5 @@
+import ShellFlags
+
 /// All commands, by name and alias.
 package final class CommandTable: Sendable {
   package let commands: [Command]

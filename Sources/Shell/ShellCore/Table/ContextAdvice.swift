@@ -1,3 +1,4 @@
+import Connections
 import ShellLanguage
 
 /// Remedies for people who expect `context` to have subcommands, as in Docker and kubectl.

@@ -1,3 +1,4 @@
+import ShellFlags
 import ShellLanguage
 
 /// A positional word of a command.
@@ -114,12 +115,6 @@ extension ShellError {
       at: word)
   }
 
-  /// - Parameter what: the beginning of etcdctl's message.
-  static func badLease(_ what: String, _ word: Word, _ shown: String) -> ShellError {
-    .badArguments(
-      "\(what) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(shown) is not a valid lease ID; use `lease list` to see the IDs", at: word)
-  }
 }
 
 extension Parameter {

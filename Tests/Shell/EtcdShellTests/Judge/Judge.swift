@@ -3,7 +3,9 @@ import Foundation
 import Synchronization
 import TestSupport
 
+@testable import Connections
 @testable import ShellCore
+@testable import ShellInput
 @testable import ShellLanguage
 
 /// Runs one random session against a ``FaultyEtcd``, and has each line checked as a ``Trial``.

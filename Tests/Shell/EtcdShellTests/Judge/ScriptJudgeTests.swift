@@ -5,8 +5,10 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import Connections
 @testable import Keyspace
 @testable import ShellCore
+@testable import ShellInput
 @testable import ShellLanguage
 
 /// Runs a random script with a flag against a ``FaultyEtcd``, and without the flag against an undisturbed twin.

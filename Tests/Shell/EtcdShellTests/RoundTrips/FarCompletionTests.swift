@@ -7,6 +7,7 @@ import Testing
 @testable import EtcdShell
 @testable import Keyspace
 @testable import LineEditing
+@testable import ShellPrompt
 
 @Suite("Tab on a remote cluster", .timeLimit(.minutes(2)))
 struct FarCompletionTests {

@@ -9,6 +9,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellInput
 @testable import ShellLanguage
 
 /// Runs a line of bash in a new folder, with `etch` in PATH and its errors in the output.

@@ -5,7 +5,9 @@ import Keyspace
 import TestSupport
 import Testing
 
+@testable import Connections
 @testable import EtcdShell
+@testable import ShellPrompt
 @testable import ShellCore
 @testable import ShellLanguage
 

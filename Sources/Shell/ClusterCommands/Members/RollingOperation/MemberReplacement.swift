@@ -1,6 +1,7 @@
 import Diagnosis
 import EtcdAPI
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

@@ -1,6 +1,7 @@
 import EtcdAPI
 import GoText
 import ShellCore
+import ShellFlags
 import ShellOutput
 
 /// The command that resumes a ``RollingOperation``.

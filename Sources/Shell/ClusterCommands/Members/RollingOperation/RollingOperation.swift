@@ -3,6 +3,7 @@ import EtcdAPI
 import GoText
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal

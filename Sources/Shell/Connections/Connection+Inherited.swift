@@ -1,0 +1,69 @@
+import DiskIO
+import Platform
+import ShellFlags
+import ShellLanguage
+
+private struct InheritedFlags: SocketMessage {
+  var words: [String]
+}
+
+/// Passes a connection's settings to an etch that runs inside a child program.
+///
+/// The ETCDCTL_ variables can't be used for this. etcdctl fails if it gets both a variable and its flag, and they would
+/// send the credentials to every cluster that the program contacts. Programs also log their environment, so it holds
+/// only the path of a socket.
+extension Connection {
+  package static let inheritedVariable = "ETCH_CONNECTION"
+
+  /// Serves the flags for this connection, including its password. Returns nil if the endpoints are all that it needs.
+  package func makeSocket(endpoints: [String]) throws(ShellError) -> PrivateSocket? {
+    // The program may change its working directory. Links are kept, because certificates are rotated through them.
+    func absolute(_ path: String) -> String {
+      path.isEmpty || path.hasPrefix("/") ? path : "\(PosixDisk.withoutLinks("."))/\(path)"
+    }
+    var connection = self
+    connection.caFile = caFile.map(absolute)
+    connection.certificateFile = certificateFile.map(absolute)
+    connection.keyFile = keyFile.map(absolute)
+    if case .file(let path) = localSource, sshDestination == nil, !path.hasPrefix("~/") {
+      connection.localSource = .file(absolute(path))
+    }
+    if let user, let password { connection.user = "\(user):\(password)" }
+    let endpointsFlag = "--\(GlobalFlags.endpoints.flag.name)"
+    var flags = connection.flags.filter { $0[0] != endpointsFlag }
+    if let token { flags.append(["--\(GlobalFlags.token.flag.name)", token]) }
+    if flags.isEmpty { return nil }
+    let message = InheritedFlags(words: flags.flatMap { $0 } + [endpointsFlag, endpoints.joined(separator: ",")])
+    return try PrivateSocket(for: "the program's connection settings") { client in
+      message.send(to: client)
+      close(client)
+    }
+  }
+
+  /// Applies the settings from a parent etch, if the flags name exactly the parent's endpoints.
+  package mutating func inherit(from environment: [String: String], matching flags: FlagValues) throws(ShellError) {
+    guard let path = environment[Self.inheritedVariable], flags.isGiven(GlobalFlags.endpoints),
+      let inherited = try? Self.flags(fromSocketAt: path),
+      inherited.all(GlobalFlags.endpoints) == flags.all(GlobalFlags.endpoints)
+    else { return }
+    try apply(inherited)
+    // The parent's user would take precedence over the one that the certificate names.
+    if let certificate = flags.given(GlobalFlags.certificateFile),
+      PosixDisk.withoutLinks(certificate) != certificateFile.map(PosixDisk.withoutLinks)
+    {
+      dropCredentials()
+    }
+  }
+
+  private static func flags(fromSocketAt path: String) throws(ShellError) -> FlagValues? {
+    guard let socket = UnixSocket.connected(to: path) else { return nil }
+    defer { close(socket) }
+    let words = InheritedFlags.receive(from: socket)?.words.map { Word($0) } ?? []
+    var flags = FlagValues()
+    var position = 0
+    while position < words.count, words[position].looksLikeFlag {
+      try FlagReader(flags: GlobalFlags.all, commandName: nil).read(words[...], &position, into: &flags)
+    }
+    return flags
+  }
+}

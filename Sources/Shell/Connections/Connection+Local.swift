@@ -1,0 +1,148 @@
+import Diagnosis
+import EtcdClient
+import Keyspace
+import Platform
+import ShellFlags
+import ShellLanguage
+import ShellTerminal
+
+// The part of a connection that `--local` supplies.
+extension Connection {
+  /// True if the endpoints come from `--local`, or will once the configuration has been read.
+  package var usesConfiguredEndpoints: Bool {
+    localSource != nil && (endpoints.isEmpty || endpoints == localConfiguration?.endpoints)
+  }
+
+  /// Empty if the endpoints lead elsewhere, because members of different clusters can have the same ID.
+  package var metricsURLs: [String] {
+    guard let localConfiguration,
+      ClusterIdentity(addresses: endpoints).mayBe(ClusterIdentity(addresses: localConfiguration.urls))
+    else { return [] }
+    return localConfiguration.metricsURLs
+  }
+
+  /// True if a file is in one of the places that `--local` searches. No file is opened.
+  package var mayFindLocalConfiguration: Bool {
+    ConfigurationLocation.all(under: localRoot).contains { LocalFileReader.mayExist($0.path) }
+  }
+
+  /// Rejects `--local FILE`, in which the file would be read as a command or an endpoint.
+  package static func rejectDetachedFile(_ word: Word?, after flags: FlagValues) throws(ShellError) {
+    guard flags.given(GlobalFlags.local) == GlobalFlags.local.flag.valueIfOmitted, let word else { return }
+    let isPath = word.text.contains("/") && !word.text.contains(":")
+    guard isPath || [".yaml", ".yml", ".env", ".conf"].contains(where: word.text.hasSuffix) else { return }
+    throw .badArguments(
+      "--local and the file name must be joined by an equals sign", remedy: "use `--local=\(word.shown)`", at: word)
+  }
+
+  /// Discards the endpoints and certificates from environment variables, a context or the previous cluster.
+  mutating func setLocalSource(_ value: String) throws(ShellError) {
+    if value.isEmpty {
+      throw .badArguments(
+        "--local= must be followed by a file name", remedy: "specify a file, or use --local without the equals sign")
+    }
+    if !endpoints.isEmpty || !discovery.domain.isEmpty { dropCredentials() }
+    localSource = value == GlobalFlags.local.flag.valueIfOmitted ? .knownLocations : .file(value)
+    localConfiguration = nil
+    context = nil
+    endpoints = []
+    discovery = ServiceDiscovery()
+    caFile = nil
+    certificateFile = nil
+    keyFile = nil
+    serverName = nil
+    impliedFlags.removeAll { $0.first != "--\(GlobalFlags.ssh.flag.name)" }
+  }
+
+  /// Fills in what the flags have left open, and says which files were used.
+  mutating func readLocalConfiguration(reportingTo console: Console) async throws {
+    guard let source = expandedLocalSource, localConfiguration == nil else { return }
+    var search = ConfigurationSearch(reader: LocalFileReader(), root: localRoot)
+    if let tunnel { search.reader = SSHFileReader(tunnel) { console.writeErrorLine($0) } }
+    let cluster = try await search.cluster(in: source)
+    let distribution = cluster.location.distribution.map { " (\($0))" } ?? ""
+    for file in cluster.files {
+      console.writeErrorLine("using \(search.reader.name(of: file).escapingControls)\(distribution)")
+    }
+    let configuration = try await LocalConfiguration(cluster, for: self, reader: search.reader)
+    localConfiguration = configuration
+    if let overrides = cluster.overrides {
+      console.writeErrorLine("note: Kubernetes keeps some resources in another cluster: \(overrides)")
+    }
+    if let expired = configuration.expiredCertificate, let other = configuration.certificate {
+      console.writeErrorLine("note: \(expired.name) has expired; using \(other.path) instead")
+    }
+    if endpoints.isEmpty { endpoints = configuration.endpoints }
+
+    var account = Connection()
+    if let user = cluster.user { account.setUser(user) }
+    account.password = cluster.password ?? account.password
+    let given = (user, password)
+    if !hasCredentials { user = account.user }
+    takePassword(from: account)
+    if given != (user, password) { credentialSource = .configuration }
+  }
+
+  /// Shells don't expand a tilde after `--local=`. Commands on an SSH host start in the home directory.
+  private var expandedLocalSource: LocalConfiguration.Source? {
+    guard case .file(let path) = localSource, path.hasPrefix("~/") else { return localSource }
+    let localPath = String(decoding: HomePath.expanded(Array(path.utf8)), as: UTF8.self)
+    return .file(sshDestination == nil ? localPath : "." + path.dropFirst())
+  }
+
+  /// Only what tells a command on files how this machine's member is installed.
+  package var forCommandOnFiles: Connection {
+    var connection = Connection()
+    connection.localRoot = localRoot
+    if sshDestination == nil { connection.localSource = localSource }
+    return connection
+  }
+
+  /// How etcd is installed on the machine that etch runs on, even without `--local`; nil if that can't be read.
+  package func installationOnThisMachine() async -> Installation? {
+    var search = ConfigurationSearch(reader: LocalFileReader(), root: localRoot)
+    let source = sshDestination == nil ? expandedLocalSource : nil
+    return try? await search.cluster(in: source ?? .knownLocations).installation
+  }
+
+  /// The machine of `--local`; nil if the endpoints may lead to another cluster.
+  package var localHost: LocalHost? {
+    guard let configuration = localConfiguration,
+      usesConfiguredEndpoints || endpoints == configuration.fallbackEndpoints
+    else { return nil }
+    var host = LocalHost(configuration.installation, clientURLs: configuration.urls)
+    if let tunnel {
+      let sudo = configuration.usesSudo ? ["sudo", "-n"] : []
+      host.runOverSSH = { words in
+        guard let result = try? await tunnel.run(sudo + words) else { return "" }
+        return String(decoding: result.output, as: UTF8.self) + result.errors
+      }
+    }
+    host.clientCertificateFile = configuration.certificate?.name
+    if let file = configuration.expiredCertificate, let certificate = file.certificate {
+      host.expiredCertificate = (file.name, certificate)
+    }
+    return host
+  }
+
+  /// Adds the configured certificates that no flag has replaced.
+  func addConfiguredFiles(to tls: inout RemoteEtcd.TLS) {
+    guard let found = localConfiguration else { return }
+    if tls.caFile == nil { tls.caFile = found.ca?.name }
+    if tls.certificateFile == nil, tls.keyFile == nil {
+      tls.certificateFile = found.certificate?.name
+      tls.keyFile = found.key?.name
+    }
+    // The client reads files on this machine itself, so that it notices when they are renewed.
+    guard tunnel != nil else { return }
+    for case let file? in [found.ca, found.certificate, found.key] { tls.filesInMemory[file.name] = file.contents }
+  }
+
+  /// This machine's name, without its domain.
+  static var localHostName: String {
+    var name = [CChar](repeating: 0, count: 256)
+    gethostname(&name, name.count - 1)
+    let bytes = name.map { UInt8(truncatingIfNeeded: $0) }.prefix { $0 != 0 && $0 != UInt8(ascii: ".") }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+}

@@ -1,0 +1,46 @@
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+// Advice that depends on `--local` and `--ssh`, which the client knows nothing about.
+extension Connection {
+  private var hostName: String { sshHost ?? "this machine" }
+  private var isAtPrompt: Bool { roster != nil }
+
+  /// Improves the client's remedy for a connection that has failed.
+  package func remedy(for problem: EtcdError.ConnectionProblem, at endpoint: String, insteadOf usual: String) -> String
+  {
+    guard !followsEtcdctl, endpoints.allSatisfy(ClusterIdentity.isLocal) || usesConfiguredEndpoints else {
+      return usual
+    }
+    switch problem {
+    case .certificate, .protocolMismatch:
+      guard localSource == nil, sshDestination != nil || mayFindLocalConfiguration else { return usual }
+      let action = isAtPrompt ? "type `connect --local`" : "use --local"
+      return "\(action) to find etcd's address and certificates on \(hostName); or \(usual)"
+    case .refused where usesConfiguredEndpoints && endpoints == [endpoint]:
+      return remedyForStoppedMember(at: endpoint) ?? usual
+    default: return usual
+    }
+  }
+
+  private func remedyForStoppedMember(at endpoint: String) -> String? {
+    let start = "start etcd on \(hostName) once `status` has shown why it stopped"
+    if let url = localConfiguration?.otherMemberURLs.first {
+      let action = isAtPrompt ? "type `connect \(url)`" : "add `--endpoints \(url)`"
+      return "\(start), or \(action) to try another member"
+    }
+    guard ClusterIdentity.isLocal(endpoint) else { return nil }
+    return "\(start), or use --local on another node of the cluster"
+  }
+
+  /// With `--ssh`, people pass the paths that they would use on the host.
+  func explainMissingTLSFile(in error: inout ShellError) {
+    let files = [caFile, certificateFile, keyFile].compactMap(\.self)
+    guard let sshHost, let missing = files.first(where: { !$0.isEmpty && !LocalFileReader.mayExist($0) }) else {
+      return
+    }
+    error.cause = "\(missing) does not exist on this machine; --cacert, --cert and --key are not read on \(sshHost)"
+    error.remedy = "replace these flags with --local to use the certificates on \(sshHost), or copy the files here"
+  }
+}

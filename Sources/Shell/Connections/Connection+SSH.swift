@@ -1,0 +1,72 @@
+import EtcdAPI
+import EtcdClient
+import Keyspace
+import ShellLanguage
+import ShellTerminal
+
+// The part of a connection that `--ssh` supplies.
+extension Connection {
+  /// The value of `--ssh` that selects a direct connection, like `ProxyJump none` in ssh's own configuration.
+  static let noSSH = "none"
+
+  /// The destination without its user, who makes no difference to which cluster is reached.
+  package var sshHost: String? {
+    sshDestination?.trimmingPrefix("ssh://").split(separator: "@").last.map(String.init)
+  }
+
+  mutating func setSSHDestination(_ value: String) throws(ShellError) {
+    let destination = value == Self.noSSH ? nil : value
+    if destination == sshDestination { return }
+    do throws(EtcdError) {
+      if let destination { _ = try SSHTunnel.to(destination) }
+    } catch {
+      throw .badArguments(error.message, cause: error.cause, remedy: error.remedy)
+    }
+    sshDestination = destination
+    tunnel = nil
+    roster = nil
+    context = nil
+    localConfiguration = nil
+    if credentialSource == .configuration { dropCredentials() }
+  }
+
+  /// - Parameter newEndpoints: empty for the host's own etcd, which `--local` then looks up again.
+  package mutating func retarget(to newEndpoints: [String]) {
+    endpoints = newEndpoints
+    guard endpoints.isEmpty else { return }
+    localConfiguration = nil
+    if localSource == nil { endpoints = Self.defaultEndpoints }
+  }
+
+  /// Logs in to the host of `--ssh`, and reads the configuration for `--local`. ssh may ask questions at the terminal.
+  package func withHostAccess(reportingTo console: Console) async throws -> Connection {
+    var connection = self
+    if let sshDestination {
+      console.flush()
+      connection.tunnel = try SSHTunnel.to(sshDestination)
+      try await connection.tunnel?.logIn()
+    }
+    try await connection.readLocalConfiguration(reportingTo: console)
+    if connection.endpoints.isEmpty, discovery.domain.isEmpty { connection.useDefaultEndpoints() }
+    return connection
+  }
+
+  /// What is known about the cluster without contacting it.
+  package var clusterIdentity: ClusterIdentity {
+    let authorities = localConfiguration?.authorities ?? []
+    // A read-only context must still be recognised.
+    if let localConfiguration, endpoints == localConfiguration.fallbackEndpoints {
+      return ClusterIdentity(
+        addresses: localConfiguration.endpoints + endpoints, sshHost: sshHost, configuration: localArgument,
+        authorities: authorities)
+    }
+    var addresses = endpoints
+    // A context that hasn't been used has no endpoints yet, but most distributions use the default.
+    if addresses.isEmpty, discovery.domain.isEmpty, localSource == nil || localSource == .knownLocations {
+      addresses = Self.defaultEndpoints
+    }
+    return ClusterIdentity(
+      addresses: addresses, sshHost: sshHost, configuration: usesConfiguredEndpoints ? localArgument : nil,
+      authorities: authorities)
+  }
+}

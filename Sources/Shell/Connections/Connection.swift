@@ -1,0 +1,233 @@
+import EtcdClient
+import ShellFlags
+import ShellLanguage
+
+/// How to reach remote nodes: etcdctl's connection flags and `--server-name`, from the command line or from ETCDCTL_
+/// variables.
+package struct Connection: Sendable, Equatable {
+  /// Empty if neither the flag nor the variable was given.
+  package var endpoints: [String] = [] { didSet { if endpoints != oldValue { roster = nil } } }
+  /// The members to fail over to when these endpoints fail. Only a prompt has one.
+  package var roster: MemberRoster?
+  /// The name of the `context` that the endpoints come from, and what marks its cluster.
+  package var context: String? { didSet { if context == nil { color = nil } } }
+  /// The context that this connection began with, even if its endpoints have been replaced since.
+  private(set) var baseContext: String?
+  /// The flags that a suggested command needn't repeat, because the context or a default supplies them.
+  var impliedFlags: [[String]] = []
+  /// The name of the context, if sessions on its cluster begin read-only. `--endpoints` beside `--context` leaves it.
+  package var readOnlyContext: String?
+  /// The background of the cluster's name at the prompt.
+  package var color: ClusterColor?
+  /// Where to look up the endpoints, if they aren't given.
+  package var discovery = ServiceDiscovery()
+  var acceptsPlaintextDiscovery = true
+  /// The value of `--ssh`.
+  package internal(set) var sshDestination: String?
+  /// Nil until the connection is used, so that the definition of a context doesn't keep ssh running.
+  package internal(set) var tunnel: SSHTunnel?
+  /// The value of `--local`.
+  package var localSource: LocalConfiguration.Source?
+  /// Nil until the configuration has been read.
+  package internal(set) var localConfiguration: LocalConfiguration?
+  /// The directory that stands for `/` in the paths that `--local` reads. Nothing is found until the program sets it.
+  package var localRoot = "/dev/null"
+  package var caFile: String?
+  package var certificateFile: String?
+  package var keyFile: String?
+  /// The name expected in the server's certificate, if it isn't the endpoint's host.
+  package var serverName: String?
+  package var user: String?
+  package var password: String? { didSet { isPasswordOfUser = false } }
+  /// True if the password was given as `name:password`. Another user doesn't inherit it then.
+  private var isPasswordOfUser = false
+  /// The place that supplied the user, password or token; nil if the user gave them to this session.
+  package internal(set) var credentialSource: CredentialSource?
+  /// A token to use instead of a user and password.
+  package var token: String?
+  var dialTimeout = Duration.seconds(2)
+  var keepAliveTime = Duration.seconds(2)
+  var keepAliveTimeout = Duration.seconds(6)
+  package var commandTimeout = Duration.seconds(5)
+  var skipsVerification = false
+  package var allowsPlaintext = true
+  package var isDebugging = false
+  /// True if the program runs under the name etcdctl. The first command then waits for a server to start.
+  package var followsEtcdctl = false
+  /// Reports on standard error if a command waits for a connection, or if the server ignores the user. The prompt
+  /// reports the first anyway, and `login` the second.
+  package var reportsProblems = false
+
+  package enum CredentialSource: Sendable, Equatable {
+    case context(String)
+    /// The files that `--local` has read.
+    case configuration
+  }
+
+  package enum ClusterColor: String, FlagChoice {
+    case red, yellow, green, blue, magenta, cyan
+
+    /// The parameters of an SGR sequence.
+    package var style: String {
+      switch self {
+      case .red: "1;97;41"
+      case .yellow: "30;43"
+      case .green: "30;42"
+      case .blue: "1;97;44"
+      case .magenta: "1;97;45"
+      case .cyan: "30;46"
+      }
+    }
+  }
+
+  package static let defaultEndpoints = ["127.0.0.1:2379"]
+
+  package init() {}
+
+  /// Makes the current settings the definition of a context, so that suggested commands can name it instead.
+  package mutating func define(asContext name: String) {
+    context = name
+    baseContext = name
+    impliedFlags = flags
+    if hasCredentials { credentialSource = .context(name) }
+  }
+
+  package var hasCredentials: Bool { user != nil || token != nil }
+
+  package mutating func dropCredentials() {
+    user = nil
+    password = nil
+    token = nil
+    credentialSource = nil
+  }
+
+  package mutating func useDefaultEndpoints() {
+    endpoints = Self.defaultEndpoints
+    impliedFlags.append(["--\(GlobalFlags.endpoints.flag.name)"] + endpoints)
+  }
+
+  /// Splits a list of endpoints at its commas. Ignores spaces and quotes around each.
+  package static func endpoints(in text: String) -> [String] {
+    let isAround: (Character) -> Bool = { $0.isWhitespace || $0 == "\"" || $0 == "'" }
+    return text.split(separator: ",").compactMap { part in
+      guard let first = part.firstIndex(where: { !isAround($0) }), let last = part.lastIndex(where: { !isAround($0) })
+      else { return nil }
+      return String(part[first...last])
+    }
+  }
+
+  /// The same connection with an empty roster.
+  package func followingMembers() -> Connection {
+    var connection = self
+    connection.roster = MemberRoster()
+    return connection
+  }
+
+  package var namesNodes: Bool {
+    !endpoints.isEmpty || !discovery.domain.isEmpty || localSource != nil || sshDestination != nil
+  }
+
+  /// Returns the same connection with the endpoints looked up, if it has a domain for that. They replace those given,
+  /// as in etcdctl.
+  package func withDiscoveredEndpoints() async throws -> Connection {
+    if discovery.domain.isEmpty { return self }
+    var found = self
+    found.endpoints = try await discovery.endpoints()
+    found.discovery = ServiceDiscovery()
+    if !acceptsPlaintextDiscovery {
+      found.endpoints.removeAll { !$0.hasPrefix("https:") }
+      if found.endpoints.isEmpty {
+        throw ShellError(
+          "the SRV records of \(discovery.domain) name no endpoint with TLS",
+          plainly: "the SRV records of \(discovery.domain) do not list any TLS endpoints",
+          remedy: "remove --insecure-discovery=false, or specify the addresses with --endpoints")
+      }
+      // The certificates then have to be valid for the domain.
+      found.serverName = serverName ?? discovery.domain
+    }
+    return found
+  }
+
+  /// Only the timeouts, without the endpoints and everything that identifies this client.
+  package func withoutCredentials() -> Connection {
+    var connection = Connection()
+    connection.dialTimeout = dialTimeout
+    connection.keepAliveTime = keepAliveTime
+    connection.keepAliveTimeout = keepAliveTimeout
+    connection.commandTimeout = commandTimeout
+    connection.isDebugging = isDebugging
+    connection.followsEtcdctl = followsEtcdctl
+    connection.reportsProblems = reportsProblems
+    return connection
+  }
+
+  /// Reads etcdctl's notation, in which the password may follow the first colon.
+  package mutating func setUser(_ text: String) {
+    let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+    if parts[0] != user, isPasswordOfUser { password = nil }
+    user = parts[0]
+    token = nil
+    credentialSource = nil
+    if parts.count == 2 {
+      password = parts[1]
+      isPasswordOfUser = true
+    }
+  }
+
+  /// Adds the password from the variables if the context has none, unless it belongs to another user. A context uses
+  /// nothing else from the variables, because their endpoints, certificates and users belong to other nodes.
+  package mutating func takePassword(from variables: Connection) {
+    guard password == nil, let user, variables.user == nil || variables.user == user else { return }
+    password = variables.password
+  }
+
+  package mutating func takeCredentials(from flags: FlagValues) {
+    if let text = flags.given(GlobalFlags.user) { setUser(text) }
+    if let text = flags.given(GlobalFlags.password) {
+      password = text
+      credentialSource = nil
+    }
+  }
+
+  /// Applies the flags that were given.
+  package mutating func apply(_ flags: FlagValues) throws(ShellError) {
+    if let value = flags.given(GlobalFlags.ssh) { try setSSHDestination(value) }
+    if let value = flags.given(GlobalFlags.local) { try setLocalSource(value) }
+    if flags.isGiven(GlobalFlags.endpoints) {
+      endpoints = flags.all(GlobalFlags.endpoints).flatMap(Self.endpoints)
+      context = nil
+      if endpoints.isEmpty {
+        throw .badArguments(
+          "--endpoints contains no address",
+          remedy: "specify at least one address, such as `--endpoints 127.0.0.1:2379`")
+      }
+    }
+    caFile = flags.given(GlobalFlags.caFile) ?? caFile
+    certificateFile = flags.given(GlobalFlags.certificateFile) ?? certificateFile
+    keyFile = flags.given(GlobalFlags.keyFile) ?? keyFile
+    if let name = flags.given(GlobalFlags.serverName) {
+      if name.isEmpty {
+        throw .badArguments(
+          "--server-name is empty",
+          remedy: "specify the host name in the server's certificate, such as `--server-name etcd.example.com`")
+      }
+      serverName = name
+    }
+    takeCredentials(from: flags)
+    if let text = flags.given(GlobalFlags.token) {
+      token = text
+      user = nil
+      credentialSource = nil
+    }
+    dialTimeout = flags.given(GlobalFlags.dialTimeout) ?? dialTimeout
+    keepAliveTime = flags.given(GlobalFlags.keepAliveTime) ?? keepAliveTime
+    keepAliveTimeout = flags.given(GlobalFlags.keepAliveTimeout) ?? keepAliveTimeout
+    commandTimeout = flags.given(GlobalFlags.commandTimeout) ?? commandTimeout
+    skipsVerification = flags.given(GlobalFlags.skipsVerification) ?? skipsVerification
+    allowsPlaintext = flags.given(GlobalFlags.allowsPlaintext) ?? allowsPlaintext
+    isDebugging = flags.given(GlobalFlags.debug) ?? isDebugging
+    discovery.domain = flags.given(GlobalFlags.discoveryDomain) ?? discovery.domain
+    discovery.cluster = flags.given(GlobalFlags.discoveryName) ?? discovery.cluster
+    acceptsPlaintextDiscovery = flags.given(GlobalFlags.insecureDiscovery) ?? acceptsPlaintextDiscovery
+  }
+}

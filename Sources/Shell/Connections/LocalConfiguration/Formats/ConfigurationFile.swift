@@ -1,0 +1,55 @@
+import Documents
+import GoText
+import ShellInput
+
+/// The flags and environment variables that a file sets, whatever its format.
+struct ConfigurationFile {
+  /// By name, without the dashes.
+  var flags: [String: String] = [:]
+  var variables: [String: String] = [:]
+  var mounts: [ConfigurationLocation.Mount] = []
+  var isPod = false
+  /// A unit's settings are known only once its environment files have been read.
+  var unit: SystemdUnit?
+
+  /// The value of one of etcd's flags, which can also come from an environment variable.
+  subscript(etcdFlag name: String) -> String? {
+    let variable = "ETCD_" + name.uppercased().replacing("-", with: "_")
+    return [flags[name], variables[variable]].compactMap(\.self).first { !$0.isEmpty }
+  }
+
+  /// The value of the first of these environment variables of etcdctl that is set.
+  subscript(etcdctl names: String...) -> String? {
+    names.compactMap { variables["ETCDCTL_\($0)"] }.first { !$0.isEmpty }
+  }
+
+  var mentionsEtcd: Bool {
+    let names = [
+      "etcd-servers", "listen-client-urls", "advertise-client-urls", "listen-peer-urls", "data-dir", "config-file",
+    ]
+    return names.contains { flags[$0] != nil }
+      || variables.keys.contains { $0.hasPrefix("ETCD_") || $0.hasPrefix("ETCDCTL_") }
+  }
+
+  mutating func addFlags(in words: [String]) { flags.merge(GoValue.flags(in: words)) { _, new in new } }
+}
+
+extension ConfigurationFile {
+  /// Recognises the format by the first line that is not a comment.
+  init(_ contents: [UInt8]) throws(Document.Flaw) {
+    self.init()
+    var reader = TextFileReader(isFile: true)
+    let text = String(decoding: reader.read(contents), as: UTF8.self)
+    let lines = text.split(whereSeparator: \.isNewline).map { $0.drop(while: \.isWhitespace) }
+    guard let first = lines.first(where: { !$0.isEmpty && !$0.hasPrefix("#") }) else { return }
+    if lines.contains(where: { $0.hasPrefix("[Service]") }) {
+      let parsed = SystemdUnit(text)
+      self = try parsed.configuration(with: [])
+      unit = parsed
+    } else if first.starts(with: /---(\s|$)|%YAML|\{|["']?\w[\w.-]*["']?\s*:/) {
+      try readYAML(text)
+    } else {
+      try readEnvironment(text)
+    }
+  }
+}

@@ -1,0 +1,127 @@
+import Diagnosis
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import TransportSecurity
+
+/// The endpoints and certificates that `--local` has selected from a machine's configuration.
+package struct LocalConfiguration: Sendable, Equatable {
+  package enum Source: Sendable, Equatable {
+    case knownLocations
+    case file(String)
+  }
+
+  package struct File: Sendable, Equatable {
+    package let path: String
+    /// The path, preceded by the SSH host if there is one.
+    package let name: String
+    let contents: [UInt8]
+
+    var certificate: ParsedCertificate? {
+      (try? PEMFile(contents).certificates())?.first.flatMap(ParsedCertificate.init)
+    }
+
+    fileprivate var hasExpired: Bool { certificate.map { $0.notAfter < .now } ?? false }
+    fileprivate var isValidForClient: Bool { certificate?.allows(.clientAuth) == true && !hasExpired }
+  }
+
+  package private(set) var endpoints: [String]
+  /// The endpoints, and the other URLs of the member on the host.
+  package let urls: [String]
+  package let metricsURLs: [String]
+  /// Nil if no member is configured on the host.
+  package let installation: Installation?
+  /// True if the files could be read only through sudo.
+  private(set) var usesSudo: Bool
+  let otherMemberURLs: [String]
+  /// The other member that etch has chosen because the host's own is down.
+  var fallbackEndpoints: [String]?
+  package private(set) var ca: File?
+  package private(set) var certificate: File?
+  package private(set) var key: File?
+  /// The client certificate that the configuration names first, if another is used because it has expired.
+  private(set) var expiredCertificate: File?
+
+  /// The CA certificates in DER.
+  var authorities: Set<[UInt8]> {
+    let certificates = ca.flatMap { try? PEMFile($0.contents).certificates() } ?? []
+    return Set(certificates.compactMap { try? $0.toDERBytes() })
+  }
+
+  /// Reads only those certificates and keys that the connection's own flags don't replace.
+  init(_ cluster: ConfiguredCluster, for connection: Connection, reader: any HostFileReader) async throws {
+    urls = cluster.urls
+    installation = cluster.installation
+    usesSudo = reader.usesSudo
+    metricsURLs = cluster.metricsURLs
+    otherMemberURLs = cluster.otherMemberURLs
+    endpoints = cluster.clientEndpoints.isEmpty ? [cluster.memberURLs[0]] : cluster.clientEndpoints
+    let usedURLs = connection.endpoints.isEmpty ? urls : connection.endpoints
+    if usedURLs.allSatisfy(Self.isPlaintext) { return }
+
+    let caFile = connection.caFile == nil ? cluster.caFile : nil
+    let hasOwnKeyPair = connection.certificateFile != nil || connection.keyFile != nil
+    let keyPairs = hasOwnKeyPair ? [] : cluster.clientKeyPairs + cluster.memberKeyPairs
+    let choosesURL = connection.endpoints.isEmpty && cluster.clientEndpoints.isEmpty
+    let serverFile = choosesURL ? cluster.serverCertificateFile : nil
+    // The first key pair is nearly always the right one, so one request usually reads everything.
+    var files = CertificateFiles(reader: reader)
+    try await files.load(
+      [caFile, serverFile, keyPairs.first?.certificateFile, keyPairs.first?.keyFile].compactMap(\.self))
+    usesSudo = files.reader.usesSudo
+
+    if let caFile { ca = try await files.file(at: caFile, replacedBy: "--cacert") }
+    if let serverFile, let server = try? await files.file(at: serverFile, replacedBy: "--endpoints").certificate {
+      let url = cluster.memberURLs.first { Self.isPlaintext($0) || server.names((try? EtcdURL($0).host) ?? "") }
+      if let url { endpoints = [url] }
+    }
+    for pair in keyPairs {
+      if let expired = certificate {
+        // If no other pair can be used, the connection's error explains the expiry.
+        guard let other = try? await files.keyPair(pair), other.certificate.isValidForClient else { continue }
+        expiredCertificate = expired
+        (certificate, key) = other
+        return
+      }
+      let candidate = try await files.file(at: pair.certificateFile, replacedBy: "--cert and --key")
+      if candidate.certificate?.allows(.clientAuth) == false { continue }
+      (certificate, key) = try await files.keyPair(pair)
+      if !candidate.hasExpired { return }
+    }
+    if certificate != nil { return }
+    if let pair = keyPairs.first, !endpoints.allSatisfy(Self.isPlaintext) {
+      throw ShellError.badArguments(
+        "\(reader.name(of: cluster.files[0])) does not specify a usable client certificate",
+        cause: "\(pair.certificateFile) lacks the extended key usage clientAuth",
+        remedy: "add --cert and --key with a client certificate")
+    }
+  }
+
+  private static func isPlaintext(_ url: String) -> Bool { url.hasPrefix("http:") || url.hasPrefix("unix:") }
+}
+
+/// Reads each certificate or key once.
+private struct CertificateFiles {
+  var reader: any HostFileReader
+  var loaded: [String: HostFile] = [:]
+
+  mutating func load(_ paths: [String]) async throws {
+    let new = Set(paths).subtracting(loaded.keys).sorted()
+    if new.isEmpty { return }
+    for (path, file) in zip(new, try await reader.read(new)) { loaded[path] = file }
+  }
+
+  mutating func keyPair(_ pair: ConfiguredCluster.KeyPair) async throws
+    -> (certificate: LocalConfiguration.File, key: LocalConfiguration.File)
+  {
+    let flags = "--cert and --key"
+    return try await (file(at: pair.certificateFile, replacedBy: flags), file(at: pair.keyFile, replacedBy: flags))
+  }
+
+  mutating func file(at path: String, replacedBy flags: String) async throws -> LocalConfiguration.File {
+    try await load([path])
+    let contents = try reader.trustedContents(
+      of: loaded[path] ?? .missing, at: path, remedy: "correct the path in the configuration, or add \(flags)")
+    return LocalConfiguration.File(path: path, name: reader.name(of: path), contents: contents)
+  }
+}

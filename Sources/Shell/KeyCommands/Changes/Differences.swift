@@ -1,0 +1,90 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+/// Reports changes of keys, for `diff` and for dry runs.
+struct Differences {
+  private let invocation: Invocation
+  /// A dry run's output goes into the log of a CI job, like that of `--echo`.
+  private let hidesSecrets: Bool
+
+  init(_ invocation: Invocation, isDryRun: Bool = false) {
+    self.invocation = invocation
+    hidesSecrets = (isDryRun || invocation.flags[DryRun.flag]) && !invocation.session.isAttended
+  }
+
+  /// At the prompt, a person also reads the output of `diff … | head`.
+  private var decodesValues: Bool {
+    invocation.decodesValues
+      || invocation.typedPipeline != nil && !invocation.isHex && invocation.session.settings.decodesValues
+  }
+
+  /// Without this, a mistyped prefix would look like one without changes.
+  func warnOfEmptyPrefix(_ prefix: Data) {
+    invocation.console.writeErrorLine("no key begins with \(Quoting.quoted(prefix)) at either revision")
+  }
+
+  func showKey(of change: KeyChange) { showKey(of: change, after: change.kind.sign) }
+
+  func showKey(of change: KeyChange, after sign: String) {
+    invocation.reportRow(["change": .text(change.kind.rawValue), "key": .key(change.key)]) {
+      invocation.console.writeLine(invocation.shownKey(change.key), after: sign)
+    }
+  }
+
+  /// Prints a change like `diff -u`.
+  func show(_ change: KeyChange, between revisions: (old: Int64, new: Int64)) {
+    let old = invocation.shownKey(change.old?.key ?? change.key, at: revisions.old)
+    show(change, named: (old, invocation.shownKey(change.new?.key ?? change.key, at: revisions.new)))
+  }
+
+  func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
+    let isSecret = hidesSecrets && SecretDetector.isSecretName(String(decoding: change.key, as: UTF8.self))
+    let mask = Data(PasswordMask.mask.utf8)
+    func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key(isSecret ? mask : $0.value) } ?? .nothing }
+    func lease(_ kv: KeyValue?) -> Records.Field {
+      kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing
+    }
+    invocation.reportRow([
+      "change": .text(change.kind.rawValue), "key": .key(change.key), "value": value(change.new),
+      "lease": lease(change.new),
+      "prev value": value(change.old), "prev lease": lease(change.old),
+    ]) {
+      for (kv, sign, name) in [(change.old, "--- ", names.old), (change.new, "+++ ", names.new)] {
+        guard let kv else { continue }
+        let lease = change.old?.lease == change.new?.lease || kv.lease == 0 ? "" : " lease \(leaseText(kv.lease))"
+        write(sign, name + Array(lease.utf8), TerminalStyle.heading)
+      }
+      let (old, new) = LineDifference.comparable(
+        change.old?.value, change.new?.value, decodes: decodesValues)
+      func shown(_ text: Data) -> Data { isSecret ? mask : invocation.written(text) }
+      for line in LineDifference.lines(from: old, to: new) {
+        switch line {
+        case .removed(let text): write("-", shown(text), TerminalStyle.bad)
+        case .added(let text): write("+", shown(text), TerminalStyle.good)
+        case .kept(let text): write(" ", shown(text))
+        case .skipped(let old, let new): write("@@ ", Data("-\(old) +\(new) @@".utf8), TerminalStyle.dim)
+        }
+      }
+    }
+  }
+
+  private func write(_ sign: String, _ text: Data, _ color: String? = nil) {
+    guard invocation.audience == .person else { return invocation.console.writeLine(text, after: sign) }
+    let line = sign + Quoting.pastable(text)
+    invocation.console.writeRaw((color.map { invocation.terminalStyle.paint(line, $0) } ?? line) + "\n")
+  }
+}
+
+extension Session {
+  /// Prints the changes of a script's dry run as `diff` does.
+  package func show(_ changes: [KeyChange], between revisions: (old: Int64, new: Int64)) {
+    let diff = Invocation(
+      CommandTable.Parsed(command: .diff), session: self, viewpoint: Viewpoint(), console: console, etcd: etcd)
+    for change in changes { Differences(diff, isDryRun: true).show(change, between: revisions) }
+  }
+}

@@ -1,0 +1,53 @@
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+enum WholeValues {
+  static let flag = Flag.bool(
+    "full", "print complete values instead of only the differences (affects terminal output only)")
+}
+
+extension Invocation {
+  /// True if a person gets what has changed in each value. Pipes and the other formats get whole values.
+  var showsChanges: Bool {
+    audience == .person && format == .simple && !isHex && !flags[WholeValues.flag]
+  }
+
+  /// A change in one line or a few, between a head and a tail that may have colours.
+  func lines(of change: KeyChange, after head: String, before tail: String = "") -> [String] {
+    guard let new = change.new else { return [head + tail] }
+    return ValueChange(from: change.old?.value, to: new.value, isNew: new.version == 1, style: terminalStyle)
+      .lines(after: head, before: tail)
+  }
+
+  /// A planned change with its values, unless the key or a value suggests a secret.
+  func maskedLines(of change: KeyChange) -> [String] {
+    let head = change.kind.sign + Quoting.quoted(change.key)
+    let isSecret = [change.key, change.old?.value, change.new?.value].compactMap(\.self).contains { bytes in
+      let text = String(decoding: bytes, as: UTF8.self)
+      return text.split(separator: "=").contains { SecretDetector.isSecretName(String($0)) }
+        || SecretDetector.isAddressWithPassword(text)
+    }
+    if isSecret { return ["\(head) \(PasswordMask.mask)"] }
+    guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
+    return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
+  }
+
+  func show(_ change: KeyChange, after head: String, before tail: String) {
+    console.writeRaw(lines(of: change, after: head, before: tail).map { $0 + "\n" }.joined())
+  }
+
+  /// `15:24:07 PUT /app/port 8080 → 9090 @7`
+  func show(_ event: Event, after lead: String) {
+    let style = terminalStyle
+    let key = event.kv.key
+    show(
+      KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
+      after: "\(style.paint(lead, TerminalStyle.dim))\(style.paint(event.type)) "
+        + style.paint(style.text(ofKey: key), TerminalStyle.key),
+      before: " " + style.paint("@\(event.kv.modRevision)", TerminalStyle.dim))
+  }
+}

@@ -1,0 +1,146 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+/// What the user may have meant by a key that does not exist.
+struct KeyHint {
+  var text: String
+  var commands: [SuggestedCommand] = []
+  /// The hint as part of the error message, which `assert --fails-with` can match and which must not change.
+  fileprivate var matchableText: String
+}
+
+extension Invocation {
+  /// The error for a key that doesn't exist. On a terminal, it names the key as typed, and a similar one that exists.
+  /// Scripts get the text of etcdctl v2, which they may search for.
+  ///
+  /// - Parameters:
+  ///   - revision: the store's, for the text of etcdctl v2.
+  ///   - isDirectory: true if keys below this name were expected.
+  func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
+    let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
+    // The search for a similar key costs further requests.
+    guard audience == .person || Command.isFailureExpected else { return forScript }
+    let forPerson = await missingKeyWithHint(key, isDirectory: isDirectory)
+    var error = audience == .person ? forPerson : forScript
+    error.otherWordings = forScript.wordings + forPerson.wordings
+    return error
+  }
+
+  private func missingKeyWithHint(_ key: Data, isDirectory: Bool) async -> ShellError {
+    let name = Quoting.quoted(key)
+    var error = ShellError(
+      "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.badFeature, at: words.first)
+    if flags[Scope.prefix] {
+      error.message = "no key begins with \(name)"
+      error.plainMessage = error.message
+    } else if isDirectory {
+      error.message = "\(Quoting.quoted(DirectoryPath.prefix(of: key))) is empty"
+      error.plainMessage = error.message
+    }
+    if let hint = await similarKey(to: key) {
+      error.message += "; \(hint.matchableText)"
+      error.plainMessage? += "; \(hint.text)"
+      error.commands = hint.commands
+    } else if !isDirectory, let other = await misspelledKey(for: key) {
+      error.plainMessage? += "; did you mean \(Quoting.quoted(other))?"
+    }
+    return error
+  }
+
+  /// The command for keys that begin with the text before a `*`, which is an ordinary character in a key.
+  func wildcardHint(for key: Data) async -> KeyHint? {
+    guard key.last == UInt8(ascii: "*") else { return nil }
+    let range = KeyRange(prefix: key.dropLast())
+    let request = RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
+    guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
+    let verb = count == 1 ? "begins" : "begin"
+    let fact = "\(keyCount(Int(count))) \(verb) with \(Quoting.quoted(key.dropLast()))"
+    let line = line(forPrefix: key.dropLast())
+    return KeyHint(
+      text: "* is not a wildcard here, but \(fact)", commands: [line.command], matchableText: "\(fact): \(line.text)")
+  }
+
+  /// The line that applies this command to a prefix, or reads the prefix if the command takes none.
+  private func line(forPrefix prefix: Data, as flag: String = "--prefix") -> (command: SuggestedCommand, text: String) {
+    let index = command.parameters.firstIndex { [.key, .pastKey, .directory].contains($0.kind) }
+    guard command.flags.contains(where: { $0.role == .scope }), let index, index < words.count else {
+      return (suggestion("get --prefix", keys: [prefix]), "get --prefix \(Quoting.argument(prefix))")
+    }
+    var words = words
+    words[index].bytes = Array(prefix)
+    let needsRevision = command.parameters[index].kind == .pastKey && !isGiven(Revision.start)
+    let revision = flags.given(Revision.start) ?? (needsRevision ? -1 : nil)
+    var start: SuggestedCommand = "\(syntax: command.name) \(flag)"
+    if let revision { start = "\(start) --rev \(revision)" }
+    let text = "\(start.text) \(Quoting.arguments(words))"
+    if flags[DryRun.flag] { start = "\(start) --dry-run" }
+    guard command.syntax == .programAfterDashes, let keyCount = wordsBeforeDashes else {
+      return (suggestion(start, keys: words.map(\.data)), text)
+    }
+    let watch = suggestion(start, keys: words[..<keyCount].map(\.data))
+    return ("\(watch) -- \(arguments: words[keyCount...].map(\.text))", text)
+  }
+
+  /// Tells a person who has named a directory where a key was meant.
+  func warnOfDirectory(_ key: Data) async {
+    let directory = DirectoryPath.prefix(of: key)
+    guard !key.isEmpty, (try? await etcd.isDirectoryEmpty(directory)) == false,
+      (try? await etcd.pairs(of: [key]).isEmpty) == true
+    else { return }
+    note(
+      "\(Quoting.quoted(key)) is a directory; use --prefix to select the keys in it",
+      run: [line(forPrefix: directory).command])
+  }
+
+  /// Finds the directory of the same name, or a name that differs only in its first or last slash.
+  private func similarKey(to key: Data) async -> KeyHint? {
+    if let hint = await wildcardHint(for: key) { return hint }
+    let slash = DirectoryPath.separator
+    let other = key.first == slash ? key.dropFirst() : Data([slash]) + key
+    let names = [key, Data(other)].map { $0.last == slash ? Data($0.dropLast()) : $0 }
+    if names.contains(where: \.isEmpty) { return nil }
+    let requests = names.flatMap { name in
+      [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))].map { range in
+        RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
+      }
+    }
+    // A user who may not read these keys gets the plain error.
+    guard let counts = try? await etcd.ranges(requests).map({ Int($0.count) }) else { return nil }
+    for (index, name) in names.enumerated() {
+      if counts[2 * index] > 0 {
+        return KeyHint(text: "did you mean \(Quoting.quoted(name))?", matchableText: "there is \(Quoting.quoted(name))")
+      }
+      let count = counts[2 * index + 1]
+      let directory = DirectoryPath.prefix(of: name)
+      if count > 0 {
+        var offer = (
+          command: suggestion("get --prefix", keys: [directory]),
+          text: "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
+        )
+        if command.group == .navigation { offer.command = suggestion("ls", keys: [name]) }
+        if command.parameters.first?.kind == .key, command.name != "get",
+          command.flags.contains(where: { $0.role == .scope })
+        {
+          offer = line(forPrefix: name, as: "-r")
+        }
+        return KeyHint(
+          text: "\(Quoting.quoted(directory)) is a directory with \(keyCount(count))", commands: [offer.command],
+          matchableText: "\(Quoting.quoted(directory)) holds \(keyCount(count)): \(offer.text)")
+      }
+    }
+    return nil
+  }
+}
+
+extension Quoting {
+  /// Several words in a line to type, after the command and its flags.
+  fileprivate static func arguments(_ words: [Word]) -> String {
+    let dashes = words.contains { $0.bytes.first == UInt8(ascii: "-") } ? ["--"] : []
+    return (dashes + words.map { quoted($0.bytes) }).joined(separator: " ")
+  }
+}

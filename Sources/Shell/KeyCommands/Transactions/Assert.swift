@@ -1,0 +1,148 @@
+import Essentials
+import EtcdAPI
+import GoText
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  private static let within = Flag.duration("within", "keep retrying for up to this long until the assertion is true")
+  private static let fails = Flag.beforeCommand("fails", "expect the command that follows to fail")
+  private static let failsWith = Flag.textBeforeCommand(
+    "fails-with", "expect the command that follows to fail with an error that contains this text")
+
+  /// True within `assert --fails`, which matches an error in all of its wordings.
+  @TaskLocal static var isFailureExpected = false
+
+  package static let assertion = Command(
+    "assert", group: .keys, summary: "Fails unless a comparison is true",
+    parameters: [Parameter("comparison", .text, repeated: true)], flags: [within, fails, failsWith],
+    details: """
+      Checks one or more comparisons, joined by `and`. If they are all true, nothing is printed. Otherwise assert
+      shows the actual value and fails with exit status 4.
+
+      Comparisons are written as in `txn`: version(KEY), create(KEY), mod(KEY), value(KEY) or lease(KEY), followed by
+      =, !=, < or > and the expected value. Values are compared as bytes, so 10 is less than 9; use number(KEY) to
+      compare them as numbers. A missing key has version 0, and any comparison of its value is false.
+
+      cluster(id), cluster(revision) and cluster(health) compare the cluster's ID in hexadecimal, its current revision,
+      and the verdict of `status`, such as healthy.
+
+      With --fails, the rest of the line is a command that is expected to fail. Any failure counts, even an
+      unreachable cluster, so use --fails-with to require a specific error message. A usage error in the command, such
+      as an unknown flag or a missing file after <, is still reported as an error.
+      """,
+    examples: [
+      "put /app/port 8080", "assert value(/app/port) = 8080 and version(/app/old) = 0",
+      "assert mod(/app/port) > 1 --within 5s", "assert number(/app/port) > 1023",
+      "assert --fails-with 'already exists' put /app/port 1 --if-absent",
+    ], effects: .readsKeys, syntax: .comparisons
+  ) { invocation in
+    // An overlay shows no changes, so there is nothing to wait for.
+    let limit = invocation.session.settings.writes.isHeldBack ? .zero : invocation[within]
+    if let inner = invocation.inner {
+      return try await retrying(for: limit) { try await expectFailure(of: inner, invocation) }
+    }
+    if invocation.isGiven(fails) || invocation.isGiven(failsWith) {
+      throw ShellError.badArguments(
+        "assert takes either comparisons or a command, but not both", remedy: "put --fails directly before the command",
+        at: invocation.words[0])
+    }
+    let parts = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0])
+    let clusterParts = try parts.compactMap { words in try ClusterComparison(words).map { (words, $0) } }
+    let keyParts = try parts.filter { try ClusterComparison($0) == nil }
+    let comparisons = try keyParts.map { try Comparison($0, from: invocation.viewpoint, takesNumbers: true) }
+    func failure(_ text: String, _ found: String, at word: Word?) -> ShellError {
+      ShellError("assertion failed: \(text)", cause: found, status: ExitStatus.badFeature, at: word)
+    }
+    try await retrying(for: limit) {
+      do {
+        for (words, comparison) in clusterParts {
+          guard let found = try await comparison.contradiction(for: invocation) else { continue }
+          return failure(words.map(\.text).joined(separator: " "), found, at: words.first)
+        }
+        if comparisons.isEmpty { return nil }
+        return try await invocation.firstUnmet(of: comparisons).map { index, found in
+          failure(comparisons[index].text, found, at: keyParts[index].first)
+        }
+      } catch let error as EtcdError where error.isSilence && limit > .zero {
+        // The cluster may be electing a leader.
+        return ShellError(error)
+      }
+    }
+  }
+
+  /// - Parameter attempt: returns the reason why the assertion doesn't hold; nil if it does.
+  private static func retrying(for limit: Duration, _ attempt: () async throws -> ShellError?) async throws {
+    let end = ContinuousClock.now + limit
+    var pause = Duration.milliseconds(10)
+    while let failure = try await attempt() {
+      let rest = end - .now
+      guard rest > .zero else { throw failure.rewording { limit > .zero ? "\($0), for \(GoValue.text(limit))" : $0 } }
+      try await Task.sleep(for: min(pause, rest))
+      pause = min(pause * 2, .milliseconds(200))
+    }
+  }
+
+  private static func expectFailure(of inner: CommandTable.Parsed, _ invocation: Invocation) async throws -> ShellError?
+  {
+    let session = invocation.session
+    let name = inner.command.name
+    // The session's own refusals say nothing about the cluster.
+    try Guards(of: session).checkAllowed(inner)
+    for layer in inner.layers where !session.settings.writes.isDryRun || session.script.leftOut.count == 0 {
+      try layer.redirection?.checkInputIsReadable()
+    }
+    let leftOutCount = session.script.leftOut.count
+    do {
+      try await $isFailureExpected.withValue(true) { try await invocation.runInner() }
+    } catch {
+      let isMisuse = ShellError(any: error).status == ExitStatus.badArguments
+      if isMisuse || error is ExitRequest || Task.isCancelled { throw error }
+      let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
+      let message = String(failure.message.trimmingWhitespace())
+      guard let expected = invocation.given(failsWith) else {
+        invocation.console.writeErrorLine("failed as expected: \(message)")
+        return nil
+      }
+      let isExpected = failure.wordings.contains { $0.lowercased().contains(expected.lowercased()) }
+      if isExpected, !expected.isEmpty { return nil }
+      return ShellError(
+        "assertion failed: \(name) has failed for another reason",
+        plainly: "assertion failed: \(name) failed with a different error than expected", cause: message,
+        status: ExitStatus.badFeature,
+        at: invocation.words[0])
+    }
+    if session.script.leftOut.count > leftOutCount { return nil }
+    return ShellError(
+      "assertion failed: \(name) has succeeded",
+      plainly: "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.badFeature,
+      at: invocation.words[0])
+  }
+}
+
+extension Invocation {
+  /// Finds the first comparison that doesn't hold, and describes its key.
+  ///
+  /// - Parameter revision: nil for the session's own.
+  func firstUnmet(
+    of comparisons: [Comparison], at revision: Int64? = nil
+  ) async throws -> (index: Int, found: String)? {
+    let found = try await etcd.ranges(
+      comparisons.map { one in
+        .with {
+          $0.key = one.compare.key
+          $0.revision = revision ?? viewpoint.revision
+        }
+      }
+    ).map(\.kvs.first)
+    for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
+      try warn("\(comparison.text) compares bytes; use `assert number(KEY)` to compare numbers")
+    }
+    return comparisons.indices.first { !comparisons[$0].holds(for: found[$0]) }.map {
+      ($0, comparisons[$0].fact(about: found[$0]))
+    }
+  }
+}

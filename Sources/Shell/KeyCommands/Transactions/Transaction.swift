@@ -1,0 +1,264 @@
+import Essentials
+import EtcdAPI
+import ShellCore
+import ShellFlags
+import ShellInput
+import ShellLanguage
+
+extension Command {
+  fileprivate static let interactive = Flag.bool(
+    "interactive", short: "i", "prompt for each of the transaction's three parts, as etcdctl does")
+
+  package static let txn = Command(
+    "txn", group: .keys, summary: "Compares keys, then reads and writes in one atomic step",
+    parameters: [Parameter("request", .text, optional: true, repeated: true)],
+    flags: [interactive.flag] + Plan.flags,
+    details: """
+      Runs a transaction. If all comparisons are true, the requests after `then` run; otherwise the requests after
+      `else` run. Without `if`, the requests always run.
+
+        txn if mod(/app/port) = 3 and value(/app/host) != a then put /app/port 8081 ; get /app/host else get /app/port
+
+      As in etcdctl, a failed comparison prints FAILURE but exits with status 0. To exit with status 4 and stop a
+      script, add `fail` as the last request after `else`. Quote any key or value that is literally `and`, `then`,
+      `else` or `;`.
+
+      Without arguments, txn reads three parts as etcdctl does: the comparisons, the requests to run on success, and
+      the requests to run on failure. End each part with an empty line. You can also pass the parts in a here-document
+      (`txn <<EOF`). Lines that begin with # are comments.
+
+        mod("/app/port") = "3"            version, create, mod, value or lease; =, !=, < or >
+        value("/app/host") != "a"
+
+        put /app/port 8081                put, get and del, with their flags
+        get /app/host
+
+        get /app/port
+
+      If you type an invalid line in a transaction, etch asks you to type it again. In a script, an invalid line makes
+      txn fail with exit status 3.
+      """,
+    examples: [
+      "txn if version(/app/port) = 0 then put /app/port 8080 else get /app/port",
+      "txn put /app/host a ; put /app/port 8081",
+      """
+      txn
+      version("/app/port") = "0"
+
+      put /app/port 8080
+
+      get /app/port
+
+      """,
+    ], effects: [.readsKeys, .writesKeys, .runsLines, .readsInput],
+    except: { parsed in
+      guard let line = try? OneLineTransaction(parsed.words) else {
+        return [.writesKeys, .readsInput.when(!parsed.words.isEmpty)]
+      }
+      let onlyReads = (line.success + line.failure).allSatisfy { $0.first?.text == "get" }
+      return [.runsLines, .readsInput, .writesKeys.when(onlyReads)]
+    }, output: .plain, syntax: .requests
+  ) { invocation in
+    var request = TxnRequest()
+    let document =
+      invocation.words.count == 1 && invocation.words[0].origin == .hereDocument ? invocation.words[0] : nil
+    var reader = TransactionReader(invocation: invocation, document: document)
+    if !invocation.words.isEmpty, document == nil {
+      let line = try OneLineTransaction(invocation.words)
+      for words in line.comparisons {
+        request.compare.append(try Comparison(words, from: invocation.viewpoint).compare)
+      }
+      for words in line.success { request.success.append(try await reader.request(Array(words))) }
+      for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
+      return try await invocation.send(request, fails: line.fail != nil)
+    }
+    defer { invocation.session.transactionPart = nil }
+    invocation.session.transactionPart = .comparisons
+    request.compare = try await reader.part("compares:") { line, reader in
+      Comparison(try Comparison.parse(line, filling: reader.filled), from: invocation.viewpoint).compare
+    }
+    invocation.session.transactionPart = .requests
+    request.success = try await reader.part("success requests (get, put, del):") { line, reader in
+      try await reader.request(line)
+    }
+    let last = try await reader.part("failure requests (get, put, del):", isLast: true) { line, reader in
+      line.trimmed.elementsEqual("fail".utf8) ? nil : try await reader.request(line)
+    }
+    request.failure = last.compactMap(\.self)
+    if let failure = reader.failure { throw failure }
+    if document != nil { try await reader.refuseRest() }
+    try await invocation.send(request, fails: last.contains(nil))
+  }
+}
+
+extension Invocation {
+  /// - Parameter fails: makes a comparison that doesn't hold an error.
+  fileprivate func send(_ request: TxnRequest, fails: Bool) async throws {
+    let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
+    let plan = Plan(invocation: self, isWide: deletesRange)
+    if request.mayWrite, !plan.isDryRun, let ban = WriteBan(for: self) {
+      throw ban.refusal(of: command, session.mode)
+    }
+    let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
+    for put in (request.success + request.failure).map(\.requestPut) {
+      try await warnOfDeletionMark(in: put)
+      if asks, !plan.isPreviewed { try await confirmValue(of: put) }
+    }
+    let sent = try await plan.carryOut(request) {
+      viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)
+    }
+    guard let response = simulated ?? sent else { return }
+    if simulated == nil { try await show(.txn(response)) }
+    guard fails, !response.succeeded else { return }
+    // The requests after else may have changed the keys.
+    let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
+    let unmet = try? await firstUnmet(
+      of: request.comparisons, at: viewpoint.revision != 0 ? nil : response.header.revision - (hasWritten ? 1 : 0))
+    throw ShellError(
+      "a comparison has failed" + (unmet.map { ": \(request.comparisons[$0.index].text)" } ?? ""), cause: unmet?.found,
+      status: ExitStatus.badFeature)
+  }
+
+  /// etcd compares at the newest revision only.
+  private func readInPast(_ request: TxnRequest) async throws -> TxnResponse {
+    let holds = try await firstUnmet(of: request.comparisons) == nil
+    var response = try await etcd.txn(.with { $0.success = holds ? request.success : request.failure })
+    response.succeeded = holds
+    return response
+  }
+}
+
+extension TxnRequest {
+  fileprivate var comparisons: [Comparison] { compare.map { Comparison($0, from: Viewpoint()) } }
+}
+
+/// Reads the lines of a transaction that follow the command.
+struct TransactionReader {
+  let invocation: Invocation
+  private let input: any LineInput
+  /// The error in the first line that cannot be read. The lines after it still belong to the transaction, and must not
+  /// run as commands.
+  private(set) var failure: ShellError?
+
+  /// True if `$NAME` in the lines may be a variable. It isn't in a file, or after `<<'EOF'`.
+  private let takesVariables: Bool
+
+  /// - Parameter document: the here-document with the lines; nil if they follow the command.
+  init(invocation: Invocation, document: Word?) {
+    let session = invocation.session
+    self.invocation = invocation
+    input = document.map { ScriptReader(name: "here-document", text: $0.bytes, line: $0.line + 1) } ?? session.input
+    takesVariables =
+      document.map { $0.template != nil && session.settings.isStrict }
+      ?? (input.scriptName != nil || input.person != nil && input.isTyped)
+  }
+
+  func filled(_ word: Word) throws(ShellError) -> Word {
+    var word = word
+    word.line = input.lineNumber
+    return takesVariables ? try invocation.session.filled(word) : word
+  }
+
+  /// Lines after the third part would never run.
+  func refuseRest() async throws {
+    while let line = try await input.nextLine(prompt: "") {
+      if line.trimmed.isEmpty || line.trimmed.first == UInt8(ascii: "#") { continue }
+      throw ShellError(
+        "a transaction has only three parts, and this line begins a fourth",
+        remedy:
+          "remove the extra empty line; empty lines separate the comparisons, success requests and failure requests",
+        status: ExitStatus.invalidInput, at: Word([], line: input.lineNumber))
+    }
+  }
+
+  /// Reads the lines up to the next empty one with `parse`.
+  ///
+  /// - Parameter isLast: true if the end of a file also ends the part. People leave out the last empty line.
+  mutating func part<Element>(
+    _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
+  ) async throws -> [Element] {
+    let mode = invocation.session.mode
+    if invocation[Command.interactive], mode != .prompt { invocation.announce(heading) }
+    var elements: [Element] = []
+    // The user has to replace a line that couldn't be read. Otherwise the requests might run without a comparison that
+    // guards them.
+    var needsReplacement = false
+    var meter = InputMeter("the transaction")
+    while true {
+      guard let line = try await input.nextLine(prompt: heading + " ") else {
+        if isLast, failure == nil, !input.isTyped { return elements }
+        throw failure
+          ?? ShellError(
+            "the transaction ended before the empty line that ends its part \"\(heading)\"",
+            plainly: "the input ended in the \"\(heading)\" part of the transaction",
+            remedy: "end each of the three parts (comparisons, success requests, failure requests) with an empty line",
+            status: ExitStatus.invalidInput)
+      }
+      if line.trimmed.isEmpty {
+        if !needsReplacement { return elements }
+        invocation.console.writeErrorLine("try again, or press Ctrl-C:")
+        continue
+      }
+      if failure != nil || line.trimmed.first == UInt8(ascii: "#") { continue }
+      try meter.add(text: line.count)
+      try meter.addItem()
+      do {
+        elements.append(try await parse(line, self))
+        needsReplacement = false
+      } catch {
+        var error = ShellError(any: error)
+        error.status = ExitStatus.invalidInput
+        error.line = input.lineNumber
+        error.column = error.column ?? 1
+        if mode == .oneShot {
+          // A script's errors start with the position; those of a one-shot don't.
+          error.cause = error.cause ?? "in line \(input.lineNumber) of the transaction"
+          throw error
+        }
+        guard input.isTyped else {
+          // Lines pasted together with the command end with it.
+          if input.person != nil { throw error }
+          failure = error
+          continue
+        }
+        needsReplacement = true
+        let text = invocation.session.describe(error)
+        invocation.console.writeErrorLine("Error: \(text)\ntry again, or press Ctrl-C:")
+      }
+    }
+  }
+
+  func request(_ line: [UInt8]) async throws -> RequestOp {
+    try await request(try RequestLine(line).words().map(filled), in: String(decoding: line.trimmed, as: UTF8.self))
+  }
+
+  /// Reads a `put`, `get` or `del` with its flags, by the table that also parses them as commands.
+  ///
+  /// - Parameter line: the text for an error; nil to use the words.
+  func request(_ words: [Word], in line: String? = nil) async throws -> RequestOp {
+    let line = line ?? words.map(\.shown).joined(separator: " ")
+    guard words.count >= 2 else { throw ShellError("invalid txn request: \(line)", at: words.first) }
+    guard OneLineTransaction.requests.contains(words[0].text) else {
+      throw ShellError(
+        "invalid txn request: \(line)", remedy: "a transaction can contain only put, get and del", at: words[0])
+    }
+    let parsed = try invocation.session.table.parse(words, globals: [])
+    let nested = try await invocation.nested(parsed)
+    var operation = RequestOp()
+    switch words[0].text {
+    case "put":
+      guard nested.words.count == 2 || nested[PutFlags.ignoresValue] else {
+        throw ShellError("invalid txn request: \(line)", remedy: "put needs a key and a value", at: words[0])
+      }
+      for flag in PutFlags.notInTransactions where nested.isGiven(flag) {
+        throw ShellError("put --\(flag.name) cannot be part of a transaction", at: nested.word(of: flag))
+      }
+      operation.requestPut = try await nested.putRequest()
+    case "get": operation.requestRange = try nested.rangeRequest()
+    default:
+      try Guards(of: invocation.session).checkRange(of: parsed)
+      operation.requestDeleteRange = try nested.deleteRequest()
+    }
+    return operation
+  }
+}

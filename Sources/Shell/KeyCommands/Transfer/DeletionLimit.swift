@@ -1,0 +1,63 @@
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// How many keys or files `--prune` may delete.
+struct DeletionLimit {
+  static let flag = Flag.text(
+    "max-delete", "fail without changing anything if --prune would delete more than this number or percentage"
+  ).withPlaceholder("N|N%")
+
+  private enum Maximum {
+    case count(Int)
+    case percent(Int)
+  }
+
+  private let invocation: Invocation
+  private let maximum: Maximum?
+
+  init(_ invocation: Invocation) throws(ShellError) {
+    self.invocation = invocation
+    guard let text = invocation.given(Self.flag) else {
+      maximum = nil
+      return
+    }
+    let word = invocation.word(of: Self.flag)
+    guard invocation[KeyFileFlags.prunes] else { throw .badArguments("--max-delete requires --prune", at: word) }
+    if let count = Int(text), count >= 0 {
+      maximum = .count(count)
+    } else if text.hasSuffix("%"), let percent = Int(text.dropLast()), (0...100).contains(percent) {
+      maximum = .percent(percent)
+    } else {
+      throw .badArguments(
+        "invalid value \"\(Quoting.shown(Array(text.utf8)))\" for --max-delete",
+        remedy: "expected a whole number such as 10, or a percentage from 0% to 100%", at: word)
+    }
+  }
+
+  /// Throws if the limit is exceeded. Without a limit, warns if most of the target is deleted.
+  ///
+  /// - Parameters:
+  ///   - total: the number of keys or files in the target before the change.
+  ///   - noun: `key` or `file`.
+  func check(_ deletions: ChangeSet.Sample, of total: Int, noun: String) throws(ShellError) {
+    let share = "\(deletions.count) of \(total) \(noun)\(total == 1 ? "" : "s")"
+    let allowedCount: Int
+    switch maximum {
+    case .count(let count): allowedCount = count
+    case .percent(let percent): allowedCount = total * percent / 100
+    case nil:
+      if deletions.count > total / 2 {
+        try invocation.warn("--prune deletes \(share); use --max-delete to set a limit")
+      }
+      return
+    }
+    guard deletions.count > allowedCount else { return }
+    throw ShellError(
+      "--prune would delete \(share), which exceeds --max-delete \(invocation[Self.flag])",
+      cause: "the source does not contain \(deletions.listed)",
+      remedy: "nothing was changed; check that the source is complete, or raise --max-delete",
+      status: ExitStatus.invalidInput)
+  }
+}

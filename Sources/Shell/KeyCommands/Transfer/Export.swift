@@ -1,0 +1,174 @@
+import DiskIO
+import Essentials
+import EtcdAPI
+import KeyFileFormats
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellInput
+import ShellLanguage
+import ShellOutput
+import ShellTerminal
+
+extension Command {
+  private static let format = Flag.choice(
+    "format", default: ExportFormat.ndjson,
+    "the output format: json and yaml write a map, folder writes one file per key, and only ndjson preserves leases")
+  private static let nests = Flag.bool(
+    "nested", "write each directory as a nested JSON or YAML map (implied by --depth and --spread-lists)")
+  private static let prunes = Flag.bool(
+    "prune", "with --format folder, delete the files of keys that no longer exist under the prefix")
+  private static let allowsEmpty = Flag.bool(
+    "allow-empty", "allow an empty export to overwrite a file, and allow --prune to delete every existing file")
+
+  package static let export = Command(
+    "export", group: .keys, summary: "Exports all keys with a prefix to a file",
+    parameters: [.prefix(), Parameter("file", .file, optional: true)],
+    flags: Flag.list(
+      format, KeyFileFlags.strip, nests,
+      Flag.integer(
+        "depth",
+        """
+        nest maps at most this many levels deep; at the deepest level, write JSON values as maps and lists \
+        instead of strings
+        """),
+      Flag.bool("spread-lists", "write the keys NAME/0, NAME/1 and so on as a JSON or YAML list"), prunes, allowsEmpty,
+      DeletionLimit.flag,
+      DryRun.described(
+        "list the files that would be created (+), overwritten (~) or deleted (-), without changing them"),
+      Confirmation.yes),
+    details: """
+      Saves the keys, all read at the same revision, in a form that `import` can read. If the file is omitted or is -,
+      the keys go to standard output. The default format has one line of JSON per key, like `get --prefix -w ndjson`,
+      and also records the TTL of each lease.
+
+      Use --format json or --format yaml to write a map that is easy to edit. YAML can hold binary values, but JSON
+      cannot. Use --format folder to write one file per key:
+
+        export /app/ config --format folder --strip /app --prune --max-delete 10
+
+      To restore exported keys, run `import` with the same --depth and --spread-lists flags. If you exported with
+      `--strip /app`, import with `--into /app`. The values are restored exactly, apart from spacing and escapes
+      inside JSON. If the format cannot represent a key, the export fails.
+
+      A file is replaced only when the export is complete, and keeps its owner and permissions. A new file is readable
+      only by its owner. If the destination is a pipe or a device, etch writes each key as soon as it is read. An
+      export that finds no keys discards the contents of a file only with --allow-empty. See `help files`.
+      """,
+    examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
+    effects: [.readsKeys, .backsUp, .writesFiles],
+    except: {
+      .writesFiles.when($0.flags[DryRun.flag] || $0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text))
+    },
+    checkForm: { _ = try form(of: $0) }
+  ) { invocation in
+    do {
+      // A signal must not leave a partial export that looks complete.
+      try await invocation.accountingForSignals { try await runExport(invocation) }
+    } catch let error as DiskError {
+      throw ShellError(error)
+    }
+  }
+
+  private static func runExport(_ invocation: Invocation) async throws {
+    let form = try form(of: invocation)
+    var pages = ExportedPages(
+      of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,
+      as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn)
+    let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
+    // Other processes may write to the same standard output, so it must not be replaced by a new file.
+    let isStandardOutput = name == "-" || name == "/dev/stdout"
+    let isDryRun = invocation[DryRun.flag]
+    try warnOfMisleadingExtension(of: name, invocation)
+    var count = 0
+    if form.format == .folder {
+      let export = try FolderExport(invocation)
+      let keys = try await pages.allKeys()
+      try await export.run(keys, within: invocation.words[0].data.dropFirst(form.renaming.strip.count))
+      count = keys.count
+    } else if isStandardOutput, isDryRun {
+      while let page = try await pages.next() { count += page.count }
+    } else if isStandardOutput {
+      var replacedFile = invocation.console.replacedFile
+      return try await pages.stream(marksTruncation: invocation.audience != .person) { lines, total in
+        if total == 0, let path = replacedFile.take() {
+          try await EmptyExport(invocation: invocation, path: path).protectFile()
+        }
+        invocation.console.write(lines)
+      }
+    } else if !isDryRun, let device = try await OutputDevice(name) {
+      defer { device.close() }
+      return try await pages.stream(marksTruncation: true) { lines, _ in try await device.write(lines) }
+    } else {
+      count = try await write(&pages, toFile: invocation.words[1], invocation)
+    }
+    let fields: Record = ["keys": .count(count), "revision": .count(pages.revision)]
+    if isDryRun {
+      invocation.report(fields + ["dry run": .flag(true)]) {}
+      invocation.console.writeErrorLine("this would export \(keyCount(count)) at revision \(pages.revision)")
+    } else {
+      invocation.report("\(keyCount(count)) exported at revision \(pages.revision)", fields)
+    }
+  }
+
+  /// - Returns: the number of keys.
+  private static func write(_ pages: inout ExportedPages, toFile name: Word, _ invocation: Invocation) async throws
+    -> Int
+  {
+    let path = name.text
+    if PeekedFile.isDirectory(path) || path.hasSuffix("/") {
+      throw ShellError(
+        "\(name.shown) is a folder", plainly: "\(name.shown) names a directory",
+        remedy: "specify a file, or add --format folder to write one file per key into the directory",
+        status: ExitStatus.io, at: name)
+    }
+    let file = invocation[DryRun.flag] ? nil : try AtomicFile(path)
+    var bar: ProgressBar?
+    defer { bar?.end() }
+    var count = 0
+    while let page = try await pages.next() {
+      try file?.append(page.lines)
+      count += page.count
+      if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.total) }
+      bar?.advance(by: page.count)
+    }
+    bar.take()?.end()
+    if count == 0 { try await EmptyExport(invocation: invocation, path: PosixDisk.withoutLinks(path)).protectFile() }
+    if let file {
+      try file.commit()
+    } else {
+      try AtomicFile.checkDestination(path)
+      invocation.previewWrite(ofFile: path)
+    }
+    return count
+  }
+
+  private static func warnOfMisleadingExtension(of name: String, _ invocation: Invocation) throws(ShellError) {
+    guard !invocation.isGiven(format),
+      let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
+    else { return }
+    let description = meant == "env" ? "NAME=VALUE" : "YAML"
+    try invocation.warn("the file is written as lines of JSON; use --format \(meant) to write \(description)")
+  }
+
+  private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {
+    let chosen = invocation[format]
+    let layout = try invocation.mapLayout
+    let isNested = invocation[nests] || layout != MapLayout()
+    if isNested, chosen != .json, chosen != .yaml {
+      throw .badArguments(
+        "--nested, --depth and --spread-lists apply only to JSON and YAML maps",
+        remedy: "add --format yaml or --format json")
+    }
+    if invocation[prunes], chosen != .folder {
+      throw .badArguments("--prune requires --format folder", at: invocation.word(of: prunes))
+    }
+    if chosen == .folder, invocation.words.count < 2 || ["", "-"].contains(invocation.words[1].text) {
+      throw .badArguments("--format folder needs the path of a local directory", at: invocation.word(of: format))
+    }
+    _ = try DeletionLimit(invocation)
+    return ExportForm(
+      format: chosen, nesting: isNested ? layout : nil,
+      renaming: Renaming(strip: invocation[KeyFileFlags.strip], into: Data()))
+  }
+}

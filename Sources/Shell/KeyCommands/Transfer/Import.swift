@@ -1,0 +1,93 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellInput
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let `import` = Command(
+    "import", group: .keys, summary: "Imports keys from files, a backup or another cluster",
+    parameters: [Parameter("file", .file), Parameter("name", .key, optional: true, repeated: true)],
+    flags: Plan.flags + KeyFileFlags.all,
+    details: """
+      Writes the keys from a file, or from standard input if the file is -. Keys that already have the same value are
+      skipped, so you can safely repeat an interrupted import. An expired lease is granted again with the TTL recorded
+      in the file.
+
+      Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
+      deletes a key that has a lease. With --max-delete, an import that would delete more keys changes nothing.
+
+        import config --into /app --prune --max-delete 20%
+
+      The format is detected from the file's name and first lines. See `help files`.
+
+        ndjson       output of export, `etcdctl get -w json` or `consul kv export`
+        json, yaml   a map; nested names are joined with /, lists are stored as JSON
+        env          lines of NAME=VALUE
+        properties   a Java properties file
+        csv          a table whose header has the columns key and value
+        folder       a local directory with one file per key; needs --into or --format
+
+      The source can also be a snapshot, a member's data directory, or another cluster (context:NAME). To import only
+      some keys or directories, list their names after the source. Names may contain wildcards, as in `find`. See
+      `help recovery`.
+
+        import backup.db /app '/registry/*/shop/'
+        import backup.db --strip /prod --into /staging
+
+      Values are stored exactly as written: `1.10`, `no` and `007` are not converted. If a file contains an error,
+      nothing is imported. Records from a pipe are written as they arrive; after an error, etch reports how many were
+      written.
+      """,
+    examples: ["put /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
+    effects: [.writesKeys, .readsInput],
+    except: { .readsInput.when($0.words[0].text != "-" || $0.words.contains { $0.origin == .hereDocument }) },
+    checkForm: {
+      _ = try Importer($0, from: $0.words[0], names: $0.words.dropFirst().filter { $0.origin != .hereDocument }[...])
+    }
+  ) { invocation in
+    let file = invocation.words[0]
+    let document = file.text == "-" ? invocation.words.first { $0.origin == .hereDocument } : nil
+    let names = invocation.words.dropFirst().filter { $0 != document }[...]
+    if let document { invocation.session.push(ScriptReader(name: "-", text: document.bytes, line: document.line + 1)) }
+    defer { if document != nil { invocation.session.pop() } }
+    if let empty = names.first(where: \.bytes.isEmpty) {
+      throw ShellError.badArguments(
+        "one of the key arguments is empty", remedy: "to import every key, specify only the source", at: empty)
+    }
+    let importer = try Importer(invocation, from: file, names: names)
+    let plan = Plan(invocation: invocation)
+    var changes = importer.changes(isGuarded: plan.isPreviewed)
+    // Some problems, such as a name that selects nothing, show only at the end of the source. A pruning import reads
+    // that far anyway.
+    let checksAllFirst =
+      invocation.refusesIncomplete && names.count > 1
+      || invocation.session.settings.treatsWarningsAsErrors && !importer.prunes
+    if plan.isPreviewed ? !plan.isDryRun : checksAllFirst { changes = importer.limitingMemory(of: changes) }
+    if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }
+    guard
+      let outcome = plan.isDryRun
+        ? try await plan.list(changes)
+        : try await plan.carryOut(changes, as: importer.prunes ? "written or deleted" : "imported")
+    else { return }
+    let summary = outcome.summary
+    let count = summary.stepCount + summary.idleCount - summary[.delete].count
+    if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
+      invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
+    }
+    if !plan.isDryRun || invocation.audience != .person {
+      let unchanged = invocation.audience == .person ? "unchanged" : "the same already"
+      var sentence = "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
+      sentence += ", \(summary.idleCount) \(unchanged)"
+      if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
+      invocation.report(
+        sentence,
+        ["keys": .count(count), "unchanged": .count(summary.idleCount)] + outcome.fields + [
+          "dry run": .flag(plan.isDryRun)
+        ])
+    }
+    if plan.isDryRun { invocation.console.writeErrorLine("this would \(summary.text)") }
+  }
+}

@@ -1,0 +1,113 @@
+import Essentials
+import EtcdAPI
+import KeyFileFormats
+import Keyspace
+import ShellLanguage
+
+/// Determines which source keys an import selects, their new names, and which stored keys they are compared with.
+struct ImportScope {
+  let renaming: Renaming
+  let names: [Word]
+  private let selection: KeySelection
+  /// True if the names select keys after the renaming, and not before.
+  private let namesTargets: Bool
+
+  init(_ renaming: Renaming, names: [Word], selecting selection: KeySelection, in source: KeySource) {
+    self.renaming = renaming
+    self.names = names
+    self.selection = selection
+    func isWithin(_ directory: Data, _ name: Word) -> Bool {
+      DirectoryPath.prefix(of: name.data).starts(with: directory)
+    }
+    if renaming.strip.isEmpty {
+      // The names in a file become keys only after --into has been applied.
+      namesTargets = if case .file = source { true } else { false }
+    } else {
+      namesTargets =
+        !renaming.into.isEmpty && names.allSatisfy { isWithin(renaming.into, $0) && !isWithin(renaming.strip, $0) }
+    }
+  }
+
+  func keys(of source: KeySource) -> ImportedKeys {
+    switch source {
+    case .file(let pages): return ImportedKeys(of: pages, in: self)
+    case .store(let etcd, let name):
+      let isWhole = !renaming.strip.isEmpty && (namesTargets || names.isEmpty)
+      return ImportedKeys(
+        of: StoredKeys(isWhole ? KeySelection(prefix: renaming.strip) : selection, on: etcd, named: name), in: self)
+    }
+  }
+
+  /// The stored keys to compare the source with.
+  ///
+  /// - Parameter isConfined: false lets names reach beyond `--into`.
+  func targets(on etcd: any Etcd, at revision: Int64, isConfined: Bool) -> StoredKeys {
+    let isNamed = renaming.isNone || namesTargets && !names.isEmpty
+    if renaming.isNone || isNamed && !isConfined { return StoredKeys(selection, on: etcd, at: revision) }
+    return StoredKeys(KeySelection(prefix: renaming.into), on: etcd, at: revision) { key in
+      namesTargets ? selection.contains(key) : renaming.oldNames(of: key).contains(where: selection.contains)
+    }
+  }
+
+  /// The selected keys of a source under their new names, and an account of what was not found or left out.
+  struct ImportedKeys: KeyPages {
+    private var base: any KeyPages
+    private let scope: ImportScope
+    private(set) var count = 0
+    /// The positions of the names that have selected nothing so far.
+    private(set) var unused: [Int]
+    /// The keys outside the directory of `--strip`.
+    private(set) var outside = ChangeSet.Sample()
+    /// The renamed keys that have a lease.
+    private(set) var leased = ChangeSet.Sample()
+    /// A key that was in the directory of `--into` already, and is now in it twice.
+    private(set) var doubled: Data?
+
+    fileprivate init(of base: any KeyPages, in scope: ImportScope) {
+      self.base = base
+      self.scope = scope
+      unused = Array(scope.names.indices)
+    }
+
+    var leaseTTLs: [Int64: Int64] { base.leaseTTLs }
+    var isAscending: Bool { base.isAscending && scope.renaming.keepsOrder }
+    var content: SourceContent { base.content }
+    var skipped: [Data] { base.skipped.compactMap(scope.renaming.newName) }
+    var missingSubmodules: [Data] { base.missingSubmodules.compactMap(scope.renaming.newName) }
+    var isExplicitlyEmpty: Bool { base.isExplicitlyEmpty }
+
+    mutating func next() async throws -> [KeyValue]? {
+      while let page = try await base.next() {
+        let keys = scope.namesTargets ? selected(renamed(page)) : renamed(selected(page))
+        count += keys.count
+        if !keys.isEmpty { return keys }
+      }
+      return nil
+    }
+
+    private mutating func selected(_ page: [KeyValue]) -> [KeyValue] {
+      let selection = scope.selection
+      let keys = selection.keys(in: page)
+      if selection.hasNames { unused.removeAll { name in keys.contains { selection.selects($0.key, byName: name) } } }
+      return keys
+    }
+
+    private mutating func renamed(_ page: [KeyValue]) -> [KeyValue] {
+      let renaming = scope.renaming
+      if renaming.isNone { return page }
+      if doubled == nil, renaming.strip.isEmpty, renaming.into.count > 1 {
+        doubled = page.first { $0.key.starts(with: renaming.into) }?.key
+      }
+      return page.compactMap { kv in
+        var kv = kv
+        guard let name = renaming.newName(of: kv.key) else {
+          outside.add(kv.key)
+          return nil
+        }
+        kv.key = name
+        if kv.lease != 0 { leased.add(name) }
+        return kv
+      }
+    }
+  }
+}

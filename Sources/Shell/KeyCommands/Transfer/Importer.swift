@@ -1,0 +1,469 @@
+import Essentials
+import EtcdAPI
+import KeyFileFormats
+import Keyspace
+import Platform
+import ShellCore
+import ShellFlags
+import ShellInput
+import ShellLanguage
+import ShellOutput
+
+/// Computes the changes of an import. `import` writes them, and its dry run and `diff --with` show them.
+struct Importer {
+  /// Every server takes a value of this size.
+  private static let smallValueMax = 4 << 10
+
+  private let invocation: Invocation
+  private let source: Word
+  private let names: [Word]
+  private let selection: KeySelection
+  private let renaming: Renaming
+  private let layout: MapLayout
+  let prunes: Bool
+  private let limit: DeletionLimit
+
+  /// - Parameter isPrefix: true if the only name stands for all keys that begin with it.
+  init(_ invocation: Invocation, from source: Word, names: ArraySlice<Word>, isPrefix: Bool = false) throws(ShellError)
+  {
+    self.invocation = invocation
+    self.source = source
+    self.names = Array(names)
+    selection =
+      try isPrefix ? KeySelection(prefix: names.first?.data ?? Data()) : invocation.selection(of: names)
+    let strip = invocation[KeyFileFlags.strip]
+    let into = invocation[KeyFileFlags.into]
+    renaming = Renaming(
+      strip: strip, into: into.isEmpty && !strip.isEmpty ? Data(invocation.viewpoint.directory) : into)
+    layout = try invocation.mapLayout
+    prunes = invocation[KeyFileFlags.prunes]
+    limit = try DeletionLimit(invocation)
+    if prunes { try checkTarget() }
+    // In a script, `Guards` can tell an empty variable from a deliberate ''. A system shell hides the difference.
+    let session = invocation.session
+    let refusesEmptyTarget = session.isAttended || session.settings.isStrict && session.mode == .oneShot
+    if refusesEmptyTarget, renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
+      throw .badArguments(
+        "--into is empty", cause: "the keys would keep their original names, and could overwrite existing keys",
+        remedy: "give --into a directory such as /restored, or omit --into to keep the original key names", at: word)
+    }
+  }
+
+  /// Makes sure that the line says where keys may be deleted.
+  private func checkTarget() throws(ShellError) {
+    for flag in [KeyFileFlags.allowsIncomplete, GlobalFlags.salvage] where invocation[flag] {
+      throw .badArguments(
+        "--prune and --\(flag.flag.name) cannot be combined",
+        cause: "keys that are missing from a damaged or incomplete source would be deleted",
+        remedy: "import without --prune", at: invocation.word(of: flag))
+    }
+    let flagWords = Flag.list(KeyFileFlags.into, KeyFileFlags.strip).compactMap(invocation.word)
+    if let word = (names + flagWords).first(where: { $0.endsInEmptyVariable(asPrefix: false) }) {
+      throw .badArguments(
+        "a variable is empty, so --prune could delete more keys than intended",
+        remedy: "check the `let` command or -v flag that sets the variable", at: word)
+    }
+    let into = invocation[KeyFileFlags.into]
+    if into.isEmpty, names.isEmpty || !renaming.strip.isEmpty {
+      throw .badArguments(
+        "--prune needs a target", plainly: "--prune needs to know which keys it may delete",
+        remedy: "specify the directory to prune with --into"
+          + (renaming.strip.isEmpty ? ", or list the key names after the source" : ""),
+        at: invocation.word(of: KeyFileFlags.prunes))
+    }
+    let word = invocation.word(of: KeyFileFlags.into)
+    if let word, word.bytes.isEmpty || word.text == "--into=" {
+      throw .badArguments(
+        "--prune needs a target, and --into is empty",
+        plainly: "--prune needs a directory to delete keys from, but --into is empty",
+        remedy: "specify a directory, such as `--into .` for the current directory", at: word)
+    }
+    if names.isEmpty, into == Data([DirectoryPath.separator]) {
+      throw .badArguments(
+        "--prune with --into / could delete keys in every directory",
+        remedy: "if you intend this, also pass '/*' after the source",
+        at: word)
+    }
+    // A shell expands "/env/$NAME" to "/env/" if the variable is unset. The prompt is safe, because it asks first.
+    var targets = selection.hasNames ? names : []
+    if names.isEmpty, let word { targets = [word] }
+    if !invocation.asks, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
+      throw .badArguments(
+        "with --prune, \(names.isEmpty ? "--into" : "a name") must not end in a slash",
+        cause: "if $NAME is unset, /env/$NAME becomes /env/, and --prune would apply to that whole directory",
+        remedy: names.isEmpty
+          ? "to prune \(Quoting.quoted(into)), remove the trailing slash"
+          : "to prune the whole directory, specify it as \(Quoting.quoted(target.bytes + "*".utf8, always: true))",
+        at: target)
+    }
+  }
+
+  /// - Parameter body: also receives the source, if that has a history.
+  private func withScope(
+    checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys, (any Etcd)?) async throws -> Void
+  ) async throws {
+    try await invocation.withKeySource(source, checksFileFirst: checksFileFirst) { source in
+      let scope = ImportScope(renaming, names: names, selecting: selection, in: source)
+      var keys = scope.keys(of: source)
+      let history: (any Etcd)? = if case .store(let etcd, _) = source { etcd } else { nil }
+      try await body(scope, &keys, history)
+    }
+  }
+
+  // MARK: The changes
+
+  /// - Parameter isGuarded: false overwrites keys as `put` does. With `--prune`, all changes have conditions.
+  func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
+    ChangeSet(isRepeatable: false) { takeUnchecked in
+      try await withScope(checksFileFirst: !prunes) { scope, keys, history in
+        func take(_ step: ChangeSet.Step) async throws {
+          try await invocation.warnOfDeletionMarks(in: step, from: history)
+          try await takeUnchecked(step)
+        }
+        if prunes {
+          let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: true)
+          return try await prune(targets, to: &keys, take)
+        }
+        var puts = Puts(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
+        // A pipe may deliver a key long after the start, when the store has another value.
+        var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
+        while true {
+          let group = await PageGroup(from: &keys, isPipe: isPipe)
+          try await lookup.expect(group.pages.flatMap { $0.keys.map(\.key) })
+          for (page, leaseTTLs) in group.pages {
+            let stored = try await lookup.pairs(of: page.map(\.key))
+            for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
+              try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
+            }
+          }
+          if let failure = group.failure { throw failure }
+          if group.isLast { break }
+        }
+        try checkComplete(keys)
+        if puts.released.count > 0 {
+          try invocation.warn(
+            "these keys are detached from their leases and will no longer expire: \(puts.released.listed)")
+        }
+      }
+    }
+  }
+
+  /// The same changes for a caller that keeps them all in memory.
+  func limitingMemory(of changes: ChangeSet) -> ChangeSet {
+    ChangeSet(isRepeatable: false) { take in
+      var meter = InputMeter(sourceName)
+      try await changes.walk { step in
+        try meter.add(values: 1)
+        for change in step.changes { try meter.add(change) }
+        try await take(step)
+      }
+    }
+  }
+
+  /// A transaction can write a key only once. Writing all first values, then all second values and so on needs the
+  /// fewest transactions, and keeps the history of each key.
+  private static func withRepetitionsLast(_ page: [KeyValue]) -> [KeyValue] {
+    var counts = [Int: Int](minimumCapacity: page.count)
+    let rounds = page.map { kv in
+      let fingerprint = kv.key.fingerprint()
+      let round = counts[fingerprint] ?? 0
+      counts[fingerprint] = round + 1
+      return round
+    }
+    if counts.count == page.count { return page }
+    return page.indices.sorted { rounds[$0] < rounds[$1] }.map { page[$0] }
+  }
+
+  /// - Parameter keptCount: the number of stored keys that are also in the source.
+  private func checkDeletions(_ deletions: [KeyChange], keptCount: Int, missingSubmodules: [Data]) throws(ShellError) {
+    let submodule = missingSubmodules.first { directory in deletions.contains { $0.key.starts(with: directory) } }
+    if let submodule, !invocation[KeyFileFlags.allowsEmpty] {
+      throw ShellError(
+        "--prune would delete the keys under \(Quoting.quoted(submodule))",
+        cause: "their directory in \(sourceName) is a Git submodule that is not checked out",
+        remedy: "run `git submodule update --init`, or add --allow-empty to delete the keys",
+        status: ExitStatus.invalidInput)
+    }
+    let sample = deletions.reduce(into: ChangeSet.Sample()) { $0.add($1.key) }
+    try limit.check(sample, of: keptCount + deletions.count, noun: "key")
+  }
+
+  /// Passes on no step before the whole source has been read and checked.
+  private func prune(
+    _ targets: StoredKeys, to keys: inout ImportScope.ImportedKeys, _ take: (ChangeSet.Step) async throws -> Void
+  ) async throws {
+    var changes = [KeyChange]()
+    var deletions = [KeyChange]()
+    var leased = ChangeSet.Sample()
+    var contested = ChangeSet.Sample()
+    let skipped = keys.skipped
+    var meter = InputMeter(sourceName)
+    let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, _ in
+      try meter.add(change)
+      if let stored = change.old, stored.lease != 0 {
+        // If the key also has a lease in the source, it belonged to a running program when it was exported.
+        guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
+          return leased.add(change.key)
+        }
+        contested.add(change.key)
+      }
+      if change.kind != .delete {
+        changes.append(change)
+      } else if !skipped.contains(where: { DirectoryPath.prefix(of: change.key).starts(with: $0) }) {
+        deletions.append(change)
+      }
+    }
+    try checkComplete(keys)
+    // An error page or another program's file must not replace a directory. A single key may just have been renamed.
+    let isUnrelated = sameCount == 0 && changes.allSatisfy { $0.kind == .create } && deletions.count > 1
+    var refusal: ShellError?
+    if isUnrelated, !invocation[KeyFileFlags.allowsEmpty] {
+      refusal = ShellError(
+        "\(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count)",
+        plainly: """
+          \(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count) existing \
+          keys
+          """,
+        cause: changes.first.map {
+          """
+          for example, the source has \(Quoting.quoted($0.key)), but the target has \
+          \(Quoting.quoted(deletions[0].key))
+          """
+        },
+        remedy: "check the source and the flags, or add --allow-empty to replace all the keys",
+        status: ExitStatus.invalidInput)
+    } else if contested.count > 0 {
+      refusal = ShellError(
+        "\(sourceName) has other values for keys with a lease: \(contested.listed)",
+        plainly: "\(sourceName) would change keys that are attached to a lease: \(contested.listed)",
+        cause: "keys with a lease usually belong to running programs, so --prune never changes them",
+        remedy: "remove these keys from the source, or import without --prune to overwrite them",
+        status: ExitStatus.invalidInput)
+    } else {
+      do throws(ShellError) {
+        let keptCount = sameCount + changes.count { $0.kind != .create }
+        try checkDeletions(deletions, keptCount: keptCount, missingSubmodules: keys.missingSubmodules)
+      } catch {
+        refusal = error
+      }
+    }
+    // A diff shows the differences first.
+    if let refusal, invocation.command.effects.contains(.writesKeys) { throw refusal }
+    if leased.count > 0 {
+      invocation.console.writeErrorLine("kept these keys because they have a lease: \(leased.listed)")
+    }
+
+    // The first write goes alone. If the server refuses the largest value, nothing has been written.
+    let sizes = changes.map { $0.new!.value.count }
+    if let size = sizes.max(), size > Self.smallValueMax, let index = sizes.firstIndex(of: size) {
+      changes.insert(changes.remove(at: index), at: 0)
+    }
+    var puts = Puts(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
+    for _ in 0..<sameCount { try await take(ChangeSet.Step()) }
+    for change in changes {
+      try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
+    }
+    // An import that stops halfway leaves too many keys rather than too few.
+    for deletion in deletions {
+      var step = ChangeSet.Step.guarded(deletion)
+      step.isFinal = true
+      try await take(step)
+    }
+    guard let refusal = refusal?.rewording({ "the import would be refused: \($0)" }) else { return }
+    guard invocation.flags[Command.setsStatus] else { throw refusal }
+    try invocation.warn(refusal.plainMessage ?? refusal.message)
+  }
+
+  /// Passes on all keys that differ, the stored one as the old side, with the revision that was read.
+  ///
+  /// - Returns: false if neither side has a key.
+  func compare(at revision: Int64, _ visit: (KeyChange, _ revision: Int64) -> Void) async throws -> Bool {
+    var hasKeys = false
+    try await withScope(checksFileFirst: false) { scope, keys, _ in
+      let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: false)
+      let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, revision in
+        hasKeys = true
+        visit(change, revision)
+      }
+      hasKeys = hasKeys || sameCount > 0
+      try warnOfNames(in: keys)
+      if keys.count == 0, hasKeys { try invocation.warn("\(sourceName) has none of the keys being compared") }
+    }
+    return hasKeys
+  }
+
+  // MARK: What the source lacks
+
+  private var sourceName: String { source.text == "-" ? "standard input" : source.shown }
+
+  private var isPipe: Bool {
+    var status = stat()
+    return ["-", "/dev/stdin"].contains(source.text)
+      || stat(source.text, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO
+  }
+
+  private func warnOfNames(in keys: ImportScope.ImportedKeys) throws(ShellError) {
+    if keys.outside.count > 0 {
+      try invocation.warn("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
+    }
+    if invocation.isGiven(KeyFileFlags.into), invocation[KeyFileFlags.into].isEmpty {
+      try invocation.warn("--into is empty, so the keys keep their original names")
+    }
+    if !renaming.strip.isEmpty, keys.leased.count > 0 {
+      try invocation.warn(
+        """
+        these keys share their leases with the keys that they were copied from, and will expire at the same \
+        time: \(keys.leased.listed)
+        """)
+    }
+    if let key = keys.doubled, let name = renaming.newName(of: key) {
+      try invocation.warn(
+        """
+        \(Quoting.quoted(key)) becomes \(Quoting.quoted(name)); add `--strip \(Quoting.quoted(renaming.into))` to \
+        keep the original name
+        """
+      )
+    }
+  }
+
+  /// Refuses, or warns of, a source that has given no keys, or none for one of the names.
+  private func checkComplete(_ keys: ImportScope.ImportedKeys) throws(ShellError) {
+    try warnOfNames(in: keys)
+    if prunes, keys.content == .nothing, isPipe {
+      throw ShellError(
+        "nothing came from \(sourceName)", plainly: "no data was received from \(sourceName)",
+        cause: "the program that writes to the pipe may have failed, so nothing was pruned",
+        remedy: "if the source really has no keys, make the program print {}, as `export --format json` does",
+        status: ExitStatus.invalidInput)
+    }
+    let allowance = prunes ? "--allow-empty" : "--allow-incomplete"
+    let isAllowed = invocation[prunes ? KeyFileFlags.allowsEmpty : KeyFileFlags.allowsIncomplete]
+    if selection.hasNames, let first = keys.unused.first, !(prunes && isAllowed) {
+      let message =
+        "\(sourceName) has no key at or below \(keys.unused.map { names[$0].shown }.joined(separator: " or "))"
+      guard keys.unused.count == names.count || invocation.refusesIncomplete else {
+        return try invocation.warn(message)
+      }
+      let name = names[first]
+      let directory = renaming.strip.isEmpty ? renaming.into : renaming.strip
+      let remedy =
+        directory.first == DirectoryPath.separator && name.bytes.first != DirectoryPath.separator
+        ? "specify the full key name, such as \(Quoting.quoted(directory + name.bytes))"
+        : "a name must match a whole key or directory; append * to match a prefix"
+          + (prunes ? ", or add --allow-empty to delete the existing keys under that name" : "")
+      throw ShellError(message, remedy: remedy, at: name)
+    }
+    guard keys.count == 0 else { return }
+    let isStripped = !renaming.strip.isEmpty
+    let message =
+      if isStripped {
+        "\(sourceName) has no key below \(Quoting.quoted(renaming.strip))"
+      } else if keys.content == .text {
+        "\(sourceName) has no keys"
+      } else {
+        "\(sourceName) is empty"
+      }
+    let needsKeys = prunes || isStripped || invocation.flags[Command.setsStatus]
+    if keys.isExplicitlyEmpty, !needsKeys { return try invocation.warn(message) }
+    guard !isAllowed, isStripped || keys.content == .text || invocation.refusesIncomplete else {
+      return try invocation.warn(message)
+    }
+    throw ShellError(
+      message, cause: prunes ? "--prune would delete every key in the target" : nil,
+      remedy: "add \(allowance) to accept a source without keys", status: ExitStatus.invalidInput)
+  }
+}
+
+extension InputMeter {
+  fileprivate mutating func add(_ change: KeyChange) throws(ShellError) {
+    try add(key: change.key.count, value: (change.old?.value.count ?? 0) + (change.new?.value.count ?? 0))
+  }
+}
+
+/// The next pages of a source, whose keys are looked up together.
+private struct PageGroup {
+  private static let countMax = 32 << 10
+  private static let bytesMax = min(8 << 20, SizeLimit.document.bytes / 8)
+
+  private(set) var pages: [(keys: [KeyValue], leaseTTLs: [Int64: Int64])] = []
+  private(set) var isLast = false
+  /// The error of the source after these pages.
+  private(set) var failure: (any Error)?
+
+  /// - Parameter isPipe: a pipe may pause, and its records should be written as they come. So a group has no more keys
+  ///   than all before it, and ends with the first page after a second.
+  init(from source: inout ImportScope.ImportedKeys, isPipe: Bool) async {
+    let limit = min(isPipe ? source.count : .max, Self.countMax)
+    let deadline = ContinuousClock.now + .seconds(1)
+    var count = 0
+    var bytes = 0
+    do {
+      repeat {
+        guard let page = try await source.next() else {
+          isLast = true
+          return
+        }
+        pages.append((page, source.leaseTTLs))
+        count += page.count
+        bytes = page.reduce(bytes) { $0 + $1.key.count + $1.value.count }
+      } while count < limit && bytes < Self.bytesMax && (!isPipe || .now < deadline)
+    } catch {
+      failure = error
+    }
+  }
+}
+
+/// Makes the steps that give stored keys the values and leases of a source.
+private struct Puts {
+  private let layout: MapLayout
+  private let isGuarded: Bool
+  private var leases: LeaseCache
+  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written. Nil
+  /// if it doesn't.
+  private var planned: [Int: Int]?
+  /// The stored keys whose lease is taken off.
+  private(set) var released = ChangeSet.Sample()
+
+  init(on etcd: any Etcd, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
+    self.layout = layout
+    self.isGuarded = isGuarded
+    leases = LeaseCache(etcd: etcd)
+    planned = hasDistinctKeys ? nil : [:]
+  }
+
+  /// - Parameter leaseTTLs: the time to live of leases, to grant them again if they have ended.
+  mutating func step(to kv: KeyValue, replacing stored: KeyValue?, leaseTTLs: [Int64: Int64]) async throws
+    -> ChangeSet.Step
+  {
+    var kv = kv
+    var step = ChangeSet.Step()
+    if kv.lease == 0, stored?.lease ?? 0 != 0 { released.add(kv.key) }
+    if kv.lease != 0, try await !leases.contains(kv.lease) {
+      if let ttl = leaseTTLs[kv.lease] {
+        step.lease = .with {
+          $0.id = kv.lease
+          $0.ttl = ttl
+        }
+        leases.add(kv.lease)
+      } else {
+        kv.lease = 0
+        step.remark = .withoutLease(kv.key)
+      }
+    }
+    add(kv, replacing: stored, to: &step)
+    return step
+  }
+
+  private mutating func add(_ kv: KeyValue, replacing stored: KeyValue?, to step: inout ChangeSet.Step) {
+    let marks = planned.map { _ in (key: kv.key.fingerprint(), content: kv.value.fingerprint(with: kv.lease)) }
+    if let marks, let earlier = planned?[marks.key] {
+      if earlier == marks.content { return }
+      step.changes = [KeyChange(key: kv.key, old: stored ?? KeyValue(), new: kv)]
+    } else {
+      if let stored, stored.lease == kv.lease, layout.isSame(stored.value, kv.value) { return }
+      step.changes = [KeyChange(key: kv.key, old: stored, new: kv)]
+      if isGuarded { step.conditions = step.changes.map(\.condition) }
+    }
+    if let marks { planned?[marks.key] = marks.content }
+  }
+}

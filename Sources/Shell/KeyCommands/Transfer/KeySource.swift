@@ -1,0 +1,122 @@
+import Essentials
+import EtcdAPI
+import KeyFileFormats
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellInput
+import ShellLanguage
+
+/// The other side of `import` and `diff`.
+enum KeySource {
+  /// A copy of a backup, or the cluster of a context.
+  case store(any Etcd, name: String)
+  /// Keys in any order, and perhaps more than once.
+  case file(any KeyPages)
+
+  static let contextMark = "context:"
+}
+
+extension Invocation {
+  /// Opens what a user has named: a backup, a file or folder of keys, `-` or `context:NAME`.
+  ///
+  /// - Parameter checksFileFirst: false if `body` reads all keys before it acts on any.
+  func withKeySource(_ name: Word, checksFileFirst: Bool, _ body: (KeySource) async throws -> Void) async throws {
+    let path = name.text
+    let salvages = self[GlobalFlags.salvage]
+    let etcd: any Etcd
+    if path == "-" {
+      return try await body(.file(keyFile(try await session.input.data(), named: path)))
+    } else if path.hasPrefix(KeySource.contextMark), !PeekedFile.exists(path) {
+      var context = name
+      context.bytes.removeFirst(KeySource.contextMark.utf8.count)
+      etcd = try session.open(try await session.connection(toContext: context)).etcd
+    } else if PeekedFile.isDirectory(path) {
+      let folder = KeyFolder(path)
+      let mayHaveKeys = !salvages && !folder.isDataDirectory
+      // Without one of these flags, a data directory named one level too high would become keys.
+      if mayHaveKeys, isGiven(KeyFileFlags.format) || !self[KeyFileFlags.into].isEmpty {
+        return try await body(.file(keys(in: folder, named: name)))
+      }
+      do {
+        etcd = try await copy(of: BackupSource(path, salvages: salvages))
+      } catch var error as ShellError where mayHaveKeys {
+        let other = error.remedy.map { "; otherwise, \($0)" } ?? ""
+        error.remedy = "if the directory contains one file per key, add --into or --format folder\(other)"
+        throw error
+      }
+    } else {
+      let file = try PeekedFile(path)
+      if !salvages, try await !file.isDatabase {
+        return try await body(
+          .file(checksFileFirst ? checkedKeyFile(file) : keyFile(ScriptReader.file(file), named: path)))
+      }
+      etcd = try await copy(of: BackupSource(path, salvages: salvages, opened: file))
+    }
+    do {
+      try refuse(KeyFileFlags.ofMaps + Flag.list(KeyFileFlags.format), for: name)
+      try await body(.store(ReadOnlyEtcd(etcd), name: path))
+      await etcd.close()
+    } catch {
+      await etcd.close()
+      throw error
+    }
+  }
+
+  private func copy(of backup: BackupSource) async throws -> any Etcd {
+    let node = try await session.localNodes.boot(.copy(of: backup, directory: nil), [])
+    if let notice = node.notice { console.writeErrorLine(notice) }
+    return node.etcd
+  }
+
+  private func keys(in folder: KeyFolder, named name: Word) throws -> KeptKeys {
+    let isOtherFormat = self[KeyFileFlags.format] ?? .folder != .folder
+    try refuse(KeyFileFlags.ofMaps + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
+    return try folder.keys(in: directoryOfNames, warn: warn)
+  }
+
+  private func refuse(_ flags: [Flag], for source: Word) throws(ShellError) {
+    for flag in flags where isGiven(flag) {
+      throw .badArguments(
+        "--\(flag.name) applies only to text files of keys, not to \(source.shown)",
+        plainly: """
+          --\(flag.name) cannot be used with \(source.shown), because it applies only to text files such as JSON \
+          or YAML
+          """, remedy: "omit --\(flag.name)",
+        at: word(of: flag))
+    }
+  }
+}
+
+extension PeekedFile {
+  /// A database begins with zeros, also if its first page is damaged; but a device's zeros may never end. A pipe of
+  /// JSON isn't waited for.
+  fileprivate var isDatabase: Bool {
+    get async throws {
+      guard try await head(1).first.map({ !"{[".utf8.contains($0) }) ?? false else { return false }
+      let head = try await head(20)
+      return ForeignFile.isDatabase(head: head) || size != nil && head.starts(with: [0, 0, 0, 0])
+    }
+  }
+}
+
+extension Invocation {
+  /// The keys that some names select. A name is a pattern, but for the session's directory and the values of variables.
+  func selection(of names: ArraySlice<Word>) throws(ShellError) -> KeySelection {
+    func isWildcard(_ byte: UInt8) -> Bool { "*?[\\".utf8.contains(byte) }
+    return KeySelection(
+      try names.map { name throws(ShellError) -> [UInt8] in
+        var literal = name.valueParts
+        // Released scripts keep a whole pattern in a variable.
+        if name.isOneVariable {
+          if name.bytes[literal.removeFirst()].contains(where: isWildcard) {
+            try warn("\(name.shown) comes from a variable, but is treated as a wildcard pattern")
+          }
+        }
+        if name.bytes.starts(with: viewpoint.directory) { literal.append(viewpoint.directory.indices) }
+        return name.bytes.enumerated().flatMap { index, byte in
+          isWildcard(byte) && literal.contains { $0.contains(index) } ? [UInt8(ascii: "\\"), byte] : [byte]
+        }
+      })
+  }
+}

@@ -1,0 +1,124 @@
+import Essentials
+import EtcdAPI
+import KeyFileFormats
+import Keyspace
+import ShellInput
+import ShellLanguage
+
+/// Selected keys of a store in order, all at one revision.
+struct StoredKeys: KeyPages {
+  private let selection: KeySelection
+  private let etcd: any Etcd
+  private let name: String?
+  private let isIncluded: ((Data) -> Bool)?
+  private var ranges: ArraySlice<KeyRange>
+  private var scan: KeyScan?
+  /// The range of `scan`, until its first page has been read.
+  private var unreadRange: KeyRange?
+  private var leases: Set<Int64> = [0]
+  private(set) var leaseTTLs: [Int64: Int64] = [:]
+  let isAscending = true
+  /// Known after the first page.
+  private(set) var revision: Int64
+
+  /// - Parameter name: for errors, which would otherwise seem to come from the session's cluster; nil for that one.
+  init(
+    _ selection: KeySelection, on etcd: any Etcd, named name: String? = nil, at revision: Int64 = 0,
+    where isIncluded: ((Data) -> Bool)? = nil
+  ) {
+    self.isIncluded = isIncluded
+    self.selection = selection
+    self.etcd = etcd
+    self.name = name
+    self.revision = revision
+    ranges = selection.ranges[...]
+  }
+
+  mutating func next() async throws -> [KeyValue]? {
+    do throws(EtcdError) {
+      return try await read()
+    } catch {
+      guard let name, error.code != .cancelled else { throw error }
+      throw ShellError(error).rewording { "cannot read \(name): \($0)" }
+    }
+  }
+
+  private mutating func read() async throws(EtcdError) -> [KeyValue]? {
+    while true {
+      let page = try await nextPermittedPage()
+      revision = scan?.revision ?? revision
+      guard var selected = page.map(selection.keys) else {
+        guard let range = ranges.popFirst() else { return nil }
+        scan = KeyScan(range, on: etcd, at: revision)
+        unreadRange = range
+        continue
+      }
+      if let isIncluded { selected.removeAll { !isIncluded($0.key) } }
+      if name != nil { try await noteLeases(of: selected) }
+      if !selected.isEmpty { return selected }
+    }
+  }
+
+  /// A user who was granted `/app/` can read neither the prefix `/app` nor the key `/app`, but can still use that name
+  /// for the directory.
+  private mutating func nextPermittedPage() async throws(EtcdError) -> [KeyValue]? {
+    let range = unreadRange.take()
+    do throws(EtcdError) {
+      return try await scan?.next()
+    } catch {
+      guard error.code == .permissionDenied, let range else { throw error }
+      scan = nil
+      if range == KeyRange(key: range.key) { return nil }
+      let narrower = selection.narrowestRanges.filter { range.contains($0.key) }
+      if narrower.isEmpty || narrower == [range] { throw error }
+      ranges = (narrower + Array(ranges))[...]
+      return nil
+    }
+  }
+
+  private mutating func noteLeases(of page: [KeyValue]) async throws(EtcdError) {
+    for kv in page where leases.insert(kv.lease).inserted {
+      let ttl = try await etcd.grantedTTL(ofLease: kv.lease)
+      if ttl > 0 { leaseTTLs[kv.lease] = ttl }
+    }
+  }
+}
+
+extension KeyPages {
+  /// Reads to the end, and passes on in order each key that differs from the stored ones, which are the old side.
+  ///
+  /// - Returns: the number of keys that are the same.
+  mutating func compare(
+    with stored: StoredKeys, by isSame: (Data, Data) -> Bool,
+    _ visit: (KeyChange, _ revision: Int64) throws -> Void
+  ) async throws -> Int {
+    var sorted = isAscending ? nil : try await sorted()
+    var stored = stored
+    // An empty page is read again; nil is the end.
+    var old: ArraySlice<KeyValue>? = []
+    var new: ArraySlice<KeyValue>? = []
+    var sameCount = 0
+    while true {
+      if new?.isEmpty == true { new = try await (sorted == nil ? next() : sorted?.next())?[...] }
+      if old?.isEmpty == true { old = try await stored.next()?[...] }
+      guard let key = Data.first(of: old?.first?.key, new?.first?.key) else { return sameCount }
+      let one = old?.first?.key == key ? old?.removeFirst() : nil
+      let other = new?.first?.key == key ? new?.removeFirst() : nil
+      if let one, let other, one.lease == other.lease, isSame(one.value, other.value) {
+        sameCount += 1
+      } else {
+        try visit(KeyChange(key: key, old: one, new: other), stored.revision)
+      }
+    }
+  }
+
+  private mutating func sorted() async throws -> KeptKeys {
+    var all: [KeyValue] = []
+    var meter = InputMeter("the unsorted source")
+    while let page = try await next() {
+      for kv in page { try meter.add(key: kv.key.count, value: kv.value.count) }
+      all += page
+    }
+    return KeptKeys(all)
+  }
+}

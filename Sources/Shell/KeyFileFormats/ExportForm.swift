@@ -1,0 +1,125 @@
+import Documents
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellFlags
+import ShellInput
+import ShellLanguage
+import ShellOutput
+
+/// The formats that `export` writes.
+package enum ExportFormat: String, FlagChoice {
+  case ndjson, json, yaml, env, folder
+}
+
+/// The format, layout and names of an export. An import with the same layout, and `--into` for `--strip`, gives the
+/// keys back.
+package struct ExportForm {
+  package var format: ExportFormat
+  /// Nil for a flat map, and for the formats that are not maps.
+  var nesting: MapLayout?
+  package var renaming: Renaming
+
+  package init(
+    format: ExportFormat, nesting: MapLayout? = nil, renaming: Renaming = Renaming(strip: Data(), into: Data())
+  ) {
+    self.format = format
+    self.nesting = nesting
+    self.renaming = renaming
+  }
+
+  static let recordWarning =
+    """
+    import this file with --format json; otherwise `import` could mistake its key names for fields such as \
+    'key' and 'value'
+    """
+
+  /// True if each key is written as it comes. Such a format holds any name.
+  var isStreamed: Bool { nesting == nil && format != .env && format != .folder }
+
+  package func renamed(_ page: [KeyValue]) throws(ShellError) -> [KeyValue] {
+    if renaming.isNone { return page }
+    return try page.map { kv throws(ShellError) in
+      guard let name = renaming.exportedName(of: kv.key) else {
+        throw ShellError(
+          "\(Quoting.shown(Array(kv.key))) is not below \(Quoting.quoted(renaming.strip)), so --strip can't name it",
+          plainly: """
+            the key \(Quoting.shown(Array(kv.key))) is outside the --strip directory \(Quoting.quoted(renaming.strip))
+            """,
+          remedy: "end the prefix with a slash, or set --strip to a directory that contains all exported keys")
+      }
+      var kv = kv
+      kv.key = name
+      return kv
+    }
+  }
+
+  /// The text of a nested map or a `.env` file, after the reader of `import` has found the same keys in it.
+  func checkedText(of keys: [KeyValue], warn: WarningHandler) async throws -> [UInt8] {
+    if format == .env { try checkVariables(keys, warn: warn) }
+    let map = nesting?.nestedMap(of: keys)
+    if let text = text(of: keys, map), await readsBack(text, as: keys) {
+      if let map, UnreadFormat(map) != nil || (format == .json ? KeyRecords.isRecord(map) : KeyRecords.hasPrevious(map))
+      {
+        try warn(Self.recordWarning.replacing("json", with: format.rawValue))
+      }
+      return text
+    }
+    let remedy =
+      format == .yaml
+      ? "omit --nested, --depth and --spread-lists to export a flat map"
+      : "export with --format yaml, or without --format"
+    for kv in keys {
+      try Task.checkCancellation()
+      if let text = text(of: [kv], nesting?.nestedMap(of: [kv])), await readsBack(text, as: [kv]) { continue }
+      let isText = [kv.key, kv.value].allSatisfy { String(validating: $0, as: UTF8.self) != nil }
+      throw ShellError(
+        "\(Quoting.shown(Array(kv.key))) would not read back equal from --format \(format.rawValue)",
+        plainly: "\(Quoting.shown(Array(kv.key))) cannot be represented exactly in --format \(format.rawValue)",
+        cause: isText ? nil : "the key or its value contains bytes that are not UTF-8", remedy: remedy)
+    }
+    throw ShellError(
+      "these keys would not read back equal from a nested map",
+      plainly: "the keys cannot be represented exactly in a nested map",
+      remedy: "omit --nested, --depth and --spread-lists to export a flat map")
+  }
+
+  private func checkVariables(_ keys: [KeyValue], warn: WarningHandler) throws(ShellError) {
+    if let kv = keys.first(where: { !EnvFile.isHarmless($0.key) }) {
+      throw ShellError(
+        "\(Quoting.shown(Array(kv.key))) cannot be a name in a .env file",
+        cause: "names in a .env file may contain only letters, digits and the characters _ . / -",
+        remedy: "export with --format yaml")
+    }
+    if let kv = keys.first(where: { $0.value.contains(UInt8(ascii: "\r")) }) {
+      try warn(
+        """
+        the value of \(Quoting.quoted(kv.key)) contains a carriage return, which is written as \\r; `import` restores \
+        it, but a shell does not
+        """)
+    }
+    if let kv = keys.first(where: { !EnvFile.isVariable($0.key) }) {
+      let advice = kv.key.first == DirectoryPath.separator ? "; use --strip to remove the directory from the names" : ""
+      try warn("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")
+    }
+  }
+
+  /// - Parameter map: the nested map of the keys; nil for a `.env` file.
+  private func text(of keys: [KeyValue], _ map: Document?) -> [UInt8]? {
+    guard let map else { return EnvFile.text(of: keys) }
+    if format == .yaml { return map.yaml }
+    return (try? map.json()).flatMap { PrettyJSON.layOut(Data($0.utf8), longerThan: 0) }.map { Array($0.utf8) + [0x0a] }
+  }
+
+  private func readsBack(_ text: [UInt8], as keys: [KeyValue]) async -> Bool {
+    let layout = nesting ?? MapLayout()
+    var file = KeyFile(
+      KeyFileText(ScriptReader(name: "-", text: text), named: "-", remedyForGaps: "") { _ in },
+      as: KeyFileFormat(rawValue: format.rawValue), layout: layout, in: Data())
+    var found: [KeyValue] = []
+    do { while let page = try await file.next() { found += page } } catch { return false }
+    let values = Dictionary(found.map { (Array($0.key), $0.value) }) { $1 }
+    return found.count == keys.count
+      && keys.allSatisfy { kv in values[Array(kv.key)].map { layout.isSame($0, kv.value) } == true }
+  }
+}

@@ -1,0 +1,145 @@
+import Documents
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+import ShellOutput
+
+/// The text of an export, one page of keys at a time. Nested maps and `.env` files come as a single page.
+package struct ExportedPages {
+  private let etcd: any Etcd
+  private let form: ExportForm
+  private let warn: WarningHandler
+  /// The warning for an export of no keys, whose prefix may be mistyped.
+  private let noKeysWarning: String?
+  private var pages: KeyScan
+  /// The leases that have been written already.
+  private var leases: Set<Int64> = []
+  private var isEmpty = true
+  private var isAtEnd = false
+  private var hasWarnedOfLeases = false
+  /// The members of a JSON map that could make it look like a record, and one other.
+  private var recordLikeMembers: [Document.Member] = []
+
+  package init(
+    of prefix: Data, on etcd: any Etcd, at revision: Int64, as form: ExportForm, expectsKeys: Bool,
+    warn: @escaping WarningHandler
+  ) {
+    self.etcd = etcd
+    self.form = form
+    self.warn = warn
+    noKeysWarning = expectsKeys ? "no key begins with \(Quoting.quoted(prefix))" : nil
+    pages = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision)
+  }
+
+  /// The number of keys; known after the first page, like the revision.
+  package var total: Int { pages.count }
+  package var revision: Int64 { pages.revision }
+
+  private var format: ExportFormat { form.format }
+
+  /// The lines of the next page, and how many keys they hold; nil after the last.
+  package mutating func next() async throws -> (lines: [UInt8], count: Int)? {
+    if isAtEnd { return nil }
+    if !form.isStreamed {
+      let keys = try await allKeys()
+      return (try await form.checkedText(of: keys, warn: warn), keys.count)
+    }
+    guard let page = try await nextKeys() else { return (try end(), 0) }
+    if page.isEmpty { return ([], 0) }
+    defer { isEmpty = false }
+    if format == .ndjson { return (try await records(page), page.count) }
+    if format == .json { return (try json(page), page.count) }
+    return (Document.map(page.map { Document.Member($0.key, .text($0.value)) }).yaml, page.count)
+  }
+
+  package mutating func allKeys() async throws -> [KeyValue] {
+    var keys: [KeyValue] = []
+    while let page = try await nextKeys() { keys += page }
+    return keys
+  }
+
+  /// The next keys under their names in the export.
+  private mutating func nextKeys() async throws -> [KeyValue]? {
+    guard let page = try await pages.next(valueBytes: KeyScan.printedBytes) else {
+      isAtEnd = true
+      if total == 0, let noKeysWarning { try warn(noKeysWarning) }
+      return nil
+    }
+    if format != .ndjson, !hasWarnedOfLeases, let leased = page.first(where: { $0.lease != 0 }) {
+      hasWarnedOfLeases = true
+      try warn(
+        """
+        --format \(format.rawValue) does not store leases, so keys such as \(Quoting.quoted(leased.key)) would never \
+        expire after an import
+        """)
+    }
+    return try form.renamed(page)
+  }
+
+  /// Writes the lines as they are read.
+  ///
+  /// - Parameter marksTruncation: after a failure, adds an unparsable line, so that a partial export cannot look
+  ///   complete.
+  package mutating func stream(marksTruncation: Bool, to write: (_ lines: [UInt8], _ total: Int) async throws -> Void)
+    async throws
+  {
+    var hasWritten = false
+    do {
+      while let page = try await next() {
+        try await write(page.lines, total)
+        hasWritten = true
+      }
+    } catch {
+      if marksTruncation, hasWritten {
+        try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8), total)
+      }
+      throw error
+    }
+  }
+
+  private mutating func end() throws(ShellError) -> [UInt8] {
+    if format == .ndjson { return [] }
+    if KeyRecords.isRecord(.map(recordLikeMembers)) { try warn(ExportForm.recordWarning) }
+    if isEmpty { return Array("{}\n".utf8) }
+    return format == .json ? Array("\n}\n".utf8) : []
+  }
+
+  private mutating func records(_ page: [KeyValue]) async throws(EtcdError) -> [UInt8] {
+    var out = ByteWriter()
+    for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(leases).sorted() {
+      leases.insert(lease)
+      let ttl = try await etcd.grantedTTL(ofLease: lease)
+      // A lease that has ended since the exported revision has no time to live.
+      if ttl > 0 {
+        NDJSONForm().write(
+          .leaseGrant(
+            .with {
+              $0.id = lease
+              $0.ttl = ttl
+            }), to: &out)
+      }
+    }
+    NDJSONForm().write(.range(.with { $0.kvs = page }), to: &out)
+    return out.bytes
+  }
+
+  private mutating func json(_ page: [KeyValue]) throws(ShellError) -> [UInt8] {
+    var out = ByteWriter()
+    for kv in page {
+      out.text(isEmpty && out.bytes.isEmpty ? "{\n  " : ",\n  ")
+      let isKeyText = out.text(kv.key, in: .json)
+      out.text(": ")
+      guard isKeyText, out.text(kv.value, in: .json) else {
+        throw ShellError(
+          "\(Quoting.shown(Array(kv.key))) has bytes that are not UTF-8, which a JSON map can't hold",
+          plainly: "\(Quoting.shown(Array(kv.key))) contains binary data, which --format json cannot store",
+          remedy: "export with --format yaml, or without --format")
+      }
+      if recordLikeMembers.isEmpty || KeyRecords.fields.contains(Array(kv.key)) {
+        recordLikeMembers.append(Document.Member(kv.key, .text(kv.value)))
+      }
+    }
+    return out.bytes
+  }
+}

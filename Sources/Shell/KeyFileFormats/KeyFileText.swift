@@ -1,0 +1,188 @@
+import Documents
+import Essentials
+import EtcdAPI
+import GoText
+import JSONSyntax
+import ShellInput
+import ShellLanguage
+import ShellOutput
+
+/// Prints a warning, or throws it if the session treats warnings as errors.
+package typealias WarningHandler = (_ message: String) throws(ShellError) -> Void
+
+/// The lines of a file of keys, and the errors and warnings that point into it.
+package struct KeyFileText {
+  package let name: String
+  private let input: any LineInput
+  private let warn: WarningHandler
+  /// Nil if a gap is only warned of.
+  private let remedyForGaps: String?
+  private var warnings: Set<String> = []
+  /// Lines that ``head()`` has read, with their numbers.
+  private var ahead: ArraySlice<(number: Int, bytes: [UInt8])> = []
+  /// The line that the last JSON value began in.
+  package private(set) var line = 1
+  /// Counts the file, or the last JSON value, with what has been built from it.
+  var meter: InputMeter
+
+  package init(_ input: any LineInput, named name: String, remedyForGaps: String?, warn: @escaping WarningHandler) {
+    self.remedyForGaps = remedyForGaps
+    self.input = input
+    self.name = name == "-" ? "standard input" : name
+    self.warn = warn
+    meter = InputMeter(self.name)
+  }
+
+  var endsWithoutNewline: Bool { input.endsWithoutNewline }
+
+  /// Looks at the first lines, trimmed; nil if there are none. A pipe of JSON isn't waited for.
+  package mutating func head() async throws -> [String]? {
+    var head: [String] = []
+    var filledCount = 0
+    var meter = InputMeter(name)
+    while filledCount < 10, let bytes = try await input.nextLine(prompt: "") {
+      try meter.add(text: bytes.count)
+      try meter.add(values: 1)
+      ahead.append((input.lineNumber, bytes))
+      if ahead.count == 1 { try refuseForeignFile(bytes) }
+      head.append(String(decoding: bytes.trimmed.prefix(1000), as: UTF8.self))
+      guard let first = bytes.trimmed.first, first != UInt8(ascii: "#") else { continue }
+      filledCount += 1
+      if filledCount == 1, "{[".utf8.contains(first) { break }
+    }
+    return head.allSatisfy(\.isEmpty) ? nil : head
+  }
+
+  private mutating func nextLine() async throws -> (number: Int, bytes: [UInt8])? {
+    var next = ahead.popFirst()
+    if next == nil, let bytes = try await input.nextLine(prompt: "") { next = (input.lineNumber, bytes) }
+    if let next, String(validating: next.bytes, as: UTF8.self) == nil {
+      throw flaw("is not in UTF-8", remedy: "save the file as UTF-8", line: next.number)
+    }
+    return next
+  }
+
+  /// All lines that are left, each with a line feed.
+  package mutating func rest() async throws -> [UInt8] {
+    var text: [UInt8] = []
+    while let next = try await nextLine() {
+      try meter.add(text: next.bytes.count + 1)
+      // The parsers keep an entry for each line.
+      try meter.add(values: 1)
+      text += next.bytes
+      text.append(UInt8(ascii: "\n"))
+    }
+    return text
+  }
+
+  /// Passes on the next lines, as far as those have arrived and are as `export` writes them.
+  ///
+  /// - Returns: false if there was none.
+  func takeExportedLines(_ take: (ExportedLine) -> Void) -> Bool {
+    guard ahead.isEmpty else { return false }
+    var hasTaken = false
+    input.takeLinesAtHand { bytes in
+      guard bytes.count <= KeyFile.valueMax, let line = ExportedLine(bytes) else { return false }
+      take(line)
+      hasTaken = true
+      return true
+    }
+    return hasTaken
+  }
+
+  /// Returns the next JSON object or array, which may take several lines; nil at the end.
+  mutating func nextJSON() async throws -> Document? {
+    var text: [UInt8] = []
+    var nesting = JSONNesting()
+    while let next = try await nextLine() {
+      if text.isEmpty {
+        guard let first = next.bytes.trimmed.first else { continue }
+        line = next.number
+        meter = InputMeter(name)
+        guard "{[".utf8.contains(first) else {
+          throw flaw(
+            "is not JSON",
+            cause: "/#".utf8.contains(first)
+              ? "JSON does not allow comments" : "expected { or [ at the start of the line")
+        }
+      }
+      try meter.add(text: next.bytes.count + 1)
+      nesting.add(next.bytes[...])
+      text += next.bytes
+      if nesting.isInString {
+        throw flaw(
+          "ends within a string", plainly: "has an unterminated string",
+          cause: "a quote is missing, or the file was truncated", line: next.number)
+      }
+      if nesting.depth <= 0 {
+        try meter.add(values: nesting.valueCount)
+        do throws(Document.Flaw) {
+          return try Document(json: text)
+        } catch {
+          throw flaw("is not JSON", cause: error.text, line: line + (error.place?.line ?? 1) - 1)
+        }
+      }
+      text.append(UInt8(ascii: "\n"))
+    }
+    if text.isEmpty { return nil }
+    throw flaw(
+      "begins JSON that has no end", plainly: "starts a JSON value that is never closed",
+      cause: "the file may have been truncated")
+  }
+
+  private func refuseForeignFile(_ head: [UInt8]) throws(ShellError) {
+    if let file = ForeignFile(head: head) { throw error("\(name) \(file.kind)", remedy: file.remedy) }
+    if ForeignFile.isDatabase(head: head) {
+      throw error(
+        "\(name) is a snapshot",
+        remedy: "pass the path of the snapshot file, or /dev/stdin to read a snapshot from a pipe")
+    }
+    if head.starts(with: "```".utf8) {
+      throw flaw(
+        "begins a code block of Markdown", plainly: "starts a Markdown code block", remedy: "remove the lines with ```")
+    }
+    if head.prefix(2).contains(0) {
+      throw flaw(
+        "is not in UTF-8", cause: "this looks like UTF-16 without a byte order mark", remedy: "save the file as UTF-8")
+    }
+  }
+
+  // MARK: Errors and warnings
+
+  package func error(
+    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil
+  )
+    -> ShellError
+  {
+    ShellError(
+      message.escapingControls, plainly: plainMessage?.escapingControls, cause: cause?.escapingControls,
+      remedy: remedy ?? "see `help import` for the supported formats", status: ExitStatus.invalidInput)
+  }
+
+  func error(_ format: UnreadFormat) -> ShellError {
+    error("\(name) is \(format.name), which import doesn't read", remedy: format.remedy)
+  }
+
+  /// - Parameter line: nil for that of the last JSON value.
+  func flaw(
+    _ what: String, plainly plainText: String? = nil, cause: String? = nil, remedy: String? = nil, line: Int? = nil
+  ) -> ShellError {
+    let place = "line \(line ?? self.line) of \(name)"
+    return error("\(place) \(what)", plainly: plainText.map { "\(place) \($0)" }, cause: cause, remedy: remedy)
+  }
+
+  /// - Parameter kind: only the first warning of a kind is shown.
+  package mutating func warn(_ what: String, kind: String, line: Int? = nil) throws(ShellError) {
+    try warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
+  }
+
+  mutating func warnOfWhole(_ message: String, kind: String) throws(ShellError) {
+    if warnings.insert(kind).inserted { try warn(message.escapingControls) }
+  }
+
+  /// Warns that something is missing from the file, or can't be imported. Strict mode and `--prune` refuse that.
+  mutating func reportGap(_ what: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
+    if let remedyForGaps { throw flaw(what, plainly: plainText, remedy: remedyForGaps, line: line) }
+    try warn(plainText ?? what, kind: what, line: line)
+  }
+}

@@ -1,0 +1,35 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+/// The keys of a file that is read whole. In a file written by hand, a duplicate key is probably a mistake.
+struct KeyList {
+  private(set) var keys: [KeyValue] = []
+  /// `Data` would hash only its first 80 bytes.
+  private var seen: [[UInt8]: (index: Int, line: Int?)] = [:]
+
+  /// - Parameter lastWins: true if the format says what a repeated key means.
+  mutating func add(
+    _ key: Data, _ value: Data, line: Int?, lastWins: Bool = false, _ text: inout KeyFileText
+  ) throws(ShellError) {
+    guard !key.isEmpty else { throw text.flaw("has an empty key", line: line) }
+    guard let first = seen[Array(key)] else {
+      // The value has been counted as text, but a name in a nested map can be far longer than its text.
+      try text.meter.add(key: key.count, value: 0)
+      seen[Array(key)] = (keys.count, line)
+      return keys.append(KeyValue(key, value))
+    }
+    if keys[first.index].value == value { return }
+    let what = "gives \(Quoting.shown(Array(key))) a second value"
+    let problem = "repeats the key \(Quoting.shown(Array(key))) with a different value"
+    guard lastWins else {
+      throw text.flaw(
+        what, plainly: problem, cause: first.line.map { "the first value is on line \($0)" },
+        remedy: "remove one of the two entries",
+        line: line)
+    }
+    try text.warn("\(problem); the last value is used", kind: what, line: line)
+    keys[first.index].value = value
+  }
+}

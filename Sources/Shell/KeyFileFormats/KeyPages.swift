@@ -1,0 +1,68 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+/// The reason why a source may have given no keys.
+package enum SourceContent {
+  /// Not a single line.
+  case nothing
+  /// An empty map or list, as an export of no keys is; or a store or folder.
+  case empty
+  /// Anything else, even if no keys were found in it.
+  case text
+}
+
+/// Keys that come a page at a time.
+package protocol KeyPages {
+  /// The time to live of the leases that have been met, in seconds.
+  var leaseTTLs: [Int64: Int64] { get }
+  /// True if it is certain that the keys ascend, so that none comes twice.
+  var isAscending: Bool { get }
+  var content: SourceContent { get }
+  /// The names that the source has but leaves out, each as a directory. It says nothing about the keys at or below
+  /// them.
+  var skipped: [Data] { get }
+  /// The directories of Git submodules that are not checked out.
+  var missingSubmodules: [Data] { get }
+  /// True for a valid file without entries, such as `{}` or only comments. A failed program doesn't leave such a file.
+  var isExplicitlyEmpty: Bool { get }
+
+  /// Returns the next keys; nil at the end.
+  mutating func next() async throws -> [KeyValue]?
+}
+
+extension KeyPages {
+  package var content: SourceContent { .empty }
+  package var skipped: [Data] { [] }
+  package var missingSubmodules: [Data] { [] }
+  package var isExplicitlyEmpty: Bool { false }
+}
+
+/// Sorted keys in memory. If a key occurs twice, the last value wins.
+package struct KeptKeys: KeyPages {
+  private var rest: ArraySlice<KeyValue>
+  package let leaseTTLs: [Int64: Int64] = [:]
+  package let isAscending = true
+  package let skipped: [Data]
+  package let missingSubmodules: [Data]
+
+  package init(_ keys: [KeyValue], skipped: [Data] = [], missingSubmodules: [Data] = []) {
+    self.missingSubmodules = missingSubmodules
+    self.skipped = skipped
+    if keys.indices.dropFirst().allSatisfy({ keys[$0 - 1].key.lexicographicallyPrecedes(keys[$0].key) }) {
+      rest = keys[...]
+      return
+    }
+    // The sort is stable.
+    let sorted = keys.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+    rest =
+      sorted.indices.filter { $0 + 1 == sorted.count || sorted[$0].key != sorted[$0 + 1].key }.map { sorted[$0] }[...]
+  }
+
+  package mutating func next() -> [KeyValue]? {
+    let page = rest.prefix(1024)
+    rest.removeFirst(page.count)
+    return page.isEmpty ? nil : Array(page)
+  }
+}

@@ -1,0 +1,192 @@
+import Documents
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+/// Converts between keys and a JSON or YAML map.
+///
+///     db:                    by default             with a depth of 1                  with spread lists
+///       port: 5432           db/port   5432         db  {"port":5432,"hosts":["a"]}    db/port     5432
+///       hosts: [a]           db/hosts  ["a"]                                           db/hosts/0  a
+package struct MapLayout: Equatable {
+  /// The number of levels whose names are parts of keys; nil for all. Anything below is a JSON value.
+  package var depth: Int?
+  package var spreadsLists: Bool
+
+  package init(depth: Int? = nil, spreadsLists: Bool = false) {
+    self.depth = depth
+    self.spreadsLists = spreadsLists
+  }
+
+  /// The YAML reader refuses more than 100 levels. Names and values get half of them each.
+  private static let levelsMax = 50
+  private static let slash = DirectoryPath.separator
+
+  /// A map can't keep the spacing of a JSON value, so with a depth the spacing doesn't count.
+  package func isSame(_ one: Data, _ other: Data) -> Bool {
+    if one == other { return true }
+    guard depth != nil, let one = try? Self.structure(in: one)?.json(),
+      let other = try? Self.structure(in: other)?.json()
+    else { return false }
+    return one.utf8.elementsEqual(other.utf8)
+  }
+
+  /// Nil unless the value is a JSON object or array.
+  private static func structure(in value: Data) -> Document? {
+    guard let first = value.first(where: { $0 > 0x20 }), "{[".utf8.contains(first) else { return nil }
+    return try? Document(json: Array(value))
+  }
+
+  // MARK: From maps to keys
+
+  package func keys(in documents: [Document], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
+    var list = KeyList()
+    for document in documents {
+      let line = document.place?.line
+      guard let members = document.members else {
+        throw text.flaw(
+          "is not a map of keys", cause: "each key must be followed by a colon, a space and the value", line: line)
+      }
+      if document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?.members != nil {
+        throw text.flaw(
+          "begins a Kubernetes manifest", plainly: "is the start of a Kubernetes manifest, which cannot be imported",
+          cause: "each field of the manifest would become a separate key",
+          remedy: "use `kubectl apply` for manifests; to copy stored Kubernetes objects, use `export` without --format",
+          line: line)
+      }
+      try add(members, below: nil, level: 1, to: &list, &text)
+    }
+    return list.keys
+  }
+
+  private func add(
+    _ members: [Document.Member], below parent: Data?, level: Int, to list: inout KeyList, _ text: inout KeyFileText
+  ) throws(ShellError) {
+    for member in members {
+      let key = parent.map { joined($0, Data(member.key)) } ?? Data(member.key)
+      let line = member.place?.line
+      var name: String { Quoting.shown(Array(key)) }
+      if level < depth ?? .max, let inner = parts(of: member.value) {
+        // The author has written out a key, so the map is likely to be its value.
+        if depth == nil, member.value.members != nil, member.key.dropFirst().dropLast().contains(Self.slash) {
+          try text.warn(
+            "has a map at \(name), which is split into keys; use --depth \(level) to store it as one JSON value",
+            kind: "map", line: line)
+        }
+        try add(inner, below: key, level: level + 1, to: &list, &text)
+        continue
+      }
+      if member.value.meaning == .null, let word = member.value.string, !word.isEmpty {
+        try text.warn("has a null value for \(name); the value is stored as the text \(word)", kind: "null", line: line)
+      }
+      if depth == nil, member.value.items != nil {
+        try text.warn(
+          "has a list at \(name); lists are stored as JSON in one key, unless you pass --spread-lists", kind: "list",
+          line: line)
+      }
+      let value = try depth != nil && member.value.bytes == nil ? member.value.withJSONLiterals(&text) : member.value
+      try list.add(key, value.storedValue(in: text), line: line, &text)
+    }
+  }
+
+  /// Nil for a value that stays one key.
+  private func parts(of value: Document) -> [Document.Member]? {
+    if spreadsLists, let items = value.items {
+      return items.enumerated().map { Document.Member(String($0).utf8, $1, at: $1.place) }
+    }
+    return value.members.flatMap { $0.isEmpty ? nil : $0 }
+  }
+
+  // MARK: From keys to a map
+
+  private typealias Entry = (name: ArraySlice<UInt8>, value: Data)
+
+  func nestedMap(of keys: [KeyValue]) -> Document {
+    .map(members(of: keys.map { (ArraySlice($0.key), $0.value) }, level: 1))
+  }
+
+  /// A map can't have both a value and a map under one name, so the keys below such a name keep their slashes.
+  private func members(of entries: [Entry], level: Int) -> [Document.Member] {
+    let names = Set(entries.map(\.name))
+    var members: [Document.Member] = []
+    var directories: [ArraySlice<UInt8>: (index: Int, entries: [Entry])] = [:]
+    for (name, value) in entries {
+      guard level < min(depth ?? .max, Self.levelsMax), let slash = Self.splittingSlash(in: name),
+        !names.contains(name[..<slash])
+      else {
+        let structure = level == depth ? Self.structure(in: value) : nil
+        members.append(
+          Document.Member(name, structure.flatMap { $0.fits(in: Self.levelsMax) ? $0 : nil } ?? .text(value)))
+        continue
+      }
+      if directories[name[..<slash]] == nil {
+        directories[name[..<slash]] = (members.count, [])
+        members.append(Document.Member(name[..<slash], .null))
+      }
+      directories[name[..<slash]]?.entries.append((name[(slash + 1)...], value))
+    }
+    for (index, entries) in directories.values {
+      let inner = self.members(of: entries, level: level + 1)
+      members[index].value = (spreadsLists ? Self.list(of: inner) : nil) ?? .map(inner)
+    }
+    return members
+  }
+
+  /// The first slash that ``joined(_:_:)`` would put back: one between two other bytes.
+  private static func splittingSlash(in name: ArraySlice<UInt8>) -> Int? {
+    name.indices.dropFirst().dropLast().first { name[$0] == slash && name[$0 - 1] != slash && name[$0 + 1] != slash }
+  }
+
+  /// Nil unless the names are 0, 1, 2 and so on.
+  private static func list(of members: [Document.Member]) -> Document? {
+    var items = [Document](repeating: .null, count: members.count)
+    for member in members {
+      guard let index = Int(member.name), items.indices.contains(index), String(index) == member.name else {
+        return nil
+      }
+      items[index] = member.value
+    }
+    return .list(items)
+  }
+}
+
+extension Document {
+  /// A scalar as it was typed, anything else as JSON.
+  func storedValue(in text: KeyFileText) throws(ShellError) -> Data {
+    if let bytes { return Data(bytes) }
+    do {
+      return Data(try json().utf8)
+    } catch {
+      throw text.flaw(
+        "has a \(items == nil ? "map" : "list") that can't be stored",
+        plainly: "has a \(items == nil ? "map" : "list") that cannot be converted to JSON", cause: error.text,
+        line: error.place?.line)
+    }
+  }
+
+  fileprivate func fits(in levels: Int) -> Bool {
+    (items ?? members?.map(\.value)).map { levels > 0 && $0.allSatisfy { $0.fits(in: levels - 1) } } ?? true
+  }
+
+  /// Gives YAML's `~` and `True` their JSON spellings. Readers of YAML disagree on `no` and `007`, so these stay texts.
+  fileprivate func withJSONLiterals(_ text: inout KeyFileText) throws(ShellError) -> Document {
+    switch content {
+    case .text: return self
+    case .list(let items): return .list(try items.map { item throws(ShellError) in try item.withJSONLiterals(&text) })
+    case .map(let members):
+      return .map(
+        try members.map { member throws(ShellError) in Member(member.key, try member.value.withJSONLiterals(&text)) })
+    case .plain(let word):
+      if meaning == .null { return .null }
+      if meaning == .text { return self }
+      if ["true", "false"].contains(word.lowercased()) { return .plain(word.lowercased()) }
+      if (try? json()) != word {
+        try text.warn(
+          "has the value \(word), which is not valid JSON, so it is stored as a quoted string", kind: "word",
+          line: place?.line)
+      }
+      return self
+    }
+  }
+}

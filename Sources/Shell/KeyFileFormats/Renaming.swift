@@ -1,0 +1,50 @@
+import Essentials
+import Keyspace
+
+/// The names that keys get from `--strip` and `--into`.
+///
+///     --strip /prod --into /staging      /prod/db/port  ->  /staging/db/port
+///     --into /copy                       /prod/db/port  ->  /copy/prod/db/port
+package struct Renaming {
+  /// Directories with their slashes; empty for none.
+  package let strip: Data
+  package let into: Data
+
+  package init(strip: Data, into: Data) {
+    self.strip = DirectoryPath.prefix(of: strip)
+    self.into = DirectoryPath.prefix(of: into)
+  }
+
+  package var isNone: Bool { strip.isEmpty && into.isEmpty }
+  /// Without a directory to take off, `a` and `/a` get the same name.
+  package var keepsOrder: Bool { into.isEmpty || !strip.isEmpty }
+
+  /// Nil for a key that is outside the stripped directory, or has no name without it.
+  package func newName(of key: Data) -> Data? {
+    if strip.isEmpty { return into.isEmpty ? key : joined(into, key) }
+    guard key.starts(with: strip), case let name = into + key.dropFirst(strip.count), !name.isEmpty else { return nil }
+    return name
+  }
+
+  /// The keys that would get this name.
+  package func oldNames(of key: Data) -> [Data] {
+    guard key.starts(with: into) else { return [] }
+    let rest = key.dropFirst(into.count)
+    return keepsOrder ? [strip + rest] : [Data(rest), [DirectoryPath.separator] + rest]
+  }
+
+  /// The name in an export, which `--into` turns into the key again; nil for a key outside the stripped directory.
+  func exportedName(of key: Data) -> Data? {
+    if strip.isEmpty { return key }
+    guard key.starts(with: strip) else { return nil }
+    let rest = key.dropFirst(strip.count)
+    // `joined` swallows one leading slash.
+    return rest.isEmpty || rest.first == DirectoryPath.separator ? [DirectoryPath.separator] + rest : Data(rest)
+  }
+}
+
+/// Joins two parts of a key with one slash.
+package func joined(_ parent: Data, _ name: Data) -> Data {
+  let slash = DirectoryPath.separator
+  return (parent.last == slash ? parent.dropLast() : parent) + (name.first == slash ? name : [slash] + name)
+}

@@ -1,0 +1,139 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellFlags
+import ShellLanguage
+
+/// Reduces the spellings of revisions and ranges to one, before a command's body runs.
+///
+///     typed                                   the body gets
+///     ls /app@-1     ls /app --rev -1         /app, and the revision in its viewpoint
+///     log /a@3       log /a 3                 /a --rev 3
+///     del -r /app                             --prefix /app/
+struct ArgumentResolver: Sendable {
+  private let takesRevision: Bool
+  /// False for `rm -r` and `ls -r`, which keep their meaning from etcdctl v2.
+  private let turnsDirectoryIntoPrefix: Bool
+
+  /// Nil if the command takes neither revisions nor ranges.
+  init?(own: [Flag], all: [Flag]) {
+    let takesDirectory = all.hasScope(Scope.directory.flag)
+    takesRevision = all.contains { $0.role == .revision }
+    turnsDirectoryIntoPrefix = takesDirectory && !own.hasScope(Scope.directory.flag)
+    guard takesRevision || takesDirectory else { return nil }
+  }
+
+  func reduced(_ typed: Invocation) async throws -> Invocation {
+    var invocation = typed
+    if typed.flags[Scope.directory], typed.flags[Scope.prefix] {
+      throw ShellError.badArguments("--prefix and --recursive cannot be combined", at: typed.word(of: Scope.directory))
+    }
+    if takesRevision, let (revision, word) = try await takeRevision(from: &invocation) {
+      if typed.command.effects.contains(.readsKeys) { invocation.viewpoint.revision = revision }
+      try invocation.flags.replace(Revision.start.flag, with: Array("\(revision)".utf8), word: word)
+    }
+    if turnsDirectoryIntoPrefix, typed.flags[Scope.directory], let word = typed.word(of: Scope.directory) {
+      for (index, parameter) in zip(invocation.keyIndices, typed.command.parameters)
+      where parameter.isKey || parameter.kind == .directory {
+        invocation.words[index].bytes = Array(DirectoryPath.prefix(of: invocation.words[index].data))
+      }
+      invocation.flags.switchOn(Scope.prefix.flag, word: word)
+    }
+    return invocation
+  }
+
+  /// Finds the revision in `--rev`, after the first key's `@` or in the next word, and removes it from the words.
+  private func takeRevision(from invocation: inout Invocation) async throws -> (Int64, Word)? {
+    let parameters = invocation.command.parameters
+    var found: (Int64, Word)?
+    if let word = invocation.word(of: Revision.start) {
+      found = (try await invocation.flaggedRevision(at: word), word)
+    } else if let index = parameters.firstIndex(where: { $0.isKey || $0.kind == .directory }),
+      invocation.keyIndices.contains(index),
+      case (let key, let revision?) = try await invocation.keyAtRevision(invocation.words[index], of: parameters[index])
+    {
+      found = (revision, invocation.words[index])
+      invocation.words[index].rewrite(to: Array(key))
+    }
+    guard invocation.words.count > 1, let second = parameters.dropFirst().first, second.kind == .revision else {
+      return found
+    }
+    let word = invocation.words[1]
+    if found == nil, let typed = TypedRevision(word.bytes, withTimes: invocation.takesTimes) {
+      invocation.words.remove(at: 1)
+      return (try await invocation.revision(typed, at: word), word)
+    }
+    guard second.isStart else { return found }
+    if found == nil { throw ShellError.noRevision(word, withTimes: invocation.takesTimes) }
+    throw ShellError.badArguments(
+      "\(invocation.command.name) takes only one revision, but two were specified", at: word)
+  }
+}
+
+extension Invocation {
+  /// The positions of the words that aren't for a program that the command runs.
+  var keyIndices: Range<Int> {
+    guard command.syntax == .programAfterDashes, let wordsBeforeDashes else { return words.indices }
+    return 0..<wordsBeforeDashes
+  }
+
+  fileprivate func flaggedRevision(at word: Word) async throws -> Int64 {
+    let isExtended = session.conventions.extendsArguments
+    if let typed = try flags.revision(of: Revision.start, isAllowed: { $0 == .now ? isExtended : takesTimes }) {
+      return try await revision(typed, at: word)
+    }
+    let number = flags[Revision.start]
+    // etcdctl's get sends negative numbers, which etcd ignores.
+    if !isExtended, command.effects.contains(.readsKeys) { return number }
+    if number < 0, number != .min { return try await revision(.before(-number), at: word) }
+    return try count(Revision.start)
+  }
+
+  /// Splits a word such as `/app/port@812`. The revision is nil if the word has none, or if the `@` belongs to the key.
+  ///
+  /// A key that itself ends like that can be followed by another revision: `mail@7@now`.
+  package func keyAtRevision(_ word: Word, of parameter: Parameter) async throws -> (key: Data, revision: Int64?) {
+    guard let (key, typed) = word.splitAtRevision(withTimes: takesTimes) else { return (word.data, nil) }
+    let isFromVariable = word.valueParts.contains { $0.contains(key.count) }
+    if parameter.kind != .pastKey, parameter.kind != .revision {
+      // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
+      let isLabel = session.isAttended || audience == .person && command.effects.subtracting(.readsKeys).isEmpty
+      guard isLabel, !isFromVariable, !namesRange, await !exists(word.data, as: parameter, at: viewpoint.revision)
+      else { return (word.data, nil) }
+    } else if isFromVariable, !word.isOneVariable {
+      return (word.data, nil)
+    } else if isFromVariable, await exists(word.data, as: parameter, at: viewpoint.revision) {
+      return (word.data, nil)
+    }
+    let revision = try await revision(typed, at: word)
+    if isFromVariable {
+      if await exists(word.data, as: parameter, at: revision) { return (word.data, nil) }
+      try warn(
+        """
+        the text after @ in \(word.shown) is treated as a revision, although the @ comes from a variable; if you \
+        intend this, write $key@$revision
+        """)
+    }
+    return (Data(key), revision)
+  }
+
+  /// True if the first key is the start of a range, and so need not exist.
+  private var namesRange: Bool {
+    command.flags.contains { $0.name == "from-key" && isGiven($0) }
+      || keyIndices.count > 1 && command.parameters.dropFirst().contains { $0.isKey && $0.isOptional }
+  }
+
+  /// False also if the server refuses to say. The command's own request will report that.
+  private func exists(_ name: Data, as parameter: Parameter, at revision: Int64) async -> Bool {
+    var ranges = [KeyRange(key: name)]
+    if flags[Scope.directory] || parameter.kind == .directory && !flags[Scope.prefix] {
+      ranges.append(KeyRange(prefix: DirectoryPath.prefix(of: name)))
+    } else if flags[Scope.prefix] || parameter.isPrefix {
+      ranges = [KeyRange(prefix: name)]
+    }
+    let requests = ranges.map { range in
+      RangeRequest(range, at: revision) { $0.countOnly = true }
+    }
+    return (try? await etcd.ranges(requests))?.contains { $0.count > 0 } ?? false
+  }
+}

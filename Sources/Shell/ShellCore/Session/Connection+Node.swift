@@ -1,0 +1,23 @@
+import Connections
+import EtcdAPI
+import EtcdClient
+import Keyspace
+import ShellTerminal
+
+extension Connection {
+  /// Creates a session's node for these endpoints. It connects on the first call.
+  ///
+  /// - Parameter console: receives the log of `--debug`.
+  package func open(_ console: Console) throws -> Session.Node {
+    let etcd = try makeClient(console)
+    let person = user.map { "\($0)@" } ?? ""
+    let adapted = KineAdapter(etcd) { request async throws(EtcdError) in try await etcd.watchWithoutID(request) }
+    var node = Session.Node(
+      etcd: CheckedEtcd(adapted), name: person + endpoints.joined(separator: ",") + routeText,
+      shortName: person + promptLabel, isEmbedded: false, executor: etcd.preferredExecutor)
+    node.style = color?.style ?? node.style
+    // A session opens several clients with the same files.
+    node.warnings = etcd.tlsWarnings.map { Warning($0, repetition: .once) }
+    return node
+  }
+}

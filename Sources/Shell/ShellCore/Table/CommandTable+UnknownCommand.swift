@@ -1,0 +1,71 @@
+import EtcdAPI
+import ShellFlags
+import ShellLanguage
+
+extension CommandTable {
+  package func unknownCommand(_ word: Word) -> ShellError {
+    let near = NearMiss.best(for: word.text, among: commands.flatMap { [$0.name] + $0.aliases } + firstWords)
+    if program != .etch {
+      let name = program.rawValue
+      return ShellError(
+        "unknown command \"\(word.shown)\" for \"\(name)\"",
+        remedy: near.map { "did you mean \($0)?" } ?? "run '\(name) --help' for usage", at: word)
+    }
+    if let equals = word.bytes.firstIndex(of: UInt8(ascii: "=")), Word.isVariableName(word.bytes[..<equals]) {
+      let name = String(decoding: word.bytes[..<equals], as: UTF8.self)
+      let value = Quoting.quoted(word.bytes[(equals + 1)...])
+      return unknownCommand(word, assigning: value, to: name)
+    }
+    if ProgramName(rawValue: word.text) != nil {
+      return ShellError(
+        "unknown command \"\(word.shown)\"", remedy: "type the command without the leading `\(word.text)`", at: word
+      )
+    }
+    if word.looksLikeEndpoint {
+      let way = word.isArgument ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
+      return ShellError("unknown command \"\(word.shown)\"", remedy: "to connect to a cluster, \(way)", at: word)
+    }
+    // People know many names from other programs: cat, ping.
+    var names = HelpTopics.commands(for: word.text)
+    if names.isEmpty, let near { names = [near] }
+    if let remedy = LaunchAdvice.remedy(forCommand: word, resemblesCommand: !names.isEmpty) {
+      return ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
+    }
+    let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
+    return ShellError(
+      "unknown command \"\(word.shown)\"",
+      remedy: names.isEmpty ? "use `help` to list the commands" : "did you mean \(list)?", at: word)
+  }
+
+  /// The error for an assignment in the style of other shells: `port=8080`, `let port = 8080`.
+  ///
+  /// - Parameter value: already quoted.
+  func unknownCommand(_ word: Word, assigning value: String, to name: String) -> ShellError {
+    var error = ShellError("unknown command \"\(word.shown)\"", at: word)
+    if !word.isArgument, GlobalFlags.remote.contains(where: { $0.variable == name }) {
+      error.remedy = "a variable does not change the cluster; use `connect ENDPOINTS` or `use CONTEXT`"
+    } else if word.isArgument || SecretDetector.isSecretName(name) {
+      // A single command cannot run `let`, and a password must not be repeated.
+      error.remedy = "to set a variable at the prompt or in a script, use `let \(name) = echo VALUE`"
+    } else {
+      error.remedy = "to set a variable to a literal value, use `let` with `echo`"
+      error.commands = ["let \(name) = echo \(syntax: value)"]
+    }
+    return error
+  }
+
+  package static func notInFamily(_ name: String, _ family: [Command], _ second: Word?, _ first: Word) -> ShellError {
+    let names = family.map { String($0.name.dropFirst(name.count + 1)) }
+    guard let second else {
+      return ShellError(
+        "\(name) needs one of: \(names.joined(separator: ", "))",
+        plainly: "\(name) needs a subcommand: \(names.joined(separator: ", "))", at: first)
+    }
+    let advice = SnapshotAdvice.remedy(forSubcommand: second.text, of: name)
+    let near = NearMiss.best(for: second.text, among: names)
+    return ShellError(
+      "unknown command \"\(name) \(second.shown)\"",
+      remedy: advice ?? near.map { "did you mean \(name) \($0)?" }
+        ?? "the subcommands of \(name) are: \(names.joined(separator: ", "))", at: second)
+  }
+}

@@ -1,0 +1,18 @@
+import ShellFlags
+
+extension CommandTable.Parsed {
+  /// The effects of this line, without those of a command that it wraps; see ``allEffects``.
+  package var effects: Effects {
+    var effects = command.effects
+    if let exceptions = command.exceptions { effects.subtract(exceptions(self)) }
+    if flags.isEmpty { return effects }
+    if flags[DryRun.flag] { effects.subtract([.writesKeys, .administers, .undoes, .changesLeases]) }
+    for flag in command.flagsWithEffects where flags.isGiven(flag) { effects.formUnion(flag.effects) }
+    return effects
+  }
+
+  /// True if the command works on files, or on nothing.
+  package var isOffline: Bool { command.place == .offline || command.place == .nodeOrFile && effects.usesFiles }
+
+  var usesNode: Bool { command.needsNode && !isOffline }
+}

@@ -1,0 +1,192 @@
+import GoText
+import ShellLanguage
+
+/// The flags given to one command, each checked against its kind.
+package struct FlagValues: Sendable {
+  package enum Value: Sendable {
+    case bool(Bool)
+    case integer(Int64)
+    case duration(Duration)
+    case bytes([UInt8])
+    /// As typed; which key it names depends on the session's directory. See ``resolvingKeys(by:)``.
+    case key([UInt8])
+    /// A revision that is not a number, and the error for it where only numbers are known.
+    case revision(TypedRevision, refusal: ShellError)
+  }
+
+  /// In the order typed; of a flag given twice, the last counts.
+  private var entries: [(name: String, value: Value, word: Word)] = []
+
+  package init() {}
+
+  package var isEmpty: Bool { entries.isEmpty }
+
+  /// The flag's value, or its default when it was not given.
+  package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
+
+  /// The flag's value; nil when it was not given.
+  package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
+    if entries.isEmpty { return nil }
+    return entries.last { $0.name == flag.flag.name }.map { flag.read($0.value) }
+  }
+
+  package func isGiven(_ flag: any CommandFlag) -> Bool { word(of: flag) != nil }
+
+  /// The word that the flag's value was typed in.
+  package func word(of flag: any CommandFlag) -> Word? {
+    if entries.isEmpty { return nil }
+    let name = flag.flag.name
+    return entries.last { $0.name == name }?.word
+  }
+
+  /// The time or `now` that was given in the place of a revision; nil for a number. Ask this before reading the number.
+  package func revision(of flag: TypedFlag<Int64>, isAllowed: (TypedRevision) -> Bool) throws(ShellError)
+    -> TypedRevision?
+  {
+    guard case .revision(let typed, let refusal)? = entries.last(where: { $0.name == flag.flag.name })?.value else {
+      return nil
+    }
+    guard isAllowed(typed) else { throw refusal }
+    return typed
+  }
+
+  /// Every value of a flag that may be repeated.
+  package func all<Value>(_ flag: TypedFlag<Value>) -> [Value] {
+    entries.filter { $0.name == flag.flag.name }.map { flag.read($0.value) }
+  }
+
+  /// The values of some flags, in the order in which they were typed.
+  package func inOrder(_ flags: [Flag]) -> [(name: String, value: Value)] {
+    entries.filter { entry in flags.contains { $0.name == entry.name } }.map { ($0.name, $0.value) }
+  }
+
+  /// The same values under other flags; those without one are left out.
+  func renamed(_ newFlag: (_ name: String) -> (any CommandFlag)?) -> FlagValues {
+    var values = FlagValues()
+    values.entries = entries.compactMap { entry in newFlag(entry.name).map { ($0.flag.name, entry.value, entry.word) } }
+    return values
+  }
+
+  /// The same values, with whole keys in the place of those typed in a directory.
+  package func resolvingKeys(by resolve: ([UInt8]) -> [UInt8]) -> FlagValues {
+    if entries.isEmpty { return self }
+    var values = self
+    for index in entries.indices {
+      if case .key(let typed) = entries[index].value { values.entries[index].value = .bytes(resolve(typed)) }
+    }
+    return values
+  }
+
+  package mutating func set(_ flag: Flag, to text: [UInt8], word: Word) throws(ShellError) {
+    entries.append((flag.name, try Self.read(text, for: flag, at: word), word))
+  }
+
+  /// Sets a flag in place of earlier values. Those of a flag given twice add up.
+  package mutating func replace(_ flag: Flag, with text: [UInt8], word: Word) throws(ShellError) {
+    entries.removeAll { $0.name == flag.name }
+    try set(flag, to: text, word: word)
+  }
+
+  package mutating func switchOn(_ flag: Flag, word: Word) { entries.append((flag.name, .bool(true), word)) }
+
+  private static func read(_ bytes: [UInt8], for flag: Flag, at word: Word) throws(ShellError) -> Value {
+    let shown = Quoting.shown(bytes)
+    // pflag's message, and a remedy.
+    func refuse(_ reason: String, remedy: String) -> ShellError {
+      let short = flag.shorthand.map { "-\($0), " } ?? ""
+      return ShellError(
+        "invalid argument \"\(shown)\" for \"\(short)--\(flag.name)\" flag: \(reason)",
+        plainly: "invalid value \"\(shown)\" for --\(flag.name)", remedy: remedy, at: word)
+    }
+    let text = String(decoding: bytes, as: UTF8.self)
+    switch flag.kind {
+    case .bool:
+      guard let value = GoValue.bool(text) else {
+        throw refuse("strconv.ParseBool: parsing \"\(shown)\": invalid syntax", remedy: "expected true or false")
+      }
+      return .bool(value)
+    case .duration where flag.role == .seconds:
+      if let duration = Numbers.duration(text) { return .integer(duration.wholeSeconds) }
+      return .integer(
+        try Numbers.integer(text) { _ in
+          refuse(
+            "strconv.ParseInt: parsing \"\(shown)\": invalid syntax", remedy: "expected a duration such as 10 or 1m30s")
+        })
+    case .integer:
+      if flag.role == .revision, Int64(text) == nil, let typed = TypedRevision(bytes, withTimes: true) {
+        let reason = "strconv.ParseInt: parsing \"\(shown)\": invalid syntax"
+        return .revision(
+          typed,
+          refusal: refuse(
+            reason, remedy: "specify a revision number; times such as 5m work only at the interactive prompt"))
+      }
+      return .integer(
+        try Numbers.integer(text) { problem in
+          let isTooLarge = problem == .outOfRange
+          return refuse(
+            "strconv.ParseInt: parsing \"\(shown)\": \(isTooLarge ? "value out of range" : "invalid syntax")",
+            remedy: problem.rawValue)
+        })
+    case .duration:
+      guard let value = Numbers.duration(text) else {
+        throw refuse("time: invalid duration \"\(shown)\"", remedy: "expected a duration such as 5s, 1m30s or 500ms")
+      }
+      return .duration(value)
+    case .lease:
+      guard let value = Numbers.lease(text) else {
+        throw .badLease("bad lease ID", word, shown)
+      }
+      return .integer(value)
+    case .choice(let words):
+      let folded = text.lowercased()
+      guard let match = words.first(where: { $0.lowercased() == folded }) else {
+        if let message = flag.refusal?(shown) {
+          throw ShellError(
+            message, remedy: "expected one of \(words.joined(separator: ", "))", status: ExitStatus.badFeature, at: word
+          )
+        }
+        throw refuse("no such choice", remedy: "expected one of \(words.joined(separator: ", "))")
+      }
+      return .bytes(Array(match.utf8))
+    case .key: return .key(bytes)
+    case .file: return .bytes(HomePath.expanded(bytes, in: word))
+    case .text: return .bytes(bytes)
+    }
+  }
+}
+
+extension Duration {
+  /// A lease's time to live: etcd counts whole seconds, so a fraction is rounded up.
+  package var wholeSeconds: Int64 { components.seconds + (components.attoseconds > 0 ? 1 : 0) }
+}
+
+/// The payloads, as ``TypedFlag`` reads them. ``FlagValues`` makes only values of the flag's own kind.
+extension FlagValues.Value {
+  package var bool: Bool {
+    if case .bool(let value) = self { value } else { preconditionFailure("not a bool: \(self)") }
+  }
+
+  package var integer: Int64 {
+    if case .integer(let value) = self { value } else { preconditionFailure("not a number: \(self)") }
+  }
+
+  package var duration: Duration {
+    if case .duration(let value) = self { value } else { preconditionFailure("not a duration: \(self)") }
+  }
+
+  package var bytes: [UInt8] {
+    switch self {
+    case .bytes(let value), .key(let value): value
+    default: preconditionFailure("not a text: \(self)")
+    }
+  }
+}
+
+extension ShellError {
+  /// - Parameter what: the beginning of etcdctl's message.
+  package static func badLease(_ what: String, _ word: Word, _ shown: String) -> ShellError {
+    .badArguments(
+      "\(what) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
+      plainly: "\(shown) is not a valid lease ID; use `lease list` to see the IDs", at: word)
+  }
+}

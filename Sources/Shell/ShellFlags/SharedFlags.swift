@@ -1,0 +1,27 @@
+/// `--dry-run`: shows what a command would write. With this flag, a command also runs in a read-only session.
+package enum DryRun {
+  package static let flag = described(
+    "list the keys that would be created (+), overwritten (~) or deleted (-), without changing them")
+
+  package static func described(_ summary: String) -> TypedFlag<Bool> { Flag.bool("dry-run", summary) }
+}
+
+/// The two ways to name many keys. A command's body gets `-r X` as `--prefix X/`, unless it has a `-r` of its own.
+package enum Scope {
+  package static let prefix = Flag.scope("prefix", "apply to all keys that start with the specified prefix")
+  package static let directory = Flag.scope("recursive", short: "r", "apply to all keys under the specified directory")
+}
+
+/// `--rev`. A command's body gets every spelling of a revision as a number.
+package enum Revision {
+  /// Becomes the revision of ``Invocation/viewpoint``.
+  package static let read = Flag.revision(
+    "rev", "read the keys as they were at this revision (-3 means three revisions ago)")
+  /// For commands about changes. Read it with ``Invocation/given(_:)``; 0 is `now`.
+  package static let start = Flag.revision("rev", "start from this revision (-3 means three revisions ago)")
+}
+
+/// `--yes`, for commands that ask before they do harm.
+package enum Confirmation {
+  package static let yes = Flag.bool("yes", short: "y", "do not ask for confirmation")
+}

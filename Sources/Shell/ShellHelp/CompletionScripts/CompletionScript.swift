@@ -1,0 +1,95 @@
+import ShellCore
+import ShellFlags
+
+/// Scripts that complete the program's command line in each shell, generated from the command table.
+enum CompletionScript: String, CaseIterable {
+  case bash, zsh, fish, powershell
+
+  /// The script's name in `completions/`, which each shell prescribes.
+  var fileName: String {
+    switch self {
+    case .bash: "etch.bash"
+    case .zsh: "_etch"
+    case .fish: "etch.fish"
+    case .powershell: "etch.ps1"
+    }
+  }
+
+  func text(_ table: CommandTable, serveFlags: [Flag]) -> String {
+    let writer = CompletionScriptWriter(table: table, serveFlags: serveFlags)
+    switch self {
+    case .bash: return writer.bash
+    case .zsh: return writer.zsh
+    case .fish: return writer.fish
+    case .powershell: return writer.powershell
+    }
+  }
+}
+
+struct CompletionScriptWriter {
+  let table: CommandTable
+  let serveFlags: [Flag]
+
+  /// The program's name, also in the names of the script's functions.
+  var name: String { table.program.rawValue }
+
+  /// The flags that stand only before the command.
+  var programFlags: [Flag] { table.program == .etch ? GlobalFlags.program : [] }
+
+  var own: [Flag] { programFlags + table.globalFlags }
+
+  /// Commands that make sense as one-shots. As etcdctl, only its own.
+  var commands: [Command] {
+    table.commands.filter { command in
+      command.place != .session && command.place != .lab && table.listed?.contains(command.name) ?? true
+    }
+  }
+
+  var firstWords: [(word: String, summary: String, family: [Command])] {
+    var seen: Set<String> = []
+    return commands.compactMap { command in
+      let word = String(command.name.prefix { $0 != " " })
+      guard seen.insert(word).inserted else { return nil }
+      let family = commands.filter { $0.name.hasPrefix(word + " ") }
+      let names = family.map(secondWord).joined(separator: ", ")
+      return (word, family.isEmpty ? command.summary : names, family)
+    }
+  }
+
+  static let serve = "serve"
+
+  /// The first words that are not commands of the shell.
+  var programWords: [(word: String, summary: String)] {
+    if table.program != .etch { return [] }
+    return [(Self.serve, "Runs a node as its own process, with etcd's flags"), ("manual", "Prints the manual page")]
+  }
+
+  /// The words that can follow a command of one word, if there are only certain ones.
+  func choices(_ command: Command) -> [String]? {
+    if command.readsFlags, command.parameters.first?.kind == .command { return topics }
+    guard case .choice(let words)? = command.parameters.first?.kind, !command.name.contains(" ") else { return nil }
+    return words
+  }
+
+  private var topics: [String] {
+    let words = firstWords.map(\.word)
+    if table.program != .etch { return words }
+    return words + [HelpPage.all] + Command.Group.allCases.map { "@\($0.rawValue)" } + ManualPage.all.map(\.name)
+  }
+
+  /// Lists the contexts in `~/.etchrc`.
+  static let listContexts =
+    #"sed -n 's/^[[:blank:]]*context[[:blank:]]\{1,\}\([^[:blank:]]*\).*/\1/p' ~/.etchrc 2>/dev/null"#
+
+  func isContext(_ flag: Flag) -> Bool { flag.name == GlobalFlags.context.flag.name }
+
+  func secondWord(_ command: Command) -> String { String(command.name.drop { $0 != " " }.dropFirst()) }
+
+  /// Every flag that takes a value, once. Flags with the same name take the same kind of value.
+  var valueFlags: [Flag] {
+    var seen: Set<String> = []
+    return (own + commands.flatMap(\.flags) + serveFlags).filter { $0.needsValue && seen.insert($0.name).inserted }
+  }
+
+  func spellings(_ flag: Flag) -> [String] { ["--\(flag.name)"] + (flag.shorthand.map { ["-\($0)"] } ?? []) }
+}

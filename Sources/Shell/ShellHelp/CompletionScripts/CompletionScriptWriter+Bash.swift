@@ -1,0 +1,83 @@
+import ShellFlags
+
+extension CompletionScriptWriter {
+  var bash: String {
+    let files = valueFlags.filter { $0.kind == .file }.flatMap(spellings)
+    let others = valueFlags.filter { flag in
+      if case .choice = flag.kind { return false }
+      return flag.kind != .file && !isContext(flag)
+    }.flatMap(spellings)
+    var text = """
+      # bash completion for \(name), written by `\(name) completion bash`.
+
+      _\(name)() {
+        # Bash has split the words also at : and =, as in --endpoints=10.0.0.1:2379.
+        local words=("${COMP_WORDS[0]}") last=0 word
+        for word in "${COMP_WORDS[@]:1:COMP_CWORD}"; do
+          if [[ -n $word && ($word == [:=]* || ${words[last]} == *[:=]) ]]; then words[last]+=$word
+          else words[++last]=$word; fi
+        done
+        local current=${words[last]} previous=${words[last-1]} first= second= index
+        if [[ $current == -*=* ]]; then previous=${current%%=*} current=${current#*=}; fi
+        if [[ ${words[last]} == --\(GlobalFlags.local.flag.name)=* ]]; then COMPREPLY=($(compgen -f -- "$current")); return; fi
+        local everywhere='\(flagWords(table.globalFlags))'
+        for ((index = 1; index < last; index++)); do
+          case ${words[index]} in
+            \(valueFlags.flatMap(spellings).joined(separator: "|"))) ((index++)) ;;
+            -*) ;;
+            *)
+              if [[ -z $first ]]; then first=${words[index]}; else second=${words[index]}; break; fi ;;
+          esac
+        done
+        case $previous in
+
+      """
+    for flag in valueFlags {
+      guard case .choice(let words) = flag.kind else { continue }
+      text +=
+        "    \(spellings(flag).joined(separator: "|"))) _\(name)_words '\(words.joined(separator: " "))'; return ;;\n"
+    }
+    text += """
+          --\(GlobalFlags.context.flag.name)) _\(name)_words "$(\(Self.listContexts))"; return ;;
+          \(files.joined(separator: "|"))) COMPREPLY=($(compgen -f -- "$current")); return ;;
+          \(others.joined(separator: "|"))) return ;;
+        esac
+        case $first,$second in
+          ,)
+            if [[ $current == -* ]]; then _\(name)_words "\(flagWords(programFlags)) $everywhere"
+            else _\(name)_words '\((firstWords.map(\.word) + programWords.map(\.word)).joined(separator: " "))'; fi
+            return ;;
+
+      """
+    for (word, _, family) in firstWords where !family.isEmpty {
+      text += "    \(word),) _\(name)_words '\(family.map(secondWord).joined(separator: " "))'; return ;;\n"
+    }
+    for (word, _) in programWords {
+      text += "    \(word),) _\(name)_words '\(word == Self.serve ? flagWords(serveFlags) : "")'; return ;;\n"
+    }
+    text += "  esac\n  case $first,$second in\n"
+    for command in commands {
+      let words = command.name.split(separator: " ")
+      let pattern = words.count == 2 ? words.joined(separator: ",") : "\(words[0]),*"
+      let isFile = command.parameters.contains { $0.kind == .file }
+      text += "    \(pattern))\n"
+      let flags = command.flags.isEmpty ? "" : flagWords(command.flags) + " "
+      text += "      if [[ $current == -* ]]; then _\(name)_words \"\(flags)$everywhere\""
+      if let choices = choices(command) {
+        text += "; elif [[ -z $second ]]; then _\(name)_words '\(choices.joined(separator: " "))'"
+      }
+      text += isFile ? "; else COMPREPLY=($(compgen -f -- \"$current\")); fi ;;\n" : "; fi ;;\n"
+    }
+    return text + """
+        esac
+      }
+
+      _\(name)_words() { COMPREPLY=($(compgen -W "$1" -- "$current")); }
+
+      complete -o filenames -F _\(name) \(name)
+
+      """
+  }
+
+  private func flagWords(_ flags: [Flag]) -> String { flags.map { "--\($0.name)" }.joined(separator: " ") }
+}

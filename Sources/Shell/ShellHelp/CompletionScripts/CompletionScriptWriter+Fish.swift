@@ -1,0 +1,83 @@
+import ShellFlags
+
+extension CompletionScriptWriter {
+  var fish: String {
+    var text = """
+      # fish completion for \(name), written by `\(name) completion fish`.
+
+      # The words of the command line that are neither flags nor their values.
+      function __\(name)_words
+          set -l skip 0
+          for word in (commandline -opc)[2..]
+              if test $skip = 1
+                  set skip 0
+              else if contains -- $word \(valueFlags.flatMap(spellings).joined(separator: " "))
+                  set skip 1
+              else if not string match -q -- '-*' $word
+                  echo $word
+              end
+          end
+      end
+
+      function __\(name)_at
+          set -l words (__\(name)_words)
+          test (count $words) -ge (count $argv); or return 1
+          test (count $argv) = 0; or test "$words[1..$(count $argv)]" = "$argv"
+      end
+
+      function __\(name)_after
+          set -l words (__\(name)_words)
+          test (count $words) = (count $argv); and test "$words" = "$argv"
+      end
+
+      function __\(name)_contexts
+          \(Self.listContexts)
+      end
+
+      complete -c \(name) -f
+
+      """
+    text += own.map { "complete -c \(name) \(fishFlag($0))\n" }.joined()
+    for (word, summary, family) in firstWords {
+      text += "complete -c \(name) -n '__\(name)_after' -a \(fishQuoted(word)) -d \(fishQuoted(summary))\n"
+      for command in family {
+        text +=
+          "complete -c \(name) -n '__\(name)_after \(word)' -a \(fishQuoted(secondWord(command))) -d \(fishQuoted(command.summary))\n"
+      }
+    }
+    for (word, summary) in programWords {
+      text += "complete -c \(name) -n '__\(name)_after' -a \(fishQuoted(word)) -d \(fishQuoted(summary))\n"
+    }
+    text += serveFlags.map { "complete -c \(name) -n '__\(name)_at \(Self.serve)' \(fishFlag($0))\n" }.joined()
+    for command in commands {
+      if let choices = choices(command) {
+        let words = fishQuoted(choices.joined(separator: " "))
+        text += "complete -c \(name) -n '__\(name)_after \(command.name)' -a \(words)\n"
+      }
+      text += command.flags.map { "complete -c \(name) -n '__\(name)_at \(command.name)' \(fishFlag($0))\n" }.joined()
+      if command.parameters.contains(where: { $0.kind == .file }) {
+        text += "complete -c \(name) -n '__\(name)_at \(command.name)' -F\n"
+      }
+    }
+    return text
+  }
+
+  private func fishFlag(_ flag: Flag) -> String {
+    let short = flag.shorthand.map { "-s \($0) " } ?? ""
+    let value =
+      switch flag.kind {
+      case .bool: ""
+      case _ where flag.name == GlobalFlags.ssh.flag.name: "-x -a '(__fish_print_hostnames)' "
+      case .file where !flag.needsValue: "-F "
+      case .file: "-r -F "
+      case _ where isContext(flag): "-x -a '(__\(name)_contexts)' "
+      case .choice(let words): "-x -a \(fishQuoted(words.joined(separator: " "))) "
+      default: "-x "
+      }
+    return "\(short)-l \(flag.name) \(value)-d \(fishQuoted(flag.summary))"
+  }
+
+  private func fishQuoted(_ text: String) -> String {
+    "'" + text.replacing("\\", with: "\\\\").replacing("'", with: "\\'") + "'"
+  }
+}

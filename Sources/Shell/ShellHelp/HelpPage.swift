@@ -1,0 +1,111 @@
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+/// Help text, generated from the command table.
+package struct HelpPage {
+  package let table: CommandTable
+  var layout = HelpLayout()
+  /// False to omit the flags that every command accepts from a command's page.
+  var listsCommonFlags = true
+
+  /// The argument of `help` that asks for the full list.
+  package static let all = "all"
+
+  /// Help for all commands, a group (`@keys`), a family (`lease`), one command, or a search term.
+  package func text(for words: [Word]) throws(ShellError) -> String {
+    guard let first = words.first else { return overview() }
+    let query = words.map(\.text).joined(separator: " ")
+    if [Self.all, "commands"].contains(query.lowercased()) { return overview() }
+    if query.hasPrefix("@") { return try groupPage(String(query.dropFirst()).lowercased(), at: first) }
+    if let command = table[query] { return page(command) }
+    let family = table.family(first.text)
+    if words.count == 1, !family.isEmpty { return definition(of: query) + list(family) }
+    if table.program == .etch, let section = KnownError.found(in: query)?.section { return self.text(of: section) }
+
+    let answers = HelpSearch(table: table).answers(for: query)
+    // `help snapshot backup` is a search, but `help snapshot svae` is a typo.
+    if !family.isEmpty, !answers.contains(where: \.matchesAllWords) {
+      throw CommandTable.notInFamily(first.text, family, words[1], first)
+    }
+    if answers.isEmpty { throw table.unknownCommand(first) }
+    let rows = answers.map { (label: "help \($0.name)", text: $0.summary) }
+    let related = "Related commands and manual pages:\n" + layout.list(rows)
+    if table.program == .etch, let section = ManualPage.section(titled: query) {
+      return definition(of: query) + self.text(of: section) + "\n" + related
+    }
+    let text = definition(of: query) + related
+    guard let answer = answers.first(where: { $0.heading != nil }), let heading = answer.heading else { return text }
+    let headingWords = heading.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: " ")
+    return text + "\nTo read only one section, add words from its heading:\nhelp \(answer.name) \(headingWords)\n"
+  }
+
+  func overview() -> String {
+    let groups = Command.Group.allCases.map(section).filter { !$0.isEmpty }
+    let manual = "Manual\n" + layout.list(ManualPage.all.map { ($0.name, $0.summary) })
+    let footer = layout.paragraph(
+      """
+      Use `help COMMAND` or `help PAGE` for details, `help @keys` to list one group of commands, and `help WORD` to \
+      search (for example, `help backup`).
+      """)
+    return (groups + [manual, footer]).joined(separator: "\n")
+  }
+
+  private func text(of section: ManualPage) -> String {
+    section.text(width: layout.width, style: TerminalStyle(color: false))
+  }
+
+  private func groupPage(_ name: String, at word: Word) throws(ShellError) -> String {
+    guard let group = Command.Group(rawValue: name) else {
+      let names = Command.Group.allCases.map { "@" + $0.rawValue }.joined(separator: " ")
+      throw .badArguments("unknown command group \(word.shown)", remedy: "use one of \(names)", at: word)
+    }
+    let pages = group.manualPages.map { "`help \($0)`" }.joined(separator: " and ")
+    return section(group) + "\n" + layout.paragraph("For a guide, see \(pages).")
+  }
+
+  private func section(_ group: Command.Group) -> String {
+    let commands = table.commands.filter { $0.group == group }
+    return commands.isEmpty ? "" : "\(group.title)\n" + list(commands)
+  }
+
+  private func list(_ commands: [Command]) -> String { layout.list(commands.map { ($0.name, $0.summary) }) }
+
+  /// The glossary's entry followed by an empty line, or nothing if the term has no entry.
+  private func definition(of term: String) -> String {
+    guard table.program == .etch, let entry = GlossaryEntry.defining(SearchText(term)) else { return "" }
+    return "\(entry.title)\n\(layout.paragraph(entry.definition, after: "  "))\n"
+  }
+
+  private func page(_ command: Command) -> String {
+    var usage = layout.paragraph(command.usage, after: "usage: ")
+    if !command.aliases.isEmpty { usage += "alias: \(command.aliases.joined(separator: ", "))\n" }
+    var parts = [layout.paragraph(command.summary, after: "\(command.name) - "), usage]
+    if !command.examples.isEmpty {
+      parts.append("Examples\n" + command.examples.map { "  \($0.replacing("\n", with: "\n  "))\n" }.joined())
+    }
+    if !command.details.isEmpty { parts.append(layout.details(command.details)) }
+    if !command.flags.isEmpty { parts.append("Flags\n" + layout.list(of: command.flags)) }
+    if listsCommonFlags { parts.append(layout.lists(of: [GlobalFlags.commonGroup])) }
+    return parts.joined(separator: "\n")
+  }
+}
+
+extension Command.Group {
+  /// The manual pages that introduce the group's commands.
+  var manualPages: [String] {
+    switch self {
+    case .keys: ["shell", "files"]
+    case .navigation, .watches, .leases, .locks: ["shell"]
+    case .revisions: ["time-travel"]
+    case .members: ["clusters"]
+    case .health: ["incidents"]
+    case .lab: ["fault-lab"]
+    case .auth: ["access"]
+    case .maintenance: ["clusters", "recovery"]
+    case .session: ["scripts", "contexts"]
+    case .v2: ["etcd-tools"]
+    }
+  }
+}

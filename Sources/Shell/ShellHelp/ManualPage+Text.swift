@@ -1,0 +1,69 @@
+import ShellLanguage
+import ShellOutput
+
+extension ManualPage {
+  /// The page for a terminal: headings at the margin, text indented and filled, transcripts and tables as they stand.
+  ///
+  /// - Parameter width: the columns that a line may take.
+  package func text(width: Int, style: TerminalStyle) -> String {
+    var parts: [String] = []
+    var isInList = false
+    for block in MarkdownBlock.blocks(in: markdown) {
+      let lines: [String]
+      let wasInList = isInList
+      isInList = false
+      switch block {
+      case .heading(_, let text): lines = [style.paint(Self.plain(text), TerminalStyle.heading)]
+      case .paragraph(let text, let marker):
+        let label = marker.map { "  \($0) " } ?? "  "
+        lines = HelpLayout(width: width).paragraph(Self.plain(text), after: label).split(separator: "\n").map(
+          String.init)
+        isInList = marker != nil
+      case .code(_, let code): lines = code.map { $0.isEmpty ? "" : "    " + $0 }
+      case .table(let rows): lines = Self.lines(of: rows, width: width - 2).map { "  " + $0 }
+      }
+      parts.append((parts.isEmpty || wasInList && isInList ? "" : "\n") + lines.joined(separator: "\n") + "\n")
+    }
+    return parts.joined()
+  }
+
+  /// The text without its links: `[Scripts](scripts.md)` -> `Scripts (help scripts)`.
+  private static func plain(_ text: String) -> String {
+    text.replacing(/\[([^\]]+)\]\(([^)]+)\)/) { link in
+      guard let page = link.2.split(separator: ".").first.flatMap({ named(String($0)) }) else {
+        return "\(link.1) (\(link.2))"
+      }
+      let heading = link.2.drop { $0 != "#" }.dropFirst().replacing("-", with: " ")
+      if heading.isEmpty || page.section(matching: SearchText(heading)) == nil {
+        return "\(link.1) (help \(page.name))"
+      }
+      return "\(link.1) (help \(page.name) \(heading))"
+    }
+  }
+
+  /// Columns as wide as their widest cell. The last one takes the rest of the line and is wrapped. Backticks are
+  /// removed, because the columns already set commands apart.
+  private static func lines(of rows: [[String]], width: Int) -> [String] {
+    let cells = rows.map { $0.map { plain($0).replacing("`", with: "") } }
+    let rows = cells.filter { row in row.contains { !$0.isEmpty } }
+    let widths = (0..<(rows[0].count - 1)).map { column in rows.reduce(0) { max($0, $1[column].columnCount) } + 2 }
+    let indent = widths.reduce(0, +)
+    guard width - indent >= narrowestColumn else { return stacked(cells, width: width) }
+    return rows.flatMap { row in
+      let left = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.columnCount) }.joined()
+      return wrapped(row[row.count - 1], at: width - indent).enumerated().map { index, line in
+        (index == 0 ? left : String(repeating: " ", count: indent)) + line
+      }
+    }
+  }
+
+  private static let narrowestColumn = 24
+
+  /// A table that is too wide for columns: each row's first cell, and below it the others after their headings.
+  private static func stacked(_ rows: [[String]], width: Int) -> [String] {
+    rows.dropFirst().flatMap { row in
+      let others = zip(rows[0], row).dropFirst().filter { !$1.isEmpty }.map { $0.isEmpty ? $1 : "\($0): \($1)" }
+      return wrapped(row[0], at: width) + others.flatMap { wrapped($0, at: width - 4) }.map { "    " + $0 }
+    }
+  }
+}

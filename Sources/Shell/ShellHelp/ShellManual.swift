@@ -1,0 +1,57 @@
+import Roff
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// The manual page etch(1), written from the command table.
+struct ShellManual {
+  let table: CommandTable
+
+  var text: String {
+    var page = ManPage("etch", section: 1, source: "etch \(Version.etch)", summary: "the shell for etcd")
+    page.section("SYNOPSIS")
+    for (line, explanation) in UsagePage.synopsis { page.item(line, explanation) }
+    page.section("OPTIONS")
+    for group in GlobalFlags.groups {
+      page.subsection(group.title)
+      for flag in group.flags { page.item(flag.usage, flag.explanation) }
+    }
+    page.section("COMMANDS")
+    for group in Command.Group.allCases {
+      page.subsection(group.title)
+      for command in table.commands where command.group == group { add(command, to: &page) }
+    }
+    page.section("ENVIRONMENT")
+    page.paragraphs(UsagePage.variables)
+    page.item("ETCH_HISTORY", "The path of the command history file. Set it to an empty string to save no history.")
+    page.item("ETCH_LOCAL_ROOT", "The directory under which --local looks for configuration files, instead of /.")
+    page.section("FILES")
+    page.item("~/.etch_history", "The default command history file.")
+    page.item("~/.etchrc", "The startup file. Its commands run whenever you open the prompt.")
+    page.section("EXIT STATUS")
+    for (status, meaning) in Self.statuses { page.item("\(status)", meaning) }
+    page.section("SEE ALSO")
+    page.paragraphs("etch-serve(8)")
+    return page.text
+  }
+
+  private func add(_ command: Command, to page: inout ManPage) {
+    page.item(command.usage, command.summary)
+    page.indented { page in
+      if !command.details.isEmpty { page.paragraphs(command.details) }
+      for flag in command.flags { page.item(flag.usage, flag.explanation) }
+      if !command.examples.isEmpty { page.example(command.examples.joined(separator: "\n")) }
+    }
+  }
+
+  private static let statuses = [
+    (ExitStatus.success, "The command succeeded."),
+    (ExitStatus.error, "The command failed, or there is no such command or flag."),
+    (ExitStatus.badConnection, "The connection failed, or a connection flag is invalid."),
+    (ExitStatus.invalidInput, "The input is invalid."),
+    (ExitStatus.badFeature, "The output format is not supported, or a key is missing or already exists."),
+    (ExitStatus.interrupted, "The command was interrupted, or the cluster is unhealthy."),
+    (ExitStatus.io, "A file could not be read or written."),
+    (ExitStatus.badArguments, "The command's arguments or flags are invalid."),
+  ]
+}

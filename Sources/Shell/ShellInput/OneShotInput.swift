@@ -1,0 +1,60 @@
+import ShellLanguage
+import ShellTerminal
+import Synchronization
+
+/// Standard input that holds no commands, or a file in its place.
+package final class OneShotInput: LineInput {
+  private final class Pieces: Sendable {
+    let file: InputFile
+    /// A piece that was read to see if there is any.
+    let early = Mutex<[UInt8]?>(nil)
+
+    init(_ file: InputFile) { self.file = file }
+
+    func next(beforeWaiting: () -> Void) async throws(ShellError) -> [UInt8]? {
+      if let piece = early.withLock({ $0.take() }) { return piece }
+      return try await file.next(beforeWaiting: beforeWaiting)
+    }
+  }
+
+  private let reader: ScriptReader
+  private let pieces: Pieces
+
+  /// - Parameter beforeWaiting: called if a line is needed that has not arrived yet.
+  package init(file: InputFile, beforeWaiting: @escaping @Sendable () -> Void) {
+    let pieces = Pieces(file)
+    self.pieces = pieces
+    reader = ScriptReader(name: "stdin") { _ in try await pieces.next(beforeWaiting: beforeWaiting) }
+  }
+
+  package func nextLine(prompt: String) async throws -> [UInt8]? { try await reader.nextLine(prompt: prompt) }
+
+  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) { reader.takeLinesAtHand(take) }
+
+  package var endsWithoutNewline: Bool { reader.endsWithoutNewline }
+
+  package var lineNumber: Int { reader.lineNumber }
+
+  package func nextSecret(prompt: String) async throws -> String? { try Secret.read(prompt) }
+
+  package func remainingBytes() async throws -> [UInt8]? {
+    var bytes = reader.takeUnread()
+    while let piece = try await pieces.next(beforeWaiting: {}) {
+      guard bytes.count + piece.count <= Tokenizer.statementLimit else {
+        throw ShellError(
+          "the input is longer than \(Tokenizer.statementLimit >> 20) MiB",
+          cause: "by default, etcd accepts requests of up to 1.5 MiB (set by the server's --max-request-bytes)")
+      }
+      bytes += piece
+    }
+    return bytes
+  }
+
+  /// Waits until there is something to read, or the input has ended.
+  package func hasMore() async throws -> Bool {
+    if reader.hasMore { return true }
+    let piece = try await pieces.next {}
+    pieces.early.withLock { $0 = piece }
+    return piece != nil
+  }
+}

@@ -1,0 +1,41 @@
+import Platform
+import ShellLanguage
+
+extension ScriptReader {
+  /// Opens a script file.
+  package static func file(_ path: String) throws(ShellError) -> ScriptReader {
+    let descriptor = try openForReading(path)
+    let file = InputFile(descriptor: descriptor, name: path, isOwned: true)
+    return ScriptReader(name: path, size: size(of: descriptor)) { _ in
+      try await file.next {}
+    } hasArrived: {
+      file.hasPiece
+    }
+  }
+
+  package static func file(_ file: PeekedFile) -> ScriptReader {
+    ScriptReader(name: file.path, size: file.size) { _ in try await file.next() }
+  }
+
+  /// The size of a regular file; nil for a pipe and anything else.
+  package static func size(of descriptor: Int32) -> Int? {
+    var facts = stat()
+    return fstat(descriptor, &facts) == 0 && facts.st_mode & S_IFMT == S_IFREG ? Int(facts.st_size) : nil
+  }
+}
+
+package func cannotRead(_ path: String, _ error: Int32 = errno) -> ShellError {
+  ShellError("cannot read \(path): \(String(cString: strerror(error)))", status: ExitStatus.io)
+}
+
+/// - Returns: the file's descriptor.
+package func openForReading(_ path: String) throws(ShellError) -> Int32 {
+  let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+  guard descriptor >= 0 else { throw cannotRead(path) }
+  var facts = stat()
+  guard fstat(descriptor, &facts) == 0, facts.st_mode & S_IFMT != S_IFDIR else {
+    close(descriptor)
+    throw cannotRead(path, EISDIR)
+  }
+  return descriptor
+}

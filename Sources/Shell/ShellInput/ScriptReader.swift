@@ -1,0 +1,245 @@
+import Platform
+import ShellLanguage
+import Synchronization
+
+/// Reads a script's statements, and plain lines for commands that read their own.
+package final class ScriptReader: LineInput {
+  private struct State {
+    var tokenizer = Tokenizer()
+    var input: [UInt8] = []
+    var position = 0
+    /// There is no line end between `position` and here. Without this, a line of 100 MiB would take minutes.
+    var searchedEnd = 0
+    var isAtEnd = false
+    var file: TextFileReader
+    var lineNumber = 0
+    var endsWithoutNewline = false
+  }
+
+  /// The source for error messages: a file's name, `stdin`, `-c`.
+  package let name: String
+  package let isTyped: Bool
+  /// The number of bytes; nil if this isn't a regular file.
+  package let size: Int?
+  private let state: Mutex<State>
+  private let more: @Sendable (_ prompt: String?) async throws -> [UInt8]?
+  private let dropTypedAhead: @Sendable () -> Void
+  private let hasArrived: @Sendable () -> Bool
+
+  /// - Parameters:
+  ///   - isTyped: true if a person types the script at a prompt.
+  ///   - more: returns the next bytes; nil at the end. The prompt is that of a command that reads its own lines.
+  ///   - hasArrived: true if `more` would not have to wait for the writer of a pipe.
+  package init(
+    name: String, isTyped: Bool = false, size: Int? = nil,
+    more: @escaping @Sendable (_ prompt: String?) async throws -> [UInt8]?,
+    dropTypedAhead: @escaping @Sendable () -> Void = {}, hasArrived: @escaping @Sendable () -> Bool = { false }
+  ) {
+    self.dropTypedAhead = dropTypedAhead
+    self.hasArrived = hasArrived
+    self.name = name
+    self.isTyped = isTyped
+    self.size = size
+    self.more = more
+    state = Mutex(State(tokenizer: Tokenizer(isTyped: isTyped), file: TextFileReader(isFile: size != nil)))
+  }
+
+  /// A script in memory.
+  ///
+  /// - Parameter line: the number of its first line in error messages.
+  package convenience init(name: String, text: [UInt8], line: Int = 1, isTyped: Bool = false) {
+    let text = Mutex<[UInt8]?>(text)
+    self.init(name: name, isTyped: isTyped) { _ in text.withLock { $0.take() } }
+    state.withLock { $0.tokenizer = Tokenizer(line: line, isTyped: isTyped) }
+  }
+
+  /// Sets the rule for `!`. Call this before reading statements.
+  package func use(_ rule: SystemLineRule) { state.withLock { $0.tokenizer.rule = rule } }
+
+  /// Returns the next statement; nil at the end.
+  package func nextStatement() async throws -> Statement? {
+    while true {
+      let (statement, isDone) = try state.withLock { state throws(ShellError) in try Self.step(&state) }
+      if statement != nil || isDone { return statement }
+      try await fill()
+    }
+  }
+
+  /// Returns the next statement if it needs no more input.
+  package func bufferedStatement() throws(ShellError) -> Statement? {
+    try state.withLock { state throws(ShellError) in try Self.step(&state).0 }
+  }
+
+  /// Continues where no statement is at hand, but only with input that has already been written.
+  package func statementFromArrivedInput() async throws -> Statement? {
+    while !state.withLock({ $0.isAtEnd || $0.tokenizer.isLost }), size != nil || hasArrived() {
+      try await fill()
+      if let statement = try bufferedStatement() { return statement }
+    }
+    return nil
+  }
+
+  private static func step(_ state: inout State) throws(ShellError) -> (Statement?, isDone: Bool) {
+    if state.tokenizer.isLost { return (nil, true) }
+    var position = state.position
+    defer { state.position = position }
+    let result = state.input.withUnsafeBufferPointer { buffer -> Result<Statement?, ShellError> in
+      Result { () throws(ShellError) in try state.tokenizer.next(buffer, &position) }
+    }
+    if let statement = try result.get() { return (statement, false) }
+    guard state.isAtEnd else { return (nil, false) }
+    return (try state.tokenizer.finish(), true)
+  }
+
+  private func fill(prompt: String? = nil) async throws {
+    let piece = try await more(prompt)
+    // Unread input accumulates within a line of JSON, and while looking ahead.
+    let unread = state.withLock { $0.input.count - $0.position }
+    if unread > 0, let piece {
+      var meter = InputMeter(name)
+      try meter.add(text: unread + piece.count)
+    }
+    state.withLock { state in
+      guard let piece = piece.map({ state.file.read($0) }) else {
+        state.file.finish()
+        state.isAtEnd = true
+        return
+      }
+      state.searchedEnd = max(0, state.searchedEnd - state.position)
+      if state.position == state.input.count {
+        state.input = piece
+      } else {
+        state.input.removeFirst(state.position)
+        state.input += piece
+      }
+      state.position = 0
+    }
+  }
+
+  /// Forgets the start of a statement whose end has not been typed yet.
+  package func dropUnfinished() {
+    state.withLock { state in
+      state.tokenizer = Tokenizer(isTyped: isTyped, rule: state.tokenizer.rule)
+      state.position = state.input.count
+    }
+  }
+
+  package func nextAnswer(to question: String) async throws -> [UInt8]? {
+    dropTypedAhead()
+    return try await nextLine(prompt: question)
+  }
+
+  package var lineNumber: Int { state.withLock { $0.lineNumber } }
+
+  package var endsWithoutNewline: Bool { state.withLock { $0.endsWithoutNewline } }
+
+  package var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
+
+  /// The first line of a file that is not in UTF-8; nil if none has been read.
+  package var firstNonUTF8Line: Int? { state.withLock { $0.file.firstNonUTF8Line } }
+
+  /// True if some of the bytes read so far are left.
+  package var hasMore: Bool { state.withLock { $0.position < $0.input.count } }
+
+  /// The number of lines read so far that hold more than a comment, and that no command has taken.
+  package var unreadLineCount: Int {
+    state.withLock { state in
+      var lines = state.input[state.position...].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+      // The rest of a line with an error belongs to the command that failed.
+      if state.tokenizer.isSkippingLine { lines.removeFirst() }
+      return lines.count { line in
+        let text = line.trimmed
+        return !text.isEmpty && text.first != UInt8(ascii: "#")
+      }
+    }
+  }
+
+  /// The bytes that were read ahead.
+  func takeUnread() -> [UInt8] {
+    state.withLock { state in
+      defer { state.position = state.input.count }
+      return Array(state.input[state.position...])
+    }
+  }
+
+  /// Looks ahead for the first line that meets a condition, and returns its first words; nil if there is none.
+  package func peekWords(where isWanted: ([String]) -> Bool) async throws -> [String]? {
+    // Enough for the name of a command, and the beginning of the next word.
+    let length = 256
+    var offset = 0
+    while true {
+      let (head, end, isAtEnd) = state.withLock { state in
+        let rest = state.input[(state.position + offset)...]
+        let end = rest.firstIndex(of: UInt8(ascii: "\n"))
+        return (Array(rest[..<(end ?? rest.endIndex)].prefix(length)), end.map { $0 - state.position }, state.isAtEnd)
+      }
+      if end == nil, head.isEmpty, isAtEnd { return nil }
+      if end != nil || isAtEnd || head.count == length {
+        let words = head.split(whereSeparator: RequestLine.isBlank).map { String(decoding: $0, as: UTF8.self) }
+        if isWanted(words) { return words }
+      }
+      if let end { offset = end + 1 } else if isAtEnd { return nil } else { try await fill() }
+    }
+  }
+
+  /// A file to import may be JSON on a single line, which only the memory limits.
+  private func checkLineLength() throws(ShellError) {
+    let (isTooLong, line) = state.withLock { state in
+      let rest = state.input[state.position...]
+      return (rest.count > Tokenizer.statementLimit && !"{[".utf8.contains(rest.first!), state.lineNumber)
+    }
+    guard isTooLong else { return }
+    throw ShellError(
+      "line \(line) of \(name) is longer than \(Tokenizer.statementLimit >> 20) MiB", status: ExitStatus.invalidInput)
+  }
+
+  package func nextLine(prompt: String) async throws -> [UInt8]? {
+    while true {
+      let (line, isDone) = state.withLock { state -> ([UInt8]?, Bool) in
+        state.lineNumber = state.tokenizer.line
+        let rest = state.input[state.position...]
+        let unsearched = state.input[max(state.position, state.searchedEnd)...]
+        if let end = unsearched.firstIndex(of: UInt8(ascii: "\n")) {
+          state.position = end + 1
+          state.tokenizer.passLine()
+          var line = rest[..<end]
+          if line.last == UInt8(ascii: "\r") { line.removeLast() }
+          return (Array(line), false)
+        }
+        state.searchedEnd = state.input.count
+        guard state.isAtEnd else { return (nil, false) }
+        state.position = state.input.count
+        if !rest.isEmpty { state.endsWithoutNewline = true }
+        return (rest.isEmpty ? nil : Array(rest), true)
+      }
+      if line != nil || isDone { return line }
+      try checkLineLength()
+      try await fill(prompt: prompt)
+    }
+  }
+
+  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {
+    let (input, first) = state.withLock { ($0.input, $0.position) }
+    var position = first
+    var count = 0
+    input.withUnsafeBytes { input in
+      while position < input.count, case let start = input.baseAddress! + position,
+        let end = memchr(start, 0x0a, input.count - position).map({ UnsafeRawPointer($0) }),
+        take(UnsafeRawBufferPointer(start: start, count: end - start))
+      {
+        position += end - start + 1
+        count += 1
+      }
+    }
+    state.withLock { [position, count] state in
+      state.position = position
+      for _ in 0..<count {
+        state.lineNumber = state.tokenizer.line
+        state.tokenizer.passLine()
+      }
+    }
+  }
+
+  /// None: the rest consists of further commands.
+  package func remainingBytes() async throws -> [UInt8]? { nil }
+}

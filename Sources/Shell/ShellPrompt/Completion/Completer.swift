@@ -1,0 +1,288 @@
+import Connections
+import Diagnosis
+import Essentials
+import EtcdAPI
+import ShellHelp
+import KeyCommands
+import Keyspace
+import LineEditing
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+import Synchronization
+
+/// Finds completions for the word at the cursor: commands, flags, their values, keys, members, leases, watches, files,
+/// variables.
+///
+/// Waits only briefly for an answer from etcd, and remembers it, so that a second Tab is free. Lists of keys are
+/// remembered for as long as the store doesn't change.
+final class Completer: Sendable {
+  typealias Candidate = Completion.Candidate
+
+  let session: Session
+  private let timeout: Duration
+  private let query = Mutex<CompletionQuery?>(nil)
+  let listings = KnownListings()
+  private let lastPoll = Mutex<(connection: Connection, observation: Observation)?>(nil)
+
+  /// - Parameter timeout: how long a Tab waits for etcd.
+  init(session: Session, timeout: Duration = .milliseconds(150)) {
+    self.session = session
+    self.timeout = timeout
+  }
+
+  var settings: Settings { session.settings }
+  var variables: Variables { session.variables }
+
+  /// The cluster as the prompt last observed it; nil if the session has connected elsewhere since.
+  var observation: Observation? {
+    guard let poll = lastPoll.withLock({ $0 }), poll.connection == session.connection else { return nil }
+    return poll.observation
+  }
+
+  func record(_ observation: Observation, of connection: Connection) {
+    lastPoll.withLock { $0 = (connection, observation) }
+  }
+
+  /// Forgets remembered answers, after a command has run.
+  func forget() {
+    query.withLock { query in
+      query?.cancel()
+      query = nil
+    }
+  }
+
+  func complete(_ line: String, cursor: Int) async -> Completion {
+    let head = String(decoding: Array(line.utf8.prefix(cursor)), as: UTF8.self)
+    if session.transactionPart == .comparisons { return await completeComparison(Array(head.utf8)) }
+    guard let typed = TypedLine(head, rule: session.systemLineRule) else {
+      return Completion(replacing: cursor..<cursor, candidates: [])
+    }
+    if let completion = completeVariable(typed, cursor) { return completion }
+    let isFile = session.table.expectsFile(at: typed, settings)
+    let expectation = isFile ? .file : session.table.expectation(at: typed, settings)
+    var found = await find(expectation, typed)
+    var prefix = typed.typed
+    if case .flagValue(_, let before) = expectation { prefix = Array(prefix.dropFirst(before.utf8.count)) }
+    found.keepBest(for: prefix)
+    var completion = Completion(
+      replacing: typed.start..<cursor, candidates: Self.candidates(found, expectation, isQuoted: typed.quote != nil),
+      isPartial: found.isPartial, failure: found.failure, note: found.note)
+    if typed.quote == nil {
+      switch expectation {
+      case .parameter, .file: completion.shared = Self.shared(found.words)
+      default: break
+      }
+    }
+    return completion
+  }
+
+  /// Nil if no variable matches the end of the word.
+  private func completeVariable(_ line: TypedLine, _ cursor: Int) -> Completion? {
+    guard let typed = line.variable else { return nil }
+    let isBraced = line.typed.dropLast(typed.count).last == UInt8(ascii: "{")
+    let found = NameMatcher.best(of: variables.values.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
+    if found.isEmpty { return nil }
+    return Completion(
+      replacing: (cursor - typed.count)..<cursor,
+      candidates: found.map { name, value in
+        Candidate(
+          insertion: isBraced ? name + "}" : name, display: "$" + name,
+          description: ValuePreview.text(of: Data(value), named: Array(name.utf8)),
+          isWhole: line.quote == nil)
+      })
+  }
+
+  /// The common start of all words, if it needs no quotes. Some of the words may need them, so that their insertions
+  /// begin differently.
+  private static func shared(_ words: [Matches.Word]) -> String? {
+    commonStart(of: words).flatMap { $0 == Quoting.quoted(Array($0.utf8)) ? $0 : nil }
+  }
+
+  /// Nil unless there are several words, and their common start is text.
+  static func commonStart(of words: [Matches.Word]) -> String? {
+    guard words.count > 1 else { return nil }
+    return String(validating: commonPrefix(of: words.map { $0.bytes[...] }), as: UTF8.self)
+  }
+
+  static func commonPrefix(of words: [ArraySlice<UInt8>]) -> ArraySlice<UInt8> {
+    var start = words.first ?? []
+    for word in words.dropFirst() { start = start.prefix(zip(start, word).prefix { $0 == $1 }.count) }
+    return start
+  }
+
+  private static func candidates(_ found: Matches, _ expectation: Expectation, isQuoted: Bool) -> [Candidate] {
+    var before = ""
+    if case .flagValue(_, let prefix) = expectation { before = prefix }
+    return zip(found.words, found.labels).map { word, label in
+      let shown = Quoting.quoted(word.bytes)
+      var insertion = Quoting.quoted(word.bytes, always: isQuoted)
+      // Leave the quote open, because the word continues.
+      if !word.isWhole, isQuoted || shown != String(decoding: word.bytes, as: UTF8.self) { insertion.removeLast() }
+      return Candidate(
+        insertion: before + insertion, display: label, description: word.description, isWhole: word.isWhole,
+        preview: word.preview)
+    }
+  }
+
+  private func find(_ expectation: Expectation, _ line: TypedLine) async -> Matches {
+    switch expectation {
+    case .nothing: return Matches()
+    case .command where session.transactionPart == .requests:
+      return await find(.keyword(OneLineTransaction.requests), line)
+    // At the prompt, a path on its own reads the key.
+    case .command where line.typed.first == DirectoryPath.separator: return await keys(line.typed)
+    case .command: return commands(line.typed)
+    case .member(let family):
+      return Matches(words: family.map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
+    case .flag(let command): return flags(of: command, line.typed)
+    case .flagValue(let flag, let prefix):
+      let typed = Array(line.typed.dropFirst(prefix.utf8.count))
+      switch flag.kind {
+      case .choice(let words): return Matches(words: words.map { .init($0) })
+      case .bool: return Matches(words: [.init("true"), .init("false")])
+      case .lease: return await leases(typed)
+      case .key: return await keys(typed)
+      case .file: return FileLister.list(typed)
+      case .integer, .duration, .text: return Matches()
+      }
+    case .parameter(let parameter, let command, let words):
+      return await find(parameter, command, words, line)
+    case .keyword(let words): return Matches(words: words.map { .init($0) })
+    case .comparison: return await comparisons(line.typed)
+    case .file: return FileLister.list(line.typed)
+    }
+  }
+
+  private func find(_ parameter: Parameter, _ command: Command, _ words: [Word], _ line: TypedLine) async -> Matches {
+    switch parameter.kind {
+    case .key: return await keys(line.typed)
+    case .pastKey: return await pastKeys(line.typed)
+    case .revision: return await revisions(line.typed, of: words.first)
+    case .directory: return await keys(line.typed, directoriesOnly: true)
+    case .member: return await members(withAllIDs: !line.typed.isEmpty)
+    case .node: return Matches(words: nodes())
+    case .nodeGroups: return nodeGroups(line.typed)
+    case .lease: return await leases(line.typed)
+    case .user: return await users()
+    case .role: return await roles()
+    case .watch: return Matches(words: session.jobs.all.map { .init(String($0.number), $0.title, rule: .prefixOnly) })
+    case .file: return FileLister.list(line.typed)
+    case .choice(let words): return Matches(words: words.map { .init($0) })
+    case .endpoint: return await endpoints()
+    case .context: return Matches(words: session.settings.contexts.keys.sorted().map { .init($0) })
+    case .command: return commandNames(after: words)
+    case .value, .integer, .duration, .url: return Matches()
+    case .text:
+      // The values of a setting depend on its name.
+      guard command.name == ":set", let name = words.first?.text,
+        let setting = Setting.all.first(where: { $0.name == name })
+      else { return Matches() }
+      return Matches(words: setting.values.map { .init($0) })
+    }
+  }
+
+  // MARK: Words from the command table
+
+  /// Familiar spellings would crowd the menu, so they appear only if no command has the typed prefix.
+  private func commands(_ typed: [UInt8]) -> Matches {
+    let own = firstWords()
+    if own.contains(where: { $0.bytes.starts(with: typed) }) { return Matches(words: own) }
+    return Matches(words: own + FamiliarSpellings.firstWords.map { .init($0, rule: .prefixOnly) })
+  }
+
+  private func firstWords() -> [Matches.Word] {
+    let table = session.table
+    let aliases = session.settings.aliases.sorted { $0.key < $1.key }.map { name, words in
+      Matches.Word(name, words.map(\.text).joined(separator: " "))
+    }
+    return aliases
+      + table.firstWords.map { word in
+        let family = table.family(word)
+        if family.isEmpty { return .init(word, table[word]?.summary) }
+        return .init(word, family.map { $0.name.drop { $0 != " " }.dropFirst() }.joined(separator: ", "))
+      }
+  }
+
+  private func flags(of command: Command, _ typed: [UInt8]) -> Matches {
+    // A shorthand such as `-r` is complete, and must not turn into another flag.
+    guard "--".utf8.starts(with: typed.prefix(2)) else { return Matches() }
+    let all = command.flags + GlobalFlags.everywhere
+    let flags = NameMatcher.best(of: all, for: typed.dropFirst(2)) { Array($0.name.utf8) }
+    return Matches(words: flags.map { .init("--\($0.name)", $0.summary, rule: .alreadyMatched) })
+  }
+
+  private func commandNames(after words: [Word]) -> Matches {
+    guard let first = words.first else {
+      let groups = Command.Group.allCases.map { Matches.Word("@\($0.rawValue)", "command group: \($0.title)") }
+      let all = Matches.Word(HelpPage.all, "every command and manual page")
+      return Matches(words: firstWords() + [all] + groups + ManualPage.all.map { .init($0.name, $0.summary) })
+    }
+    return Matches(
+      words: session.table.family(first.text).map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
+  }
+
+  // MARK: Words from the node
+
+  private func endpoints() async -> Matches {
+    await search("endpoints") { [session] query in
+      if session.node.lab != nil {
+        query.learn { $0.words = session.etcd.endpoints.map { .init($0, "") } + [.init("all", "the whole cluster")] }
+        return
+      }
+      let members = try await session.etcd.memberList(.init()).members
+      query.learn { $0.words = members.flatMap { member in member.clientUrls.map { .init($0, member.name) } } }
+    }
+  }
+
+  private func leases(_ typed: [UInt8]) async -> Matches {
+    await search("leases \(typed)") { [session] query in
+      let all = try await session.etcd.leaseLeases(.init()).leases
+      let leases = NameMatcher.best(of: all, for: typed) { Array(leaseText($0.id).utf8) }
+      let shown = leases.prefix(KeyLister.limit).map(\.id)
+      query.learn {
+        $0.words = shown.map { .init(leaseText($0)) }
+        $0.hasMore = leases.count > KeyLister.limit
+      }
+      guard let details = try? await session.etcd.leases(shown) else { return }
+      query.learn { $0.words = details.map { .init(leaseText($0.id), Self.description(of: $0)) } }
+    }
+  }
+
+  /// `52s left, /app/lock, /app/owner and 3 more`
+  private static func description(of lease: LeaseTimeToLiveResponse) -> String {
+    let shownMax = 2
+    let keys = lease.keys.sorted { $0.lexicographicallyPrecedes($1) }.prefix(shownMax)
+      .map { Quoting.quoted($0) }.joined(separator: ", ")
+    let rest = lease.keys.count - shownMax
+    return "\(lease.ttl)s left, " + (keys.isEmpty ? "no keys" : keys) + (rest > 0 ? " and \(rest) more" : "")
+  }
+
+  private func users() async -> Matches {
+    await search("users") { [session] query in
+      let users = try await session.etcd.userList(.init()).users
+      query.learn { $0.words = users.map { .init($0) } }
+    }
+  }
+
+  private func roles() async -> Matches {
+    await search("roles") { [session] query in
+      let roles = try await session.etcd.roleList(.init()).roles
+      query.learn { $0.words = roles.map { .init($0) } }
+    }
+  }
+
+  /// Returns what is known about a subject after a short wait. Cancels the search for any other subject.
+  func search(_ subject: String, _ search: @escaping @Sendable (CompletionQuery) async throws -> Void) async -> Matches
+  {
+    let query = query.withLock { query in
+      if let query, query.subject == subject, query.isCurrent { return query }
+      query?.cancel()
+      let new = CompletionQuery(subject, search)
+      query = new
+      return new
+    }
+    return await query.answer(within: timeout)
+  }
+}

@@ -1,0 +1,77 @@
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// The kinds of words that can be typed at the cursor.
+enum Expectation: Sendable {
+  /// The first word of a command.
+  case command
+  /// The second word of a command such as `lease …`.
+  case member(ofFamily: [Command])
+  case flag(of: Command)
+  /// The value of a flag. `prefix` is the part before it in the same word, `--order=`.
+  case flagValue(Flag, prefix: String)
+  case parameter(Parameter, of: Command, words: [Word])
+  /// One of these words, in a transaction on one line.
+  case keyword([String])
+  /// The first word of a comparison in a transaction, such as `mod(/app/port)`.
+  case comparison
+  /// The file of a redirection.
+  case file
+  case nothing
+}
+
+extension CommandTable {
+  func expectation(at line: TypedLine, _ settings: Settings = Settings()) -> Expectation {
+    let words = FamiliarSpellings(table: self, settings: settings).wordsForCompletion(line.words)
+    return expectation(for: role(of: line.typed, after: words[...], settings), typed: line.typed)
+  }
+
+  /// True after a redirection operator, unless the command treats it as text.
+  func expectsFile(at line: TypedLine, _ settings: Settings) -> Bool {
+    guard let sign = line.words.last?.sign, sign != .pipe else { return false }
+    let typed = Statement(words: line.words + [Word(line.typed)])
+    let statement = FamiliarSpellings(table: self, settings: settings).translation(of: typed) ?? typed
+    return Line(statement, self, settings).tailCount > 0
+  }
+
+  func expectation(for role: WordRole, typed: [UInt8]) -> Expectation {
+    switch role {
+    case .command: .command
+    case .subcommand(let family): .member(ofFamily: family)
+    case .argument(let command, let words): expectation(of: command, after: words, typed: typed)
+    case .unknown: .nothing
+    }
+  }
+
+  func flagReader(for command: Command) -> FlagReader {
+    FlagReader(flags: command.flags + commonFlags, commandName: command.name)
+  }
+
+  private func expectation(of command: Command, after words: [Word], typed: [UInt8]) -> Expectation {
+    guard command.readsFlags else { return parameter(of: command, after: words) }
+    let reader = flagReader(for: command)
+    var parsed = Parsed(command: command)
+    var endsInInvalidFlag = false
+    try? parsed.readArguments(words[...], globals: commonFlags) { endsInInvalidFlag = $0 == words.count - 1 }
+    if endsInInvalidFlag, let last = words.last.flatMap(reader.lastFlag), last.inlineValue == nil {
+      return .flagValue(last.flag, prefix: "")
+    }
+
+    let isFlag = parsed.wordsBeforeDashes == nil && typed.first == UInt8(ascii: "-")
+    if command.syntax == .requests, !isFlag || !parsed.words.isEmpty {
+      return expectation(inTransaction: parsed.words[...], typed: typed)
+    }
+    guard isFlag else { return parameter(of: command, after: parsed.words) }
+    if typed.starts(with: "--".utf8), let current = reader.lastFlag(in: Word(typed)), current.inlineValue != nil {
+      return .flagValue(current.flag, prefix: "--\(current.flag.name)=")
+    }
+    return .flag(of: command)
+  }
+
+  private func parameter(of command: Command, after arguments: [Word]) -> Expectation {
+    guard arguments.count < command.maximumWords || command.takesSeveralNames else { return .nothing }
+    let index = min(arguments.count, command.parameters.count - 1)
+    return .parameter(command.parameters[index], of: command, words: arguments)
+  }
+}

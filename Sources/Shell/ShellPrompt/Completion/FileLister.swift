@@ -1,0 +1,40 @@
+import Platform
+import ShellFlags
+
+/// Lists the files whose name matches the last segment of the typed path. `~/` stays as typed.
+enum FileLister {
+  static func list(_ typed: [UInt8]) -> Completer.Matches {
+    let slash = UInt8(ascii: "/")
+    if typed == [UInt8(ascii: "~")] { return .init(words: [.init("~/", isWhole: false)]) }
+    let parent = typed.lastIndex(of: slash).map { Array(typed[...$0]) } ?? []
+    let begin = typed[parent.count...]
+    let expanded = HomePath.expanded(parent)
+    let path = parent.isEmpty ? "." : String(decoding: expanded, as: UTF8.self)
+    guard let directory = opendir(path) else { return .init() }
+    defer { closedir(directory) }
+    var names: [[UInt8]] = []
+    while let entry = readdir(directory) {
+      let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
+        let bytes = UnsafeRawPointer(pointer).assumingMemoryBound(to: UInt8.self)
+        return Array(
+          UnsafeBufferPointer(
+            start: bytes, count: strlen(UnsafeRawPointer(pointer).assumingMemoryBound(to: CChar.self))))
+      }
+      if name == [UInt8(ascii: ".")] || name == Array("..".utf8) { continue }
+      if name.first == UInt8(ascii: "."), begin.first != name.first { continue }
+      names.append(name)
+    }
+    names = NameMatcher.best(of: names, for: begin) { $0 }
+    let hasMore = names.count > KeyLister.limit
+    let words = names.prefix(KeyLister.limit).sorted { $0.lexicographicallyPrecedes($1) }.map { name in
+      let isDirectory = Self.isDirectory(String(decoding: expanded + name, as: UTF8.self))
+      return Completer.Matches.Word(path: parent + name + (isDirectory ? [slash] : []), isWhole: !isDirectory)
+    }
+    return .init(words: words, hasMore: hasMore)
+  }
+
+  private static func isDirectory(_ path: String) -> Bool {
+    var facts = stat()
+    return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
+  }
+}

@@ -1,0 +1,162 @@
+import Connections
+import Diagnosis
+import EtcdAPI
+import Keyspace
+import ShellCore
+
+/// Watches the nodes that a prompt uses: notes the time of each revision, prints what changes in a remote cluster above the
+/// line being typed, shows in the prompt if it accepts no writes, and moves the session away from an endpoint that fails.
+///
+/// Uses a separate connection, so that its requests neither delay commands nor appear in `--debug`.
+struct ClusterMonitor: Sendable {
+  let session: Session
+  /// Prints a notice.
+  let announce: @Sendable (String) -> Void
+  /// Called when the text of the prompt has changed.
+  var promptChanged: @Sendable () -> Void = {}
+  /// Called with the result of each poll.
+  var observed: @Sendable (Observation, Connection) -> Void = { _, _ in }
+  /// The time between two polls.
+  var pause = Duration.seconds(1)
+  /// Opens a new connection after this many polls, to test whether that still works. Only done with TLS, where a
+  /// certificate may have expired.
+  var pollsPerConnection = 60
+  /// A page of metrics costs a member far more than the rest of a poll.
+  private static let pollsPerMetrics = 30
+
+  /// Runs until its task is cancelled.
+  func run() async {
+    var failures: [StorageFailure] = []
+    while !Task.isCancelled {
+      let connection = session.connection
+      failures = announceStorageFailures(besides: failures)
+      if session.node.isEmbedded { await noteRevision() } else { await poll(connection) }
+      try? await Task.sleep(for: pause)
+    }
+  }
+
+  /// - Returns: the current failures of embedded nodes.
+  private func announceStorageFailures(besides known: [StorageFailure]) -> [StorageFailure] {
+    let node = session.node
+    // The lab itself announces a node that has stopped.
+    let failures = node.etcd.embeddedStorageFailures.filter { node.lab == nil || !$0.needsRestart }
+    guard failures != known, node.isEmbedded else { return failures }
+    for failure in failures where !known.contains(failure) {
+      announce("\(failure.text); run `status` to see what to do")
+    }
+    session.outage = failures.isEmpty ? nil : "storage failed"
+    promptChanged()
+    return failures
+  }
+
+  /// Notes the revision of embedded nodes.
+  func noteRevision() async {
+    let etcd = session.etcd
+    // A node of an embedded cluster may be paused.
+    let revisions = await CommandTimeout.$current.withValue(pause) {
+      await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0).header.revision }
+    }
+    noteNewest(of: revisions)
+  }
+
+  private func noteNewest(of revisions: [Int64?]) {
+    if let newest = revisions.compactMap(\.self).max() { session.noteRevision(newest) }
+  }
+
+  /// Polls the nodes until the session connects to others.
+  private func poll(_ connection: Connection) async {
+    guard let etcd = open(connection) else { return }
+    let examiner = session.examiner(through: etcd)
+    var notices = Notices(mayLackRootRole: session.mayLackRootRole)
+    var last: Observation?
+    var pollCount = 0
+    var failover = session.failover?.url
+    let learning = Task { await session.learnMembers(through: etcd, every: pause) }
+    if let user = connection.user { await reportAccess(of: user, on: etcd) }
+    while !Task.isCancelled, session.connection == connection {
+      let wasFreeingSpace = session.isFreeingSpace
+      let wasRestarting = session.isRestartingMembers
+      let observation = await examiner.observe(.readOnly, after: pollCount % Self.pollsPerMetrics == 0 ? nil : last)
+      if session.connection != connection { break }
+      notices.isFreeingSpace = wasFreeingSpace || session.isFreeingSpace
+      // A rolling restart reports its own progress. The first poll after it announces whatever is still wrong.
+      let isQuiet = wasRestarting || session.isRestartingMembers
+      if !isQuiet { report(notices.sentences(after: Diagnosis(observation))) }
+      noteNewest(of: observation.reached.map(\.revision))
+      show(notices.outage)
+      observed(observation, connection)
+      await session.follow(observation, of: connection)
+      if session.connection != connection { break }
+      if !isQuiet { failover = reportFailover(after: failover) }
+      last = observation
+      pollCount += 1
+      if !isQuiet, pollCount % pollsPerConnection == 0, connection.usesTLS, !observation.reached.isEmpty {
+        report(notices.sentences(afterNewConnection: await failureOfNewConnection(connection)))
+      }
+      try? await Task.sleep(for: pause)
+    }
+    learning.cancel()
+    await etcd.close()
+  }
+
+  /// - Returns: the address of the member that the session has failed over to, if any.
+  private func reportFailover(after last: String?) -> String? {
+    let failover = session.failover
+    if failover?.url == last { return last }
+    report([
+      failover.map { "failed over to \($0.name) at \($0.url), a member of the same cluster" }
+        ?? "reconnected to \(session.connection.endpoints.joined(separator: ", "))"
+    ])
+    promptChanged()
+    return failover?.url
+  }
+
+  private func reportAccess(of user: String, on etcd: any Etcd) async {
+    guard let ranges = try? await etcd.readableRanges(of: user), ranges != [.all],
+      (try? await etcd.authStatus(AuthStatusRequest()).enabled) != false
+    else { return }
+    report([ranges.accessText(of: user)])
+  }
+
+  private func open(_ connection: Connection) -> (any Etcd)? {
+    var connection = connection
+    connection.isDebugging = false
+    connection.commandTimeout = .seconds(2)
+    return try? session.open(connection).etcd
+  }
+
+  private func show(_ outage: String?) {
+    guard !Task.isCancelled, session.outage != outage else { return }
+    session.outage = outage
+    promptChanged()
+  }
+
+  private func failureOfNewConnection(_ connection: Connection) async -> EtcdError? {
+    var connection = connection
+    // Another member would hide that the given endpoints refuse.
+    if session.failover == nil { connection.roster = nil }
+    guard let etcd = open(connection) else { return nil }
+    var failure: EtcdError?
+    do throws(EtcdError) {
+      _ = try await etcd.memberList(MemberListRequest())
+    } catch {
+      // Any other error arrived over a working connection.
+      if error.code == .unavailable { failure = error }
+    }
+    await etcd.close()
+    return failure
+  }
+
+  private func report(_ sentences: [String]) {
+    // The session may have switched to other nodes meanwhile.
+    guard !Task.isCancelled else { return }
+    for sentence in sentences { announce("* \(sentence)") }
+  }
+}
+
+extension Connection {
+  fileprivate var usesTLS: Bool {
+    caFile != nil || certificateFile != nil || serverName != nil || !allowsPlaintext
+      || endpoints.contains { $0.hasPrefix("https:") || $0.hasPrefix("unixs:") }
+  }
+}

@@ -1,0 +1,166 @@
+import Essentials
+import LineEditing
+import ShellCore
+import ShellInput
+import ShellLanguage
+import ShellOutput
+
+/// Reads lines from a person and runs them, until Ctrl-D or `exit`.
+struct PromptLoop {
+  let session: Session
+  let input: PromptInput
+  let interrupts: InterruptSource
+  let completer: Completer
+  let suggestions: SuggestionFilter
+  let interpreter: PromptInterpreter
+
+  func run() async -> Int32 {
+    var start: LineStart?
+    var previousEntry = ""
+    while true {
+      let typed = await input.read(prompt(), start: start)
+      start = nil
+      switch typed {
+      case .endOfFile: if await isLeavingConfirmed() { return ExitStatus.success }
+      case .editor(let text): start = await edit(text)
+      case .interrupted: continue
+      case .line(let text) where text.prefixMatch(of: /!!\s*($|\|)/) != nil:
+        start = recall(previousEntry, followedBy: text.dropFirst(2))
+      case .line(let text):
+        if !text.allSatisfy(\.isWhitespace) { previousEntry = text }
+        do throws(ExitRequest) {
+          start = try await run(text)
+        } catch {
+          return error.status ?? ExitStatus.success
+        }
+        completer.forget()
+      }
+    }
+  }
+
+  /// `!!` repeats the previous entry, but waits for Enter unless the entry is known to be a read.
+  private func recall(_ entry: String, followedBy pipe: Substring) -> LineStart? {
+    if entry.isEmpty {
+      report(ShellError("there is no previous command in this session"))
+      return nil
+    }
+    let text = entry + pipe
+    let spellings = FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
+    guard let statements = try? Tokenizer.statements(in: text, rule: session.systemLineRule), statements.count == 1
+    else { return LineStart(text, isEntered: false) }
+    let commands = CommandList(statements[0], session.table, session.settings).commands
+    // The effects of a command are unknown until the earlier commands of its list have set their variables.
+    guard commands.count == 1 else { return LineStart(text, isEntered: false) }
+    let statement = spellings.translation(of: statements[0]) ?? statements[0]
+    return LineStart(text, isEntered: !interpreter.needsApproval(statement))
+  }
+
+  /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
+  private func isLeavingConfirmed() async -> Bool {
+    guard let loss = await session.lossOnLeaving() else { return true }
+    return switch await input.read(Prompt(question: "\(loss). Exit? [y/N] ")) {
+    case .endOfFile: true
+    case .line(let text): Answer(text)?.isYes == true
+    case .editor, .interrupted: false
+    }
+  }
+
+  /// Opens a line in the user's editor. It runs afterwards, unless the editor reports a failure.
+  private func edit(_ text: String) async -> LineStart {
+    do {
+      let file = try EditedFile(Data(text.utf8), of: Data("line".utf8))
+      defer { file.remove() }
+      let status = try await session.run(SystemLine(EditedFile.editor), [file.path])
+      return LineStart(String(decoding: try file.read(), as: UTF8.self), isEntered: status == 0)
+    } catch {
+      report(error)
+      return LineStart(text, isEntered: false)
+    }
+  }
+
+  /// Runs all lines of an entry, which may have been pasted together. The first error ends it, and the lines that are
+  /// left are counted.
+  ///
+  /// - Returns: a corrected command for the user to accept.
+  private func run(_ text: String) async throws(ExitRequest) -> LineStart? {
+    let reader = ScriptReader(name: "prompt", text: Array(text.utf8), isTyped: true)
+    reader.use(session.systemLineRule)
+    session.push(EntryInput(entry: reader, typed: input))
+    defer { session.pop() }
+    while true {
+      let (result, wasInterrupted) = await runNext(reader)
+      switch result {
+      case .success(true): continue
+      case .success(false):
+        suggestions.learn(text, hasFailed: false)
+        return nil
+      case .failure(let request as ExitRequest): throw request
+      case .failure(let error):
+        // An interrupted command needs no error message, only a new line after the terminal's ^C.
+        if wasInterrupted { session.console.writeErrorLine("") } else { report(error) }
+        suggestions.learn(text, hasFailed: !wasInterrupted && !(error is ExitAfterReport))
+        let count = reader.unreadLineCount
+        if count > 0 { session.console.writeErrorLine("\(count) \(count == 1 ? "line was" : "lines were") not run") }
+        return (error as? PromptInterpreter.Correction).map { .offer($0.text) }
+      }
+    }
+  }
+
+  private func runNext(_ reader: ScriptReader) async -> (Result<Bool, any Error>, wasInterrupted: Bool) {
+    let interpreter = interpreter
+    let canceller = TaskCanceller<Bool, any Error>()
+    let result = await interrupts.handling(canceller.cancel) {
+      await canceller.start {
+        Task(executorPreference: session.node.executor) {
+          guard let statement = try await reader.nextStatement() else { return false }
+          try await interpreter.run(statement)
+          return true
+        }
+      }.result
+    }
+    return (result, canceller.isCancelled)
+  }
+
+  private func report(_ failure: any Error) {
+    // After Ctrl-C at a question there is nothing to explain.
+    if failure is ExitAfterReport || failure is CancellationError { return }
+    if let correction = failure as? PromptInterpreter.Correction {
+      session.console.writeErrorLine(session.console.fitted(correction.reason))
+      return session.console.writeErrorLine("press Enter to run the command below, or Ctrl-C to cancel")
+    }
+    let error = ShellError(any: failure)
+    let text = session.console.fitted("Error: \(error.text(forPerson: true).escapingControls)")
+    let label = TerminalStyle(color: isColored).paint("Error:", "1;31")
+    session.console.writeError(text.replacing("Error:", with: label, maxReplacements: 1) + "\n")
+  }
+
+  private func prompt() -> Prompt {
+    PromptText(session, isColored: isColored).prompt
+  }
+
+  private var isColored: Bool { session.console.isColored && session.settings.isColored }
+
+}
+
+/// Input for a command in an entry: the lines pasted below it, and then what is typed.
+private struct EntryInput: LineInput {
+  let entry: ScriptReader
+  let typed: PromptInput
+
+  func nextLine(prompt: String) async throws -> [UInt8]? {
+    if let line = try await entry.nextLine(prompt: prompt) { return line }
+    return try await typed.nextLine(prompt: prompt)
+  }
+
+  func nextSecret(prompt: String) async throws -> String? { try await typed.nextSecret(prompt: prompt) }
+
+  func suggest(_ line: String) { typed.suggest(line) }
+
+  var isTyped: Bool { !entry.hasMore }
+
+  var person: (any LineInput)? { typed }
+
+  var lineNumber: Int { entry.lineNumber }
+
+  func remainingBytes() async throws -> [UInt8]? { try await typed.remainingBytes() }
+}

@@ -1,0 +1,170 @@
+import LineEditing
+import Platform
+import ShellCore
+import ShellInput
+import ShellLanguage
+import ShellOutput
+import ShellTerminal
+import Synchronization
+
+/// Sets up a prompt, and runs it until the user leaves.
+package struct PromptRunner {
+  package typealias SessionFactory = (Console, any LineInput, _ historyFile: String?) -> Session
+
+  private let environment: [String: String]
+  private let makeSession: SessionFactory
+  private let greet: (Session) async -> Void
+  private let runStartupFile: (Session, InterruptSource) async -> Void
+
+  package init(
+    environment: [String: String], makeSession: @escaping SessionFactory, greet: @escaping (Session) async -> Void,
+    runStartupFile: @escaping (Session, InterruptSource) async -> Void
+  ) {
+    self.environment = environment
+    self.makeSession = makeSession
+    self.greet = greet
+    self.runStartupFile = runStartupFile
+  }
+
+  /// - Parameter script: runs before ~/.etchrc, which may connect to another cluster. If it fails, no prompt opens.
+  package func run(_ table: CommandTable, on plain: Console, after script: [ScriptReader]) async -> Int32 {
+    guard LineEditor.isPossible() else { return await runWithoutEditor(on: plain, after: script) }
+    let interrupts = InterruptSource()
+    // The completer needs the session, whose console needs the editor, which needs the completer.
+    let completing = Mutex<Completer?>(nil)
+    let hinter = Hinter(table: table)
+    var configuration = LineEditor.Configuration(programName: "etch")
+    configuration.historyFile = Self.historyFile(in: environment)
+    let secrets = SecretDetector(table: table)
+    // Answers to questions don't belong in the history.
+    configuration.isSecret = { line in
+      let session = completing.withLock { $0 }?.session
+      let settings = session?.settings ?? Settings()
+      let directory = session?.viewpoint.directory ?? []
+      return secrets.holdsSecret(atPrompt: line, settings: settings, in: directory) || Answer(line) != nil
+    }
+    let suggestions = SuggestionFilter(table: table)
+    configuration.isSuggested = { line in
+      suggestions.allows(line, completing.withLock { $0 }?.settings ?? Settings())
+    }
+    let rule = SystemLineRule { words in completing.withLock { $0 }?.session.systemLineRule.meaning(words) ?? .text }
+    configuration.isIncomplete = { Tokenizer.isIncomplete($0, rule: rule) }
+    configuration.hinter = { line in
+      hinter.hint(line, completing.withLock { $0 }?.settings ?? Settings())
+    }
+    let highlighter = Highlighter(table: table)
+    configuration.highlighter = { line in
+      let completer = completing.withLock { $0 }
+      let settings = completer?.settings ?? Settings()
+      guard plain.isColored, settings.isColored else { return [] }
+      return highlighter.highlights(line, settings, completer?.variables ?? Variables())
+    }
+    configuration.lastWord = { Tokenizer.lastWord(of: $0, rule: rule) }
+    configuration.usesColor = plain.isColored
+    configuration.completer = { line, cursor in
+      guard let completer = completing.withLock({ $0 }) else {
+        return Completion(replacing: cursor..<cursor, candidates: [])
+      }
+      return await completer.complete(line, cursor: cursor)
+    }
+    let editor: LineEditor
+    do throws(LineEditor.Failure) {
+      editor = try LineEditor(configuration)
+    } catch {
+      plain.writeErrorLine("note: \(error.message)")
+      return await runWithoutEditor(on: plain, after: script)
+    }
+    let sink = PromptSink(editor: editor)
+    let console = Console(sink: sink, isTerminal: true, isColored: plain.isColored)
+    let input = PromptInput(sink: sink)
+    let session = makeSession(console, input, configuration.historyFile)
+    let completer = Completer(session: session)
+    completing.withLock { $0 = completer }
+
+    let scriptStatus = await Script(in: session).runBeforePrompt(script, interrupts: interrupts)
+    guard scriptStatus == ExitStatus.success else {
+      await editor.close()
+      await session.end()
+      return scriptStatus
+    }
+    await greet(session)
+    let style = TerminalStyle(color: plain.isColored)
+    session.node.lab?.observe { event in
+      if let notice = event.kind.notice { sink.announce(style.paint(notice, TerminalStyle.dim)) }
+      sink.promptChanged()
+    }
+    var monitor = ClusterMonitor(session: session) { sink.announce(console.fitted($0.escapingControls)) }
+    monitor.observed = completer.record
+    monitor.promptChanged = sink.promptChanged
+    let monitoring = await start(monitor)
+    await runStartupFile(session, interrupts)
+    let prompt = PromptLoop(
+      session: session, input: input, interrupts: interrupts, completer: completer, suggestions: suggestions,
+      interpreter: PromptInterpreter(session: session, environment: environment))
+    let status = await prompt.run()
+    monitoring.cancel()
+    await editor.close()
+    await session.end()
+    return status
+  }
+
+  /// Nil if the history is to end with the session.
+  private static func historyFile(in environment: [String: String]) -> String? {
+    guard let named = environment["ETCH_HISTORY"] else { return environment["HOME"].map { "\($0)/.etch_history" } }
+    return named.isEmpty ? nil : named
+  }
+
+  /// Records the first revision of an embedded node before anything is written to it.
+  private func start(_ monitor: ClusterMonitor) async -> Task<Void, Never> {
+    if monitor.session.node.isEmbedded { await monitor.noteRevision() }
+    return Task { await monitor.run() }
+  }
+
+  /// Runs a prompt on a terminal that cannot move its cursor, which edits lines itself.
+  private func runWithoutEditor(on console: Console, after script: [ScriptReader]) async -> Int32 {
+    let interrupts = InterruptSource()
+    let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
+    // The session needs the reader, which shows the session's prompt.
+    let prompted = Mutex<Session?>(nil)
+    let showPrompt: @Sendable (String?) -> Void = { prompt in
+      console.write(prompt ?? prompted.withLock { $0 }.map { PromptText($0, isColored: false).prompt.text } ?? "")
+      console.flush()
+    }
+    let reader = ScriptReader(name: "stdin", isTyped: true) { prompt in
+      try await file.next { showPrompt(prompt) }
+    } dropTypedAhead: {
+      file.dropTypedAhead()
+    }
+    let session = makeSession(console, reader, nil)
+    prompted.withLock { $0 = session }
+    let scriptStatus = await Script(in: session).runBeforePrompt(script, interrupts: interrupts)
+    guard scriptStatus == ExitStatus.success else {
+      await session.end()
+      return scriptStatus
+    }
+    session.change { $0.keepsGoing = true }
+    await greet(session)
+    // Notices would end up within the line being typed.
+    let monitoring = await start(ClusterMonitor(session: session) { _ in })
+    defer { monitoring.cancel() }
+    await runStartupFile(session, interrupts)
+    var status = ExitStatus.success
+    do throws(ExitRequest) {
+      // The user has seen every error, so leaving with Ctrl-D is a success.
+      var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
+      runner.interpreter = PromptInterpreter(session: session, environment: environment).runWithoutEditor
+      // While no command runs, Ctrl-C drops the line being typed. The terminal does that by itself.
+      _ = try await interrupts.handling {
+        reader.dropUnfinished()
+        console.write("\n")
+        showPrompt(nil)
+      } _: { () async throws(ExitRequest) in
+        try await runner.run()
+      }
+    } catch {
+      status = error.status ?? status
+    }
+    await session.end()
+    return status
+  }
+}

@@ -1,0 +1,121 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import StoredValues
+
+/// Translates `kubectl get` and `kubectl describe` to reads of the keys in which Kubernetes stores its objects.
+enum KubectlSpelling {
+  typealias Resource = (names: Set<String>, directory: String, isNamespaced: Bool)
+
+  private static let resources: [Resource] = [
+    (["pods", "pod", "po"], "pods", true),
+    (["deployments", "deployment", "deploy"], "deployments", true),
+    (["replicasets", "replicaset", "rs"], "replicasets", true),
+    (["statefulsets", "statefulset", "sts"], "statefulsets", true),
+    (["daemonsets", "daemonset", "ds"], "daemonsets", true),
+    (["jobs", "job"], "jobs", true),
+    (["services", "service", "svc"], "services/specs", true),
+    (["configmaps", "configmap", "cm"], "configmaps", true),
+    (["secrets", "secret"], "secrets", true),
+    (["events", "event", "ev"], "events", true),
+    (["cronjobs", "cronjob", "cj"], "cronjobs", true),
+    (["ingresses", "ingress", "ing"], "ingress", true),
+    (["endpoints", "ep"], "services/endpoints", true),
+    (["leases", "lease"], "leases", true),
+    (["serviceaccounts", "serviceaccount", "sa"], "serviceaccounts", true),
+    (["roles", "role"], "roles", true),
+    (["rolebindings", "rolebinding"], "rolebindings", true),
+    (["persistentvolumeclaims", "pvc"], "persistentvolumeclaims", true),
+    (["persistentvolumes", "pv"], "persistentvolumes", false),
+    (["storageclasses", "storageclass", "sc"], "storageclasses", false),
+    (["clusterroles", "clusterrole"], "clusterroles", false),
+    (["clusterrolebindings", "clusterrolebinding"], "clusterrolebindings", false),
+    (["customresourcedefinitions", "crds", "crd"], definitionDirectory, false),
+    (["namespaces", "namespace", "ns"], "namespaces", false),
+    (["nodes", "node", "no"], "minions", false),
+  ]
+
+  private static let definitionDirectory = "apiextensions.k8s.io/customresourcedefinitions"
+
+  private static let namespace = Flag.text("namespace", short: "n", default: "default", "")
+  private static let allNamespaces = Flag.bool("all-namespaces", short: "A", "")
+  private static let output = Flag.text("output", short: "o", "")
+  private static let kubectl = CommandTable([
+    Command(
+      "get", aliases: ["describe"], group: .keys, summary: "",
+      parameters: [Parameter("resource", .text), Parameter("name", .text, optional: true)],
+      flags: [namespace, allNamespaces, output], run: { _ in })
+  ])
+
+  /// The directory with all objects of a type such as `pods`.
+  static func directory(of type: String, in etcd: any Etcd) async -> String? {
+    var resource = resources.first { $0.names.contains(type) }
+    if resource == nil { resource = await customResource(named: type, in: etcd) }
+    return resource.map { "/registry/\($0.directory)/" }
+  }
+
+  static func translate(_ words: [Word]) -> [Word]? {
+    guard let request = request(in: words), let resource = resources.first(where: { $0.names.contains(request.type) })
+    else { return nil }
+    return translate(request, for: resource)
+  }
+
+  /// The same for a type that the cluster defines. `get KEY END` is left alone, because it is valid as it is.
+  static func translateCustomResource(_ words: [Word], in etcd: any Etcd) async -> [Word]? {
+    guard let request = request(in: words), !resources.contains(where: { $0.names.contains(request.type) }),
+      words[0].text != "get" || request.flags.isGiven(namespace) || request.flags[allNamespaces],
+      let resource = await customResource(named: request.type, in: etcd)
+    else { return nil }
+    return translate(request, for: resource)
+  }
+
+  private static func customResource(named type: String, in etcd: any Etcd) async -> Resource? {
+    if type.contains("/") { return nil }
+    var scan = KeyScan(KeyRange(prefix: Data("/registry/\(definitionDirectory)/".utf8)), on: etcd, at: 0) {}
+    while let page = try? await scan.next() {
+      for spec in page.compactMap({ KubernetesObject($0.value)?.document["spec"] }) {
+        guard let names = spec["names"], let plural = names["plural"]?.string, let group = spec["group"]?.string else {
+          continue
+        }
+        let aliases = ([names["singular"]] + (names["shortNames"]?.items ?? [])).compactMap { $0?.string }
+        let all = Set([plural, "\(plural).\(group)"] + aliases)
+        if all.contains(type) { return (all, "\(group)/\(plural)", spec["scope"]?.string == "Namespaced") }
+      }
+    }
+    return nil
+  }
+
+  private struct Request {
+    let type: String
+    let name: String?
+    let flags: FlagValues
+  }
+
+  private static func request(in words: [Word]) -> Request? {
+    guard let first = words.first?.text, ["kubectl", "k", "get", "describe"].contains(first),
+      let parsed = try? kubectl.parse(kubectl[first] == nil ? Array(words.dropFirst()) : words, globals: []),
+      !words.contains(where: \.mayHaveVariables)
+    else { return nil }
+    var arguments = parsed.words.map(\.text)
+    // Without the program's name, `pods/web` is a key.
+    if kubectl[first] == nil { arguments = arguments.flatMap { $0.split(separator: "/").map(String.init) } }
+    guard let type = arguments.first, arguments.count <= 2 else { return nil }
+    let name = arguments.dropFirst().first
+    // `get jobs -o json` may equally refer to a key named jobs.
+    if first == "get", name == nil, !parsed.flags.isGiven(namespace), !parsed.flags[allNamespaces] { return nil }
+    return Request(type: type, name: name, flags: parsed.flags)
+  }
+
+  private static func translate(_ request: Request, for resource: Resource) -> [Word] {
+    var path = "/registry/\(resource.directory)/"
+    if resource.isNamespaced, request.flags.isGiven(namespace) || request.name != nil {
+      path += request.flags[namespace] + "/"
+    }
+    let format = request.flags.given(output).map { ["-o", $0] } ?? []
+    if let name = request.name { return (["get", path + name] + format).map { Word($0) } }
+    return ([format.isEmpty ? "ls" : "get", "-r", path] + format).map { Word($0) }
+  }
+}

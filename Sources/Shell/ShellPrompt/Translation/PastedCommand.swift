@@ -1,0 +1,107 @@
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// An etcdctl or etch command line that was written for a system shell, split into its command and its connection.
+///
+///     $ sudo ETCDCTL_API=3 etcdctl get /a --endpoints=10.0.0.1:2379
+struct PastedCommand {
+  /// The command without the program name and the connection flags.
+  private(set) var statement: Statement
+  /// The environment variables before the program name.
+  private(set) var environment: [String: Word] = [:]
+  private(set) var connectionFlags: [(flag: Flag, value: Word)] = []
+  /// A flag such as --data-dir or -f, which only a new etch process can apply.
+  private(set) var launchFlag: Flag?
+
+  /// Shell prompts, and the programs and flags that only pass a command on.
+  private static let prefixes: Set = ["$", "%", ">", "❯", "sudo", "env", "-E", "-H", "-i"]
+
+  /// Nil if the statement doesn't run one of etcd's programs or etch.
+  init?(_ typed: Statement, _ table: CommandTable, _ settings: Settings) {
+    guard let first = typed.words.first, settings.aliases[first.text] == nil else { return nil }
+    statement = typed
+    var words = typed.commandWords[...]
+    guard let program = readProgram(&words) else { return nil }
+    var command = removingConnectionFlags(from: words, of: program, table)
+    if program == .etcdctl { command = Self.translatedFromEtcdctl(command, table) }
+    if let format = environment[GlobalFlags.format.flag.variable] { command = [Word("-w"), format] + command }
+    statement = typed.replacingCommand(with: command)
+
+    // A system shell also passes on the arguments after `> FILE`.
+    let afterCommand = typed.words.dropFirst(typed.commandWords.count).prefix { $0.sign != .pipe }
+    _ = removingConnectionFlags(from: afterCommand, of: .etcdctl, table)
+  }
+
+  private mutating func readProgram(_ words: inout ArraySlice<Word>) -> ProgramName? {
+    while let word = words.popFirst() {
+      if let (name, value) = word.assignment {
+        environment[name] = value
+      } else if word.text == "-u" {
+        words = words.dropFirst()
+      } else if !Self.prefixes.contains(word.text) {
+        return word.text.split(separator: "/").last.flatMap { ProgramName(rawValue: String($0)) }
+      }
+    }
+    return nil
+  }
+
+  private mutating func removingConnectionFlags(
+    from words: ArraySlice<Word>, of program: ProgramName, _ table: CommandTable
+  ) -> [Word] {
+    var remaining = words
+    var kept: [Word] = []
+    while let word = remaining.popFirst() {
+      if word.text == "--" { return kept + [word] + remaining }
+      guard word.looksLikeFlag else {
+        kept.append(word)
+        continue
+      }
+      var ownFlags = table.commonFlags + [GlobalFlags.version.flag]
+      var otherFlags = GlobalFlags.connection + V2GlobalFlags.flags
+      if case .argument(let command, _) = table.role(of: [], after: kept[...], Settings()) {
+        ownFlags += command.flags
+      } else if program == .etch {
+        otherFlags = GlobalFlags.program + otherFlags
+      }
+      guard let (flag, inlineValue) = FlagReader(flags: ownFlags + otherFlags, commandName: nil).lastFlag(in: word)
+      else {
+        kept.append(word)
+        continue
+      }
+      let nextWord = flag.needsValue && inlineValue == nil ? remaining.popFirst() : nil
+      let impliedValue = flag.kind == .bool ? "true" : flag.valueIfOmitted
+      let value = inlineValue.map { word.part($0.indices) } ?? nextWord ?? Word(impliedValue ?? "")
+      if ownFlags.contains(where: { $0.name == flag.name }) {
+        kept.append(word)
+        if let nextWord { kept.append(nextWord) }
+      } else if GlobalFlags.program.contains(where: { $0.name == flag.name }) {
+        launchFlag = flag
+      } else if flag.name == "output" {
+        kept += [Word("-w"), value]
+      } else {
+        connectionFlags.append((V2GlobalFlags.successor(of: flag.name) ?? flag, value))
+      }
+    }
+    return kept
+  }
+
+  /// etcdctl accepts abbreviations such as `compact`, and deletes a range without --range.
+  private static func translatedFromEtcdctl(_ typed: [Word], _ table: CommandTable) -> [Word] {
+    let etcdctl = CommandTable(table.commands, for: .etcdctl)
+    guard let parsed = try? etcdctl.parse(typed) else { return typed }
+    var words = typed
+    let name = parsed.command.name
+    if !typed[0].looksLikeFlag {
+      let first = etcdctl.fullFirst(typed[0].text)
+      words[0] = Word(first)
+      if name.contains(" "), !table.family(first).isEmpty, !typed[1].looksLikeFlag {
+        words[1] = Word(etcdctl.fullSecond(typed[1].text, first))
+      }
+    }
+    if name == "del", parsed.words.count == 2, let index = words.firstIndex(where: { $0.text == name }) {
+      words.insert(Word("--range"), at: index + 1)
+    }
+    return words
+  }
+}

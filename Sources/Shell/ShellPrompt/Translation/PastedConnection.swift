@@ -1,0 +1,117 @@
+import Connections
+import EtcdAPI
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// The cluster and user that a pasted line names. The line may run only if they are the session's.
+///
+/// The check never contacts the named endpoints. It compares addresses, because separate clusters can have the same ID.
+struct PastedConnection {
+  private let session: Session
+  private var named = Connection()
+  private var context: String?
+  /// The value of `--ssh`. A line without the flag was written for the session's SSH host.
+  private var sshValue: String?
+  /// The variables may have been exported by an earlier line, so errors name them.
+  private var variableNames: [String] = []
+
+  /// - Parameter expand: replaces the variables in a value.
+  init(
+    environment: [String: Word], flags: [(flag: Flag, value: Word)], in session: Session,
+    expand: (Word) -> Word?
+  ) throws(ShellError) {
+    self.session = session
+    let fromEnvironment = environment.sorted { $0.key < $1.key }.compactMap { name, value in
+      Self.flag(forVariable: name).map { (flag: $0, value: value) }
+    }
+    variableNames = environment.keys.filter { Self.flag(forVariable: $0) != nil }.sorted()
+    for source in [fromEnvironment, flags] {
+      var values = FlagValues()
+      // The session is already logged in, so the password is not needed.
+      for (flag, value) in source where flag.name != GlobalFlags.password.flag.name {
+        var value = value
+        if flag.role == .account { value = value.part(value.bytes.prefix { $0 != UInt8(ascii: ":") }.indices) }
+        guard let expanded = expand(value) else {
+          throw ShellError(
+            "the command was not run, because --\(flag.name) uses a variable that is not set",
+            remedy: "set the variable with `NAME=VALUE`, or remove the flag to use \(session.node.name)")
+        }
+        try values.set(flag, to: expanded.bytes, word: expanded)
+      }
+      try named.apply(values)
+      sshValue = values.given(GlobalFlags.ssh)
+      context = values.given(GlobalFlags.context) ?? context
+    }
+    if sshValue != nil, context == nil { named.retarget(to: named.endpoints) }
+  }
+
+  private static func flag(forVariable name: String) -> Flag? {
+    let flags = GlobalFlags.connection.filter { flag in GlobalFlags.withVariable.contains { $0.name == flag.name } }
+    return flags.first { $0.variable == name } ?? V2GlobalFlags.successor(ofVariable: name)
+  }
+
+  /// Throws an error that says how to connect, unless the session has this connection.
+  ///
+  /// - Parameter needsSameEndpoints: true for commands such as `defrag`, for which another member is no substitute.
+  func verify(needsSameEndpoints: Bool) async throws {
+    let current = session.node.isEmbedded ? Connection() : session.connection
+    if let context, context != current.context { throw mismatch("another context", run: ["use \(context)"]) }
+    if !named.discovery.domain.isEmpty {
+      throw mismatch("a discovery domain (--discovery-srv)", run: [.system("etch \(arguments: named.arguments())")])
+    }
+    if sshValue != nil, named.sshHost != current.sshHost { throw mismatch("another SSH host", run: connectCommand) }
+    if let source = named.localSource {
+      let hasOtherEndpoints = named.endpoints.isEmpty && !current.usesConfiguredEndpoints
+      if source != current.localSource || hasOtherEndpoints {
+        throw mismatch("another configuration", run: connectCommand)
+      }
+    }
+    if !named.endpoints.isEmpty, await !session.isConnected(to: named.endpoints, exactly: needsSameEndpoints) {
+      throw mismatch("other endpoints", run: connectCommand)
+    }
+    for field in [\Connection.user, \.token, \.certificateFile, \.caFile, \.serverName] {
+      guard let value = named[keyPath: field], value != current[keyPath: field] else { continue }
+      if field == \.caFile, value == current.localConfiguration?.ca?.path { continue }
+      if field == \.certificateFile, await isEquivalentToConfiguredCertificate(value, of: current) { continue }
+      throw mismatch("another user or other certificates", run: connectCommand)
+    }
+  }
+
+  /// Runbooks use any of a node's client certificates. Without authentication, these all have the same access.
+  private func isEquivalentToConfiguredCertificate(_ path: String, of current: Connection) async -> Bool {
+    guard current.certificateFile == nil, let configuration = current.localConfiguration else { return false }
+    if path == configuration.certificate?.path { return true }
+    guard let ca = configuration.ca, named.caFile == ca.path else { return false }
+    return (try? await session.etcd.authStatus(AuthStatusRequest()).enabled) == false
+  }
+
+  /// Has no password, because `connect` asks for it.
+  private var connectCommand: [SuggestedCommand] {
+    var endpoints = named.endpoints
+    if endpoints.isEmpty, named.localSource == nil {
+      endpoints = session.node.isEmbedded ? Connection.defaultEndpoints : session.connection.endpoints
+    }
+    var identity = Connection()
+    for field in [\Connection.user, \.certificateFile, \.keyFile, \.caFile, \.serverName] {
+      identity[keyPath: field] = named[keyPath: field]
+    }
+    var arguments = endpoints.isEmpty ? [] : [endpoints.joined(separator: ",")]
+    if let sshValue { arguments += ["--\(GlobalFlags.ssh.flag.name)", sshValue] }
+    if let local = named.localArgument { arguments.append(local) }
+    arguments += identity.arguments()
+    return ["connect \(arguments: arguments)"]
+  }
+
+  private func mismatch(_ subject: String, run commands: [SuggestedCommand]) -> any Error {
+    var cause = "this session uses \(session.node.name)"
+    if !variableNames.isEmpty {
+      cause += ", and the command's environment sets \(variableNames.joined(separator: ", "))"
+    }
+    let error = ShellError(
+      "the command was not run, because it specifies \(subject)", cause: cause,
+      remedy: "connect first, and then repeat the command",
+      run: commands)
+    return PasswordMask((["connect"] + named.endpoints).map { Array($0.utf8) }, table: session.table).applied(to: error)
+  }
+}

@@ -1,0 +1,85 @@
+import ShellLanguage
+
+extension Statement {
+  /// The words before the first pipe or redirection.
+  var commandWords: [Word] { Array(words.prefix(tail?.index ?? words.count)) }
+
+  /// The statement with another command before its pipe or redirection.
+  ///
+  /// - Parameter program: a system shell command to insert at the start of the pipeline.
+  func replacingCommand(with command: [Word], pipedTo program: String? = nil) -> Statement {
+    var statement = self
+    let pipe = program.map { [Word("|"), Word($0)] } ?? []
+    statement.words = command + pipe + words.dropFirst(commandWords.count)
+    statement.tail?.index = command.count
+    if let program {
+      statement.tail = Tail(kind: .pipe, index: command.count)
+      statement.tail?.text = Array((program + tailText).utf8)
+    }
+    return statement
+  }
+
+  var withoutTrailingSemicolon: Statement {
+    guard tail == nil, let last = words.last, last.endsInSemicolon else { return self }
+    var statement = self
+    statement.words.removeLast()
+    if last.isKeyword(";") { return statement }
+    var shortened = last.part(last.bytes.indices.dropLast())
+    shortened.verbatim?.removeLast()
+    // In `'a;';`, the remaining semicolon is quoted.
+    shortened.endsBare = last.origin == .bare
+    statement.words.append(shortened)
+    return statement
+  }
+
+  /// The statement as a user would type it.
+  var text: String { commandWords.map(\.sourceText).joined(separator: " ") + tailText + (isBackground ? " &" : "") }
+
+  private var tailText: String {
+    guard let tail else { return "" }
+    return " \(tail.kind.rawValue) " + String(decoding: tail.text, as: UTF8.self).trimmingPrefix(" ")
+  }
+}
+
+extension Word {
+  /// The words as one, with spaces between them. Nil if that would lose some of what was typed.
+  init?(joining words: ArraySlice<Word>) {
+    guard words.allSatisfy({ $0.verbatim == nil && $0.origin != .hereDocument }) else { return nil }
+    if words.count == 1 {
+      self = words[words.startIndex]
+      return
+    }
+    self.init([], origin: .quoted)
+    for index in words.indices {
+      if index > words.startIndex { bytes.append(UInt8(ascii: " ")) }
+      let offset = bytes.count
+      variableParts += words[index].variableParts.map { $0.lowerBound + offset..<$0.upperBound + offset }
+      bytes += words[index].bytes
+    }
+  }
+
+  /// The two sides of `NAME=VALUE`.
+  package var assignment: (name: String, value: Word)? {
+    guard let equals = bytes.firstIndex(of: UInt8(ascii: "=")), Word.isVariableName(bytes[..<equals]) else {
+      return nil
+    }
+    return (String(decoding: bytes[..<equals], as: UTF8.self), part(equals + 1..<bytes.count))
+  }
+
+  /// A range of the word's bytes, with the variables that it contains.
+  func part(_ range: Range<Int>) -> Word {
+    var word = self
+    word.bytes = Array(bytes[range])
+    word.variableParts = variableParts.filter(range.overlaps).map { part in
+      let kept = part.clamped(to: range)
+      return kept.lowerBound - range.lowerBound..<kept.upperBound - range.lowerBound
+    }
+    return word
+  }
+
+  /// Quoted words stay quoted, so that they don't become operators or patterns.
+  var sourceText: String {
+    if template == .json || template == .jsonWithGaps { return text }
+    return variableParts.isEmpty ? Quoting.quoted(bytes, always: origin != .bare) : Quoting.quoted(self)
+  }
+}

@@ -1,0 +1,38 @@
+import Foundation
+import Testing
+
+@testable import EtcdShell
+@testable import ShellHelp
+
+/// A page of `Sources/etch/etch.docc`, or the README.
+struct ManualDocument: Sendable, CustomTestStringConvertible {
+  var file: URL
+  var markdown: String
+  var testDescription: String { file.lastPathComponent }
+
+  var blocks: [MarkdownBlock] { MarkdownBlock.blocks(in: markdown) }
+
+  /// The texts in backticks, except in transcripts.
+  var codeSpans: [String] {
+    blocks.flatMap { block -> [String] in
+      switch block {
+      case .heading(_, let text), .paragraph(let text, _): [text]
+      case .table(let rows): rows.flatMap { $0 }
+      case .code: []
+      }
+    }.flatMap { $0.matches(of: /`([^`]+)`/).map { String($0.1) } }
+  }
+
+  static let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../..").standardized
+  static let catalogue = root.appending(path: "Sources/etch/etch.docc")
+
+  static let all: [ManualDocument] = {
+    let pages = try! FileManager.default.contentsOfDirectory(at: catalogue, includingPropertiesForKeys: nil)
+      .filter { $0.pathExtension == "md" }
+    return ([root.appending(path: "README.md")] + pages.sorted { $0.path < $1.path }).map { file in
+      ManualDocument(file: file, markdown: try! String(contentsOf: file, encoding: .utf8))
+    }
+  }()
+
+  static func named(_ name: String) -> ManualDocument { all.first { $0.file.lastPathComponent == name }! }
+}

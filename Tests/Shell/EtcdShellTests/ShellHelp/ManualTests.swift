@@ -1,0 +1,154 @@
+import Foundation
+import ShellOutput
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+@testable import ShellHelp
+@testable import ShellCore
+@testable import ShellFlags
+
+@Suite("The manual", .timeLimit(.minutes(5)))
+struct ManualTests {
+  @Test("Every link leads to a file that exists", arguments: ManualDocument.all)
+  func links(document: ManualDocument) {
+    for link in document.markdown.matches(of: /\]\(([^)#]+)[^)]*\)/) where !link.1.hasPrefix("http") {
+      let target = document.file.deletingLastPathComponent().appending(path: String(link.1))
+      #expect(FileManager.default.fileExists(atPath: target.path), "\(link.1)")
+    }
+  }
+
+  @Test("The first page links to all others")
+  func isComplete() {
+    let first = ManualDocument.named("etch.md").markdown
+    for page in ManualDocument.all.dropFirst() where page.testDescription != "etch.md" {
+      #expect(first.contains("](\(page.testDescription))"), "\(page.testDescription)")
+    }
+  }
+
+  // MARK: Commands and flags
+
+  @Test("Every command and flag in the manual exists", arguments: ManualDocument.all)
+  func commands(document: ManualDocument) async throws {
+    let serverHelp = try await Program.run(Program.etch, ["serve", "--help"]).text
+    let serverFlags = serverHelp.matches(of: /--([a-z0-9-]+)/).map { String($0.1) }
+    let ownFlags = (GlobalFlags.program + GlobalFlags.all).map(\.name)
+    let table = CommandTable.standard
+    let anyFlag = Set(serverFlags + ownFlags + table.commands.flatMap(\.flags).map(\.name))
+    for span in document.codeSpans {
+      var words = span.split(separator: " ").map(String.init)
+      var known = anyFlag
+      if words.first == "etch" {
+        words.removeFirst()
+        if words.first == "serve" { known = Set(serverFlags) }
+      }
+      if let first = words.first, table.firstWords.contains(first) {
+        let isFamily = !table.family(first).isEmpty && words.count > 1 && !words[1].hasPrefix("-")
+        let command = table[isFamily ? "\(first) \(words[1])" : first]
+        #expect(command != nil || words.count == 1, "\(span)")
+        if let command { known = Set(command.flags.map(\.name) + ownFlags) }
+      }
+      for word in words {
+        guard let flag = word.wholeMatch(of: /--([a-z0-9-]+)(=.*)?/) else { continue }
+        let isKnown = known.contains(String(flag.1))
+        #expect(isKnown, "\(span)")
+      }
+    }
+  }
+
+  @Test("Every type on the architecture page exists")
+  func types() throws {
+    let sources = ManualDocument.root.appending(path: "Sources")
+    var declared: Set<Substring> = []
+    for case let file as URL in FileManager.default.enumerator(at: sources, includingPropertiesForKeys: nil)!
+    where file.pathExtension == "swift" {
+      let text = try String(contentsOf: file, encoding: .utf8)
+      declared.formUnion(text.matches(of: /\b(?:struct|class|enum|protocol|typealias) (\w+)/).map(\.1))
+    }
+    let modules = try FileManager.default.subpathsOfDirectory(atPath: sources.path).map {
+      $0.split(separator: "/").last!
+    }
+    for span in ManualDocument.named("architecture.md").codeSpans {
+      guard let name = span.prefixMatch(of: /([A-Z]\w+)(\.\w+(\(.*\))?)?$/)?.1 else { continue }
+      let exists = declared.contains(name) || modules.contains(name)
+      #expect(exists, "\(span)")
+    }
+  }
+
+  // MARK: help
+
+  @Test("help prints a page as plain text")
+  func text() {
+    let page = ManualPage(
+      name: "x",
+      markdown: """
+        # Time travel
+
+        Reads [keys](https://etcd.io) as they
+        were, see [Scripts](scripts.md).
+
+        ## Use
+
+        - `log KEY` shows the history of
+          a key
+        - `at REV`
+
+        ```console
+        etch> log a
+        ```
+
+        | Written | Meaning |
+        |---|---|
+        | `a \\| b` | one of them, or the other |
+        """)
+    #expect(
+      page.text(width: 44, style: TerminalStyle(color: false)) == """
+        Time travel
+
+          Reads keys (https://etcd.io) as they were,
+          see Scripts (help scripts).
+
+        Use
+
+          - `log KEY` shows the history of a key
+          - `at REV`
+
+            etch> log a
+
+          Written  Meaning
+          a | b    one of them, or the other
+
+        """)
+  }
+
+  @Test("A table that is too wide for columns is printed row by row")
+  func wideTable() {
+    let page = ManualPage(
+      name: "x", markdown: "| Promise | Test | Runs |\n|---|---|---|\n| Nothing is ever lost. | kills | 5 |")
+    #expect(
+      page.text(width: 44, style: TerminalStyle(color: false))
+        == "  Nothing is ever lost.\n      Test: kills\n      Runs: 5\n")
+  }
+
+  @Test("Tab completes the names of pages after help")
+  func completion() async {
+    #expect(await CompletionTests.insertions("help fau") == ["fault-lab"])
+  }
+
+  @Test("help lists and prints every page, and no page has the name of a command")
+  func names() async throws {
+    let table = CommandTable.standard
+    let overview = HelpPage(table: table).overview()
+    for page in ManualPage.all {
+      #expect(!table.firstWords.contains(page.name) && table[page.name] == nil)
+      #expect(overview.contains("\n  \(page.name) "))
+      let isCurrent = page.markdown == ManualDocument.named("\(page.name).md").markdown
+      #expect(isCurrent, "\(page.name) has changed since the program was built")
+    }
+    for page in TestTier.sample(ManualPage.all, every: 6) {
+      let output = try await Program.run(Program.etch, ["help", page.name])
+      #expect(output.status == 0 && output.text.contains(page.summary.prefix(40)))
+      #expect(output.text.split(separator: "\n").allSatisfy { $0.count <= 124 })
+    }
+  }
+}

@@ -1,0 +1,198 @@
+import EtcdAPI
+import EtcdServer
+import Foundation
+import SwiftProtobuf
+import Synchronization
+
+@testable import Connections
+@testable import EtcdShell
+@testable import KeyCommands
+@testable import Keyspace
+@testable import ShellCore
+@testable import ShellInput
+@testable import ShellTerminal
+
+/// A node that can only read sorted keys, and counts the requests.
+final class StubEtcd: Etcd {
+  let keys: [[UInt8]]
+  let members: [Member]
+  private let counts = Mutex((requests: 0, keys: 0, counted: 0))
+  let delay: Duration
+  private let renewals: Mutex<[Result<Int64, EtcdError>]>
+
+  /// - Parameters:
+  ///   - delay: how long reading keys takes.
+  ///   - renewals: the results of renewing a lease, in order; each is a time to live.
+  init(
+    keys: [String] = [], members: [Member] = [], delay: Duration = .zero, renewals: [Result<Int64, EtcdError>] = []
+  ) {
+    self.renewals = Mutex(renewals)
+    self.keys = keys.map { Array($0.utf8) }.sorted { $0.lexicographicallyPrecedes($1) }
+    self.members = members
+    self.delay = delay
+  }
+
+  var asked: (requests: Int, keys: Int) { counts.withLock { ($0.requests, $0.keys) } }
+  /// The keys in the ranges of all requests, whatever their limits.
+  var countedKeys: Int { counts.withLock { $0.counted } }
+
+  /// The number of times that listing a prefix waits for the reads that it has sent together.
+  func roundTrips(toList prefix: String) async throws -> Int {
+    var (level, count) = (DirectoryLister(below: Data(prefix.utf8), on: self), 0)
+    while level.frontier != nil {
+      _ = try await level.read()
+      count += 1
+    }
+    return count
+  }
+
+  var endpoints: [String] { ["stub"] }
+
+  func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response {
+    let response: any Message =
+      switch request {
+      case let request as RangeRequest: try await read(request)
+      case is MemberListRequest: MemberListResponse.with { $0.members = members }
+      case is LeaseLeasesRequest:
+        LeaseLeasesResponse.with { $0.leases = [0x1234, 0x694d_7b2f].map { id in .with { $0.id = id } } }
+      default: throw .notInStub
+      }
+    return response as! Response
+  }
+
+  private func read(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    if delay > .zero {
+      do { try await Task.sleep(for: delay) } catch { throw EtcdError(.cancelled, "cancelled") }
+    }
+    let response = find(request)
+    counts.withLock {
+      $0.requests += 1
+      $0.keys += response.kvs.count
+      $0.counted += Int(response.count)
+    }
+    return response
+  }
+
+  private func find(_ request: RangeRequest) -> RangeResponse {
+    let from = Array(request.key)
+    let end = Array(request.rangeEnd)
+    let low = position(of: from)
+    let high =
+      end.isEmpty
+      ? low + (low < keys.count && keys[low] == from ? 1 : 0)
+      : end == [0] ? keys.count : max(low, position(of: end))
+    let limit = request.limit == 0 ? Int.max : Int(request.limit)
+    var response = RangeResponse()
+    response.header.revision = 7
+    response.count = Int64(high - low)
+    for key in keys[low..<high] {
+      if response.kvs.count == limit {
+        response.more = true
+        break
+      }
+      var pair = KeyValue()
+      pair.key = Data(key)
+      response.kvs.append(pair)
+    }
+    return response
+  }
+
+  /// The position of a key, or of the next one if it is missing.
+  private func position(of key: [UInt8]) -> Int {
+    var (low, high) = (0, keys.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if keys[middle].lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
+    }
+    return low
+  }
+
+  func close() async {}
+
+  func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
+    guard let next = renewals.withLock({ $0.isEmpty ? nil : $0.removeFirst() }) else { throw .notInStub }
+    let timeToLive = try next.get()
+    return .with { ($0.id, $0.ttl) = (request.id, timeToLive) }
+  }
+
+  func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream { throw .notInStub }
+
+  func snapshot(
+    _ request: SnapshotRequest, at endpoint: String
+  ) async throws(EtcdError) -> ResponseStream<SnapshotResponse> { throw .notInStub }
+}
+
+extension EtcdError {
+  fileprivate static let notInStub = EtcdError(.unimplemented, "not in this stub")
+}
+
+/// A session that records its output.
+final class CapturedSession: Sendable {
+  final class Sink: Console.Sink {
+    private let texts = Mutex<(output: [UInt8], errors: [UInt8])>(([], []))
+
+    func write(_ bytes: [UInt8], toErrors: Bool) {
+      texts.withLock { if toErrors { $0.errors += bytes } else { $0.output += bytes } }
+    }
+
+    var output: String { texts.withLock { String(decoding: $0.output, as: UTF8.self) } }
+    var errors: String { texts.withLock { String(decoding: $0.errors, as: UTF8.self) } }
+  }
+
+  let sink = Sink()
+  let session: Session
+
+  init(
+    _ etcd: any Etcd, lab: (any Lab)? = nil, mode: Session.Mode = .script, isTerminal: Bool = false,
+    program: ProgramName = .etch, input: any LineInput = NoInput(), isRemote: Bool = false,
+    connection: Connection = Connection()
+  ) {
+    let console = Console(sink: sink, isTerminal: isTerminal)
+    var node = Session.Node(etcd: etcd, name: isRemote ? "remote" : "memory", isEmbedded: !isRemote)
+    node.isInMemory = !isRemote
+    node.lab = lab
+    session = Session(
+      node: node, console: console, input: input, mode: mode, table: .standard, program: program,
+      localNodes: .forTests, connection: connection
+    ) { connection in try connection.open(console) }
+  }
+
+  /// Runs a script, and ends the session.
+  ///
+  /// - Returns: the exit status.
+  func run(_ reader: ScriptReader) async -> Int32 {
+    let status = await Script(in: session).run([reader], showing: session.show)
+    await session.end()
+    return status
+  }
+
+  struct NoInput: LineInput {
+    var lineNumber: Int { 1 }
+    func nextLine(prompt: String) async throws -> [UInt8]? { nil }
+    func remainingBytes() async throws -> [UInt8]? { nil }
+  }
+}
+
+extension LocalNodes {
+  static let forTests = LocalNodes { start, _ in
+    guard case .copy(let source, nil) = start else { preconditionFailure("only copies of backups are asked for") }
+    return LocalNodes.Node(
+      try EtcdNode.boot(copying: try Backup(source.path, on: source.disk, salvages: source.salvages)))
+  } restore: { restore in
+    let restored = try restore.run()
+    return (restored.memberID, restored.clusterID)
+  } clusterID: { restore in
+    restore.clusterID
+  } reusesIDs: { restore in
+    (try? SnapshotMembers(ofFile: restore.snapshot))?.areRecreated(by: restore) == true
+  } members: { snapshot in
+    let list = try SnapshotMembers(ofFile: snapshot)
+    return (list.members, list.isOutdated)
+  } hash: { file, revision in
+    try HashKVResponse(ofFile: file, at: revision)
+  } v2Content: { folder, walDirectory in
+    try V2Content(ofFolder: folder, walDirectory: walDirectory)
+  }
+}
