@@ -142,6 +142,7 @@ let package = Package(
       .target(name: "ManualPages"),
       .target(
         name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "Platform"]),
+      .target(name: "Vocabulary", dependencies: ["ShellLanguage"]),
       .target(
         name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
@@ -158,7 +159,7 @@ let package = Package(
       .target(
         name: "ShellFlags",
         dependencies: [
-          "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "Vocabulary",
         ]),
       .target(
         name: "Connections",
@@ -177,6 +178,7 @@ let package = Package(
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis",
           "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections",
+          "Vocabulary",
         ]),
       .target(
         name: "KeyCommands",
@@ -202,14 +204,14 @@ let package = Package(
         name: "ShellHelp",
         dependencies: [
           "Platform", "Roff", "EtcdAPI", "ManualPages", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellFlags",
-          "ShellCore",
+          "ShellCore", "Vocabulary",
         ]),
       .target(
         name: "ShellPrompt",
         dependencies: [
           "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing",
           "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections",
-          "ShellCore", "KeyCommands", "ShellHelp",
+          "ShellCore", "KeyCommands", "ShellHelp", "Vocabulary",
         ]),
       .target(
         name: "EtcdShell",
@@ -338,7 +340,7 @@ let package = Package(
           "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
           "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
           "LineEditing", "GoText", "Documents", "Platform", "TestSupport", "ShellInput", "ShellFlags", "Connections",
-          "KeyFileFormats", "ShellHelp", "ShellPrompt", protobuf,
+          "KeyFileFormats", "ShellHelp", "ShellPrompt", "Vocabulary", protobuf,
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "ShellPrompt/Highlights.txt", "ShellPrompt/Hints.txt",

@@ -1,4 +1,5 @@
 import ShellLanguage
+import Vocabulary
 
 /// Reads one flag, and its value if it takes one.
 package struct FlagReader {
@@ -6,12 +7,9 @@ package struct FlagReader {
   let commandName: String?
   /// Whether the command takes a value, which may well begin with a dash.
   package var takesValue = false
+  /// Are read, but never suggested.
+  package var unlistedFlags: [Flag] = []
 
-  /// Flag names from other programs, and the flags that do the same here.
-  private static let synonyms = [
-    "o": "write-out", "output": "write-out", "format": "write-out", "json": "write-out", "R": "recursive",
-    "recurse": "recursive", "p": "prefix", "n": "limit", "f": "yes", "force": "yes", "revision": "rev",
-  ]
   private static let dashAdvice = "if a key or value begins with a dash, put -- before it"
 
   package init(flags: [Flag], commandName: String?) {
@@ -57,7 +55,7 @@ package struct FlagReader {
     let body = word.bytes.dropFirst(2)
     let equals = body.firstIndex(of: UInt8(ascii: "="))
     let name = String(decoding: body[..<(equals ?? body.endIndex)], as: UTF8.self)
-    guard let flag = flags.first(where: { $0.name == name }) else { throw unknown(word, name) }
+    guard let flag = (flags + unlistedFlags).first(where: { $0.name == name }) else { throw unknown(word, name) }
     try visit(flag, equals.map { body[($0 + 1)...] })
   }
 
@@ -103,14 +101,7 @@ package struct FlagReader {
         remedy: "pass the flag when you start etch" + otherWay,
         at: word)
     }
-    if startsEtch, let remedy = LaunchAdvice.remedy(forFlag: name) {
-      return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
-    }
-    if commandName == "snapshot save", ["keep", "retain", "retention", "rotate"].contains(name) {
-      let remedy = "to keep only recent backups, see the backup script in `help recipes`"
-      return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
-    }
-    if let remedy = SnapshotAdvice.remedy(forFlag: name, of: commandName) {
+    if let remedy = remedy(forSpelling: "--\(name)") {
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
     let selectsCopy = Flag.list(GlobalFlags.snapshot, GlobalFlags.replay, GlobalFlags.until).contains {
@@ -124,17 +115,32 @@ package struct FlagReader {
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name
-    return ShellError("unknown flag: \(shown)", remedy: remedy(meant: synonym(of: name) ?? near), at: word)
+    return ShellError("unknown flag: \(shown)", remedy: remedy(meant: near), at: word)
   }
 
-  private func synonym(of name: String) -> String? { flags.first { $0.name == Self.synonyms[name] }?.name }
+  /// The advice for a flag of another tool, from the table by which the prompt translates it.
+  private func remedy(forSpelling name: String) -> String? {
+    let spellings = FlagSpelling.all(of: commandName ?? (startsEtch ? FlagSpelling.program : ""))
+    for spelling in spellings where spelling.names.contains(name) || spelling.names.contains("\(name)=") {
+      switch spelling.replacement {
+      case .advice(let advice): return advice
+      case .ignored: return "omit \(name), which etch does not need here"
+      case .firstArgument: return "omit \(name), and pass its value as the first argument"
+      case .flags(let text), .resembles(let text):
+        let first = text.prefix { $0 != " " }
+        guard let meant = lastFlag(in: Word(String(first)))?.flag else { continue }
+        return remedy(meant: meant.name + text.dropFirst(first.count))
+      }
+    }
+    return nil
+  }
 
   private func remedy(forUnknownShorthand letter: Character, in word: Word) -> String? {
     let name = String(word.text.dropFirst().prefix { $0 != "=" })
     if flags.contains(where: { $0.name == name }) { return remedy(meant: name) }
-    if startsEtch, let remedy = LaunchAdvice.remedy(forFlag: name) { return remedy }
     // In `put KEY -foo`, the f is not a flag.
-    return remedy(meant: takesValue ? nil : synonym(of: name) ?? synonym(of: String(letter)))
+    let spellings = takesValue ? [] : ["-\(name)", "--\(name)", "-\(letter)"]
+    return spellings.lazy.compactMap(remedy(forSpelling:)).first ?? remedy(meant: nil)
   }
 
   private func remedy(meant: String?) -> String? {

@@ -27,7 +27,7 @@ package struct HelpPage {
     let answers = HelpSearch(table: table).answers(for: query)
     // `help snapshot backup` is a search, but `help snapshot svae` is a typo.
     if !family.isEmpty, !answers.contains(where: \.matchesAllWords) {
-      throw CommandTable.notInFamily(first.text, family, words[1], first)
+      throw CommandTable.notInFamily(first.text, family, first, [words[1]])
     }
     if answers.isEmpty { throw table.unknownCommand(first) }
     let rows = answers.map { (label: "help \($0.name)", text: $0.summary) }

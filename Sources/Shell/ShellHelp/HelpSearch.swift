@@ -1,5 +1,6 @@
 import Platform
 import ShellCore
+import Vocabulary
 
 /// Finds commands and manual pages by subject: `help backup`, `help disk full`, `help certificate expiry`.
 ///

@@ -9,7 +9,7 @@ extension Command {
     "physical", "wait until the old revisions are physically removed from the database")
 
   package static let compaction = Command(
-    "compaction", group: .maintenance, summary: "Discards the history before a revision",
+    "compaction", aliases: ["compact"], group: .maintenance, summary: "Discards the history before a revision",
     parameters: [Parameter("revision", .integer)],
     flags: [isPhysical],
     details: """

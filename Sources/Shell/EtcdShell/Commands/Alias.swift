@@ -4,7 +4,8 @@ import ShellLanguage
 extension Command {
   /// Commands that were added after the first release. Aliases of these names keep working, and replace them.
   private static let replaceable = [
-    "assert", "browse", "clear", "completion", "completions", "downgrade", "every", "hashkv", "health", "keys", "let",
+    "assert", "browse", "clear", "compact", "completion", "completions", "downgrade", "every", "hashkv", "health",
+    "keys", "let",
     "members", "migrate", "monitor", "options", "undo",
   ]
 

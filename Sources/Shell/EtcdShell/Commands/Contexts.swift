@@ -1,4 +1,5 @@
 import Connections
+import EtcdAPI
 import ShellCore
 import ShellFlags
 import ShellLanguage
@@ -82,12 +83,22 @@ extension Connection {
     readOnlyContext = flags[ContextFlags.isReadOnly] ? name.text : nil
     color = flags[ContextFlags.color]
     if !namesNodes {
-      throw .badArguments(
-        "the context \(name.shown) has no endpoint",
-        remedy: ContextAdvice.listing(insteadOf: name) ?? current.map { ContextAdvice.saving($0, as: name) }
-          ?? "add --endpoints, --local or --ssh to its definition",
+      var error = ShellError.badArguments(
+        "the context \(name.shown) has no endpoint", remedy: "add --endpoints, --local or --ssh to its definition",
         at: name)
+      if ["list", "ls", "show"].contains(name.text) {
+        error.remedy = "to list the contexts, run `use`"
+      } else if let current {
+        error.remedy = current.remedy(forSavingAs: name)
+      }
+      throw error
     }
+  }
+
+  /// Ends with a line for the startup file, which is not a command to run.
+  func remedy(forSavingAs name: Word) -> String {
+    let line: SuggestedCommand = "context \(arguments: [name.text] + flags.joined())"
+    return "to save this connection, add this line to ~/.etchrc: \(line.text)"
   }
 
   static let ofContext: Session.ContextFinder = { name, session in
@@ -122,7 +133,7 @@ extension ShellError {
     if let near = NearMiss.best(for: word.text, among: names) {
       remedy = "did you mean \(near)?"
     } else if names.isEmpty {
-      remedy = "define it by adding `context \(word.shown) --endpoints …` to ~/.etchrc"
+      remedy = "define it by adding `context NAME --endpoints …` to ~/.etchrc"
     } else {
       remedy = "use one of the defined contexts: \(names.joined(separator: ", "))"
     }

@@ -412,10 +412,10 @@ struct Launch: Sendable {
     guard case .oneShot(let words) = mode, words.first?.text == "context",
       GlobalFlags.host.contains(where: flags.isGiven)
     else { return }
-    let names = words.dropFirst().drop { ContextAdvice.savingVerbs.contains($0.text) }
+    let names = words.dropFirst().drop { ["save", "add", "create", "new", "set"].contains($0.text) }
     guard names.count == 1, let name = names.first, !name.looksLikeFlag else { return }
     throw .badArguments(
-      "a context cannot be saved from the command line", remedy: ContextAdvice.saving(connection, as: name))
+      "a context cannot be saved from the command line", remedy: connection.remedy(forSavingAs: name))
   }
 
   // MARK: Variables

@@ -96,7 +96,7 @@ public struct Shell: Sendable {
       case .oneShot(let words):
         await runOneShot(words, session(node, launch, console, .oneShot, Self.standardInput(console)))
       case .script where !launch.opensPrompt: await runScript(readers, node, launch, console)
-      case .prompt, .script: await prompt(for: node, launch, environment).run(launch.table, on: console, after: readers)
+      case .prompt, .script: await prompt(for: node, launch, environment).run(on: console, after: readers)
       }
     }
     return node.exitStatus(after: status)

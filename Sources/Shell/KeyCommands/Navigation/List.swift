@@ -13,7 +13,7 @@ extension Command {
   package static let ls = Command(
     "ls", group: .navigation, summary: "Lists the keys and directories in a directory",
     parameters: [Parameter("directory", .directory, optional: true).repeatedAtPrompt],
-    flags: [isRecursive, isLong],
+    flags: [isRecursive, isLong], promptFlags: [ListingOrder.flag],
     details: """
       A directory is a key prefix that ends with a slash, and is listed with that slash. Large subdirectories do not
       slow ls down: its running time depends only on the number of entries that it lists. With -l, the values are read

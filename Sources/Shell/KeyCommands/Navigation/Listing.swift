@@ -10,7 +10,7 @@ struct Listing {
   private let invocation: Invocation
   private let hasLines: Bool
   private let isLong: Bool
-  private let order = ListingOrder.current
+  private let order: ListingOrder?
   private var records: Records
   private(set) var isEmpty = true
 
@@ -21,6 +21,7 @@ struct Listing {
   init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false) {
     self.invocation = invocation
     self.isLong = isLong
+    order = invocation.flags[ListingOrder.flag]
     hasLines = (hasLinesInYAML && invocation.format == .yaml || invocation.format == .simple) && !isLong
     records = Records(names)
   }

@@ -1,6 +1,5 @@
 import Keyspace
 import LineEditing
-import ShellFlags
 import ShellInput
 import ShellLanguage
 import ShellOutput

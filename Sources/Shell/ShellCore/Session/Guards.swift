@@ -83,10 +83,13 @@ package struct Guards {
       remedy: "run the command before or after the script", status: ExitStatus.badFeature)
   }
 
-  /// The parser accepts several names for `ls` and `rm`, because it doesn't know whether a line was typed.
+  /// The parser accepts the prompt's flags and several names, because it doesn't know whether a line was typed.
   private func checkArgumentCount(of parsed: CommandTable.Parsed) throws(ShellError) {
-    if parsed.words.count > parsed.command.maximumWords, parsed.command.takesSeveralNames, !session.isAttended {
-      throw parsed.tooManyArguments()
+    if parsed.command.takesSeveralNames || !parsed.command.promptFlags.isEmpty, !session.isAttended {
+      if parsed.words.count > parsed.command.maximumWords { throw parsed.tooManyArguments() }
+      for flag in parsed.command.promptFlags where parsed.flags.isGiven(flag) {
+        throw ShellError("unknown flag: --\(flag.name)", at: parsed.flags.word(of: flag))
+      }
     }
     if let inner = parsed.inner { try checkArgumentCount(of: inner) }
   }
@@ -115,8 +118,7 @@ package struct Guards {
     case .session where session.mode == .oneShot:
       throw ShellError(
         "\(command.name) works only at the prompt and in scripts",
-        remedy: ContextAdvice.remedy(forSingleCommand: command.name)
-          ?? "to run several commands in one session, use `etch -c '\(command.name) …' -c '…'`",
+        remedy: LaunchAdvice.remedy(forSessionCommand: command.name),
         status: ExitStatus.badFeature)
     default: break
     }

@@ -47,7 +47,7 @@ package enum WriteBan: Sendable {
         "\(name) may write, and this session is read-only",
         plainly: "\(name) can modify the cluster, but this session is read-only")
       if mode == .oneShot {
-        error.remedy = "to allow writes, use `etch … -c ':set readonly off' -c '\(name) …'`"
+        error.remedy = "to allow writes, use `etch … -c ':set readonly off' -c COMMAND`"
       } else {
         error.remedy = "to allow writes, turn off read-only mode"
         error.commands = [":set readonly off"]

@@ -13,6 +13,8 @@ package final class Command: Sendable {
   package let summary: String
   package let parameters: [Parameter]
   package let flags: [Flag]
+  /// Flags that exist only so that the prompt can translate others to them. Help and scripts don't know them.
+  package let promptFlags: [Flag]
   /// The text that `help NAME` adds to the summary, in paragraphs.
   package let details: String
   /// Lines that can be typed as they are.
@@ -102,7 +104,8 @@ package final class Command: Sendable {
 
   package init(
     _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
-    flags: [any CommandFlag] = [], details: String = "", examples: [String] = [], effects: Effects = [],
+    flags: [any CommandFlag] = [], promptFlags: [any CommandFlag] = [], details: String = "", examples: [String] = [],
+    effects: Effects = [],
     except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind = .any,
     place: Place = .anywhere,
     syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
@@ -124,6 +127,7 @@ package final class Command: Sendable {
     self.parameters = parameters
     let ownFlags = flags.map(\.flag) + (loss == nil ? [] : [Confirmation.yes.flag])
     self.flags = ownFlags.completed(for: parameters, effects)
+    self.promptFlags = promptFlags.map(\.flag)
     self.details = details
     self.examples = examples
     let readsFiles = !effects.contains(.writesFiles) && parameters.contains { $0.kind == .file }

@@ -1,5 +1,6 @@
 import ShellFlags
 import ShellLanguage
+import Vocabulary
 
 extension CommandTable {
   /// A parsed command line that has not run yet.
@@ -89,7 +90,7 @@ extension CommandTable {
         // As in etcdctl, a family without a valid subcommand shows its help.
         return Head(parsed: Parsed(command: help, words: [first]), first: first, end: words.endIndex)
       } else {
-        throw Self.notInFamily(name, family, second, first)
+        throw Self.notInFamily(name, family, first, Array(words[position...]))
       }
     } else if let found = self[fullFirst(first.text)] {
       command = found
@@ -98,7 +99,7 @@ extension CommandTable {
       if let typed = first.verbatim { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
       if !first.isArgument { try first.checkTyping() }
       if let meant = first.plainFlag { throw Self.typographicDash(first, meant) }
-      throw unknownCommand(first)
+      throw unknownCommand(first, before: Array(words[position...]))
     }
     return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
   }
@@ -228,6 +229,7 @@ extension CommandTable.Parsed {
       let flagPosition = position
       do {
         var reader = FlagReader(flags: command.flags + globals, commandName: command.name)
+        reader.unlistedFlags = command.promptFlags
         reader.takesValue = command.parameters.contains { $0.kind == .value }
         try reader.read(rest, &position, into: &flags)
       } catch {
@@ -274,9 +276,8 @@ extension CommandTable.Parsed {
       if command.place == .session, words.count == 2, ["add", "create", "new", "set"].contains(words[0].text) {
         error.remedy = "omit `\(words[0].text)`, because \(command.name) has no subcommands"
       }
-      if command.name == "context", let remedy = ContextAdvice.remedy(forVerb: words[0].text, name: extra) {
-        error.remedy = remedy
-      }
+      let typed = command.name.split(separator: " ").map { Word(String($0)) } + words
+      if let remedy = CommandSpelling.first(matching: typed)?.remedy { error.remedy = remedy }
     }
     return error
   }

@@ -36,16 +36,6 @@ extension Word {
   /// True if the last character is a semicolon outside quotes.
   package var endsInSemicolon: Bool { endsBare && bytes.last == UInt8(ascii: ";") }
 
-  /// True for `HOST:PORT`, a URL, an IPv4 address and `localhost`, or a list that begins with one.
-  package var looksLikeEndpoint: Bool {
-    let first = String(decoding: bytes.prefix(300), as: UTF8.self).prefix { $0 != "," }
-    if ["http://", "https://", "unix://", "unixs://"].contains(where: first.hasPrefix) { return true }
-    let numbers = first.split(separator: ".")
-    if first == "localhost" || numbers.count == 4 && numbers.allSatisfy({ UInt8($0) != nil }) { return true }
-    guard let colon = first.lastIndex(of: ":"), !first.contains(where: "/=".contains) else { return false }
-    return UInt16(first[colon...].dropFirst()) != nil
-  }
-
   /// True if the word is this keyword. A quoted word never is.
   package func isKeyword(_ name: String) -> Bool { origin == .bare && text == name }
 }

@@ -1,9 +1,10 @@
 import EtcdAPI
 import ShellFlags
 import ShellLanguage
+import Vocabulary
 
 extension CommandTable {
-  package func unknownCommand(_ word: Word) -> ShellError {
+  package func unknownCommand(_ word: Word, before arguments: [Word] = []) -> ShellError {
     let near = NearMiss.best(for: word.text, among: commands.flatMap { [$0.name] + $0.aliases } + firstWords)
     if program != .etch {
       let name = program.rawValue
@@ -26,9 +27,11 @@ extension CommandTable {
       return ShellError("unknown command \"\(word.shown)\"", remedy: "to connect to a cluster, \(way)", at: word)
     }
     // People know many names from other programs: cat, ping.
+    let spelling = CommandSpelling.first(matching: [word] + arguments)
     var names = HelpTopics.commands(for: word.text)
     if names.isEmpty, let near { names = [near] }
-    if let remedy = LaunchAdvice.remedy(forCommand: word, resemblesCommand: !names.isEmpty) {
+    let resemblesCommand = spelling?.usage != nil || !names.isEmpty
+    if let remedy = LaunchAdvice.remedy(forCommand: word, resemblesCommand: resemblesCommand) ?? spelling?.remedy {
       return ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
     }
     let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
@@ -46,7 +49,7 @@ extension CommandTable {
       error.remedy = "a variable does not change the cluster; use `connect ENDPOINTS` or `use CONTEXT`"
     } else if word.isArgument || SecretDetector.isSecretName(name) {
       // A single command cannot run `let`, and a password must not be repeated.
-      error.remedy = "to set a variable at the prompt or in a script, use `let \(name) = echo VALUE`"
+      error.remedy = "to set a variable at the prompt or in a script, use `let NAME = echo VALUE`"
     } else {
       error.remedy = "to set a variable to a literal value, use `let` with `echo`"
       error.commands = ["let \(name) = echo \(syntax: value)"]
@@ -54,14 +57,14 @@ extension CommandTable {
     return error
   }
 
-  package static func notInFamily(_ name: String, _ family: [Command], _ second: Word?, _ first: Word) -> ShellError {
+  package static func notInFamily(_ name: String, _ family: [Command], _ first: Word, _ rest: [Word]) -> ShellError {
     let names = family.map { String($0.name.dropFirst(name.count + 1)) }
-    guard let second else {
+    guard let second = rest.first else {
       return ShellError(
         "\(name) needs one of: \(names.joined(separator: ", "))",
         plainly: "\(name) needs a subcommand: \(names.joined(separator: ", "))", at: first)
     }
-    let advice = SnapshotAdvice.remedy(forSubcommand: second.text, of: name)
+    let advice = CommandSpelling.first(matching: [first] + rest)?.remedy
     let near = NearMiss.best(for: second.text, among: names)
     return ShellError(
       "unknown command \"\(name) \(second.shown)\"",

@@ -32,8 +32,7 @@ final class Completer: Sendable {
     self.timeout = timeout
   }
 
-  var settings: Settings { session.settings }
-  var variables: Variables { session.variables }
+  private var variables: Variables { session.variables }
 
   /// The cluster as the prompt last observed it; nil if the session has connected elsewhere since.
   var observation: Observation? {
@@ -60,8 +59,8 @@ final class Completer: Sendable {
       return Completion(replacing: cursor..<cursor, candidates: [])
     }
     if let completion = completeVariable(typed, cursor) { return completion }
-    let isFile = session.table.expectsFile(at: typed, settings)
-    let expectation = isFile ? .file : session.table.expectation(at: typed, settings)
+    let translator = session.translator
+    let expectation = translator.expectsFile(at: typed) ? .file : translator.expectation(at: typed)
     var found = await find(expectation, typed)
     var prefix = typed.typed
     if case .flagValue(_, let before) = expectation { prefix = Array(prefix.dropFirst(before.utf8.count)) }
@@ -189,7 +188,7 @@ final class Completer: Sendable {
   private func commands(_ typed: [UInt8]) -> Matches {
     let own = firstWords()
     if own.contains(where: { $0.bytes.starts(with: typed) }) { return Matches(words: own) }
-    return Matches(words: own + FamiliarSpellings.firstWords.map { .init($0, rule: .prefixOnly) })
+    return Matches(words: own + Translator.firstWords.map { .init($0, rule: .prefixOnly) })
   }
 
   private func firstWords() -> [Matches.Word] {

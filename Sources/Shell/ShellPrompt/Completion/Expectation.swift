@@ -21,20 +21,20 @@ enum Expectation: Sendable {
   case nothing
 }
 
-extension CommandTable {
-  func expectation(at line: TypedLine, _ settings: Settings = Settings()) -> Expectation {
-    let words = FamiliarSpellings(table: self, settings: settings).wordsForCompletion(line.words)
-    return expectation(for: role(of: line.typed, after: words[...], settings), typed: line.typed)
+extension Translator {
+  func expectation(at line: TypedLine) -> Expectation {
+    let words = wordsForCompletion(line.words)
+    return table.expectation(for: table.role(of: line.typed, after: words[...], settings), typed: line.typed)
   }
 
   /// True after a redirection operator, unless the command treats it as text.
-  func expectsFile(at line: TypedLine, _ settings: Settings) -> Bool {
+  func expectsFile(at line: TypedLine) -> Bool {
     guard let sign = line.words.last?.sign, sign != .pipe else { return false }
-    let typed = Statement(words: line.words + [Word(line.typed)])
-    let statement = FamiliarSpellings(table: self, settings: settings).translation(of: typed) ?? typed
-    return Line(statement, self, settings).tailCount > 0
+    return translate(command: Statement(words: line.words + [Word(line.typed)])).line.tailCount > 0
   }
+}
 
+extension CommandTable {
   func expectation(for role: WordRole, typed: [UInt8]) -> Expectation {
     switch role {
     case .command: .command

@@ -11,7 +11,11 @@ import ShellOutput
 ///
 /// A word that is still being typed isn't wrong as long as something begins with it.
 struct Highlighter: Sendable {
-  let table: CommandTable
+  let translator: Translator
+
+  private var table: CommandTable { translator.table }
+  private var settings: Settings { translator.settings }
+  private var variables: Variables { translator.variables }
 
   /// Later words stay plain, because each is looked up with all words before it.
   private static let wordLimit = 64
@@ -25,8 +29,8 @@ struct Highlighter: Sendable {
     static let comment = TerminalStyle.dim
   }
 
-  func highlights(_ text: String, _ settings: Settings, _ variables: Variables = Variables()) -> [Highlight] {
-    let line = ScannedLine(Array(text.utf8), rule: table.systemLineRule(settings)) { readsOwnLines($0, settings) }
+  func highlights(_ text: String) -> [Highlight] {
+    let line = ScannedLine(Array(text.utf8), rule: table.systemLineRule(settings)) { readsOwnLines($0) }
     var styles = line.places.map { place in
       switch place {
       case .quoted, .hereDocument: Style.string
@@ -41,19 +45,19 @@ struct Highlighter: Sendable {
       let words = statement.words.dropLast(Line(statement, table, settings).tailCount)
       let sign = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
       let commands = CommandList(Statement(words: Array(words.prefix(Self.wordLimit))), table, settings).commands
-      for (word, style) in sign + commands.flatMap({ self.styles(of: $0.words[...], in: line, settings) })
+      for (word, style) in sign + commands.flatMap({ self.styles(of: $0.words[...], in: line) })
       // The value of a variable may be a command or a flag.
       where style != Style.bad || variables.values.isEmpty || word.variableParts.isEmpty {
         for index in line.range(of: word) { styles[index] = style }
       }
-      if !variables.values.isEmpty { paintVariables(of: words, in: line, variables, &styles) }
+      if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
     }
     return Self.joined(styles)
   }
 
   /// Variables in the line of another program are that program's, because its environment has more of them.
   private func paintVariables(
-    of words: ArraySlice<Word>, in line: ScannedLine, _ variables: Variables, _ styles: inout [String]
+    of words: ArraySlice<Word>, in line: ScannedLine, _ styles: inout [String]
   ) {
     for word in words where !word.variableParts.isEmpty {
       let range = line.range(of: word)
@@ -67,18 +71,18 @@ struct Highlighter: Sendable {
   }
 
   /// True if the lines that follow are the command's input rather than commands.
-  private func readsOwnLines(_ statement: Statement, _ settings: Settings) -> Bool {
+  private func readsOwnLines(_ statement: Statement) -> Bool {
     let words = settings.expanded(statement.words)
     guard let command = table[table.fullFirst(words[0].text)] else { return false }
     return [.requests, .programAfterDashes].contains(command.syntax) && words.dropFirst().allSatisfy(\.looksLikeFlag)
   }
 
   private func styles(
-    of words: ArraySlice<Word>, in line: ScannedLine, _ settings: Settings
+    of words: ArraySlice<Word>, in line: ScannedLine
   ) -> [(word: Word, style: String)] {
     var styles: [(word: Word, style: String)] = []
     let leadingWords = Array(words)
-    let isPasted = pastedCommand(in: leadingWords[...], settings) != nil
+    let isPasted = pastedCommand(in: leadingWords[...]) != nil
     for (index, word) in leadingWords.enumerated() {
       let before = words.prefix(index)
       let range = line.range(of: word)
@@ -88,33 +92,32 @@ struct Highlighter: Sendable {
       let isTyped = range.upperBound == line.places.count
       let style =
         isPasted
-        ? style(ofPasted: word, after: before, isTyped: isTyped, settings)
-        : style(of: word, after: before, isTyped: isTyped, settings)
+        ? style(ofPasted: word, after: before, isTyped: isTyped)
+        : style(of: word, after: before, isTyped: isTyped)
       if let style { styles.append((word, style)) }
     }
     let mistakes = styles.indices.filter { styles[$0].style == Style.bad }
-    if !mistakes.isEmpty, FamiliarSpellings(table: table, settings: settings).accepts(unfinished: leadingWords) {
+    if !mistakes.isEmpty, translator.accepts(unfinished: leadingWords) {
       for index in mistakes { styles[index].style = styles[index].word.looksLikeFlag ? Style.flag : Style.command }
     }
     return styles
   }
 
   /// The words after `etcdctl`, without connection flags. Nil if there is no such program name.
-  private func pastedCommand(in words: ArraySlice<Word>, _ settings: Settings) -> [Word]? {
+  private func pastedCommand(in words: ArraySlice<Word>) -> [Word]? {
     PastedCommand(Statement(words: Array(words)), table, settings)?.statement.words
   }
 
-  private func style(ofPasted word: Word, after words: ArraySlice<Word>, isTyped: Bool, _ settings: Settings) -> String?
-  {
-    guard let withWord = pastedCommand(in: words + [word], settings) else { return nil }
-    guard let before = pastedCommand(in: words, settings) else { return Style.command }
+  private func style(ofPasted word: Word, after words: ArraySlice<Word>, isTyped: Bool) -> String? {
+    guard let withWord = pastedCommand(in: words + [word]) else { return nil }
+    guard let before = pastedCommand(in: words) else { return Style.command }
     let isConnectionSetting = withWord.count == before.count
     if isConnectionSetting { return word.looksLikeFlag ? Style.flag : nil }
-    return style(of: word, after: before[...], isTyped: isTyped, settings)
+    return style(of: word, after: before[...], isTyped: isTyped)
   }
 
   /// Nil for an argument.
-  private func style(of word: Word, after words: ArraySlice<Word>, isTyped: Bool, _ settings: Settings) -> String? {
+  private func style(of word: Word, after words: ArraySlice<Word>, isTyped: Bool) -> String? {
     func style(_ isKnown: Bool, among names: [String]) -> String? {
       if isKnown { return Style.command }
       return isTyped && names.contains { $0.hasPrefix(word.text.lowercased()) } ? nil : Style.bad
@@ -129,7 +132,7 @@ struct Highlighter: Sendable {
     case .command:
       // The program's own flags may stand before the command.
       if word.looksLikeFlag { return nil }
-      let otherNames = settings.aliases.keys + FamiliarSpellings.firstWords
+      let otherNames = settings.aliases.keys + Translator.firstWords
       let isKnown = otherNames.contains(word.text) || table.beginsCommand(word.text)
       return style(isKnown, among: otherNames + table.commands.flatMap { [$0.name] + $0.aliases })
     case .member(let family):

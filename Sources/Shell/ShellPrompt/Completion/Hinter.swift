@@ -5,32 +5,34 @@ import ShellLanguage
 ///
 ///     lease grant |<ttl>        put /app |[value]        get --limit |N
 struct Hinter: Sendable {
-  let table: CommandTable
+  let translator: Translator
+
+  private var table: CommandTable { translator.table }
+  private var settings: Settings { translator.settings }
 
   /// Nil if nothing is missing. Starts with a space if the cursor is right after a word.
-  func hint(_ line: String, _ settings: Settings = Settings()) -> String? {
+  func hint(_ line: String) -> String? {
     guard let typed = TypedLine(line, rule: table.systemLineRule(settings)), typed.quote == nil else { return nil }
     if typed.words.isEmpty, typed.typed.isEmpty { return nil }
     // The word at the cursor counts as complete, so the hint starts after it.
     let isInWord = typed.start < line.utf8.count
     if isInWord, typed.typed.first == UInt8(ascii: "-"), !typed.words.isEmpty {
-      return flagHint(typed, settings)
+      return flagHint(typed)
     }
     var given = typed
     if isInWord {
       given.words.append(Word(typed.typed))
       given.typed = []
     }
-    guard let missing = missing(given, settings) else { return nil }
+    guard let missing = missing(given) else { return nil }
     return (isInWord ? " " : "") + missing
   }
 
-  private func missing(_ line: TypedLine, _ settings: Settings) -> String? {
-    let spellings = FamiliarSpellings(table: table, settings: settings)
-    let isTranslated = spellings.wordsForCompletion(line.words) != line.words
+  private func missing(_ line: TypedLine) -> String? {
+    let isTranslated = translator.wordsForCompletion(line.words) != line.words
     // A familiar spelling need not accept all the optional arguments of the command that it stands for.
-    if isTranslated, spellings.translation(of: Statement(words: line.words)) != nil { return nil }
-    switch table.expectation(at: line, settings) {
+    if isTranslated, translator.translate(command: Statement(words: line.words)).isValid { return nil }
+    switch translator.expectation(at: line) {
     case .command: return line.words.isEmpty ? nil : "<command>"
     case .flag, .file, .nothing: return nil
     case .member(let family):
@@ -52,11 +54,11 @@ struct Hinter: Sendable {
   }
 
   /// The placeholder for the value of a flag that is fully typed.
-  private func flagHint(_ line: TypedLine, _ settings: Settings) -> String? {
+  private func flagHint(_ line: TypedLine) -> String? {
     var given = line
     given.words.append(Word(line.typed))
     given.typed = []
-    if case .flagValue(let flag, _) = table.expectation(at: given, settings) { return " " + flag.placeholder }
+    if case .flagValue(let flag, _) = translator.expectation(at: given) { return " " + flag.placeholder }
     return nil
   }
 }

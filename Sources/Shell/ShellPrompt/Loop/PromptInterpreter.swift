@@ -13,6 +13,12 @@ struct PromptInterpreter: Sendable {
   struct Correction: Error {
     let text: String
     let reason: String
+
+    init(_ commands: [Statement], because reasons: [String]) {
+      text = commands.map(\.text).joined(separator: " && ")
+      reason = reasons.indices.filter { reasons.firstIndex(of: reasons[$0]) == $0 }.map { reasons[$0] }.joined(
+        separator: "; ")
+    }
   }
 
   private let session: Session
@@ -23,96 +29,65 @@ struct PromptInterpreter: Sendable {
     runbook = PastedCommandRunner(session: session, environment: environment)
   }
 
-  private var spellings: FamiliarSpellings {
-    FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
-  }
-
-  func run(_ typed: Statement) async throws {
-    let commands = CommandList(typed, session.table, session.settings).commands
-      .flatMap { ExtraArguments.commandPerName($0, session.settings) }
-    guard commands.count > 1 else { return try await run(command: typed) }
-    guard let mistake = commands.first(where: { !spellings.understands($0) }) else {
-      return try await run(list: commands)
+  func run(_ line: Statement) async throws {
+    let translator = session.translator
+    let list = translator.translate(line)
+    if list.count == 1 { return try await run(list[0]) }
+    // No part of a line with a mistake may run on its own.
+    if let mistake = list.first(where: { !translator.understands($0) }),
+      case .failure(var error) = mistake.line.command
+    {
+      error.cause = "none of the line's \(list.count) commands was run; to use a literal ; or &&, put it in quotes"
+      throw mistake.line.masked(error, session.table)
     }
-    // The separator may be text, as in `put /motd closed; back soon`, so no part of the line may run on its own.
-    let line = session.line(mistake)
-    guard !spellings.isValid(typed), spellings.meaning(of: typed) == nil, case .failure(var error) = line.command else {
-      return try await run(command: typed)
-    }
-    error.cause = "none of the line's \(commands.count) commands was run; to use a literal ; or &&, put it in quotes"
-    throw line.masked(error, session.table)
+    try await run(list)
   }
 
   /// Stops at the first failure, as pasted lines do. If a command needs approval, the whole list waits for it.
-  private func run(list commands: [Statement]) async throws {
-    var corrected = commands
-    var reasons: [String] = []
-    for (index, command) in commands.enumerated() {
-      try refuseMisplacedCommand(in: spellings.translation(of: command) ?? command)
-      if let pasted = PastedCommand(command, session.table, session.settings) {
-        try runbook.refuseSecondClient(in: pasted.statement)
-      }
-      guard case .command(let translated)? = spellings.meaning(of: command) else { continue }
-      let translation = translation(of: command, to: translated)
-      guard needsApproval(translation) else { continue }
-      corrected[index] = translation.statement
-      if !reasons.contains(translation.reason) { reasons.append(translation.reason) }
+  private func run(_ list: [Translation]) async throws {
+    try list.forEach(checkSystemText)
+    if list.contains(where: \.needsApproval) {
+      throw Correction(
+        list.map { $0.needsApproval ? $0.statement : $0.typed },
+        because: list.filter(\.needsApproval).flatMap(\.reasons))
     }
-    if !reasons.isEmpty {
-      throw Correction(text: corrected.map(\.text).joined(separator: " && "), reason: reasons.joined(separator: "; "))
-    }
-    for (index, command) in commands.enumerated() {
+    for (index, command) in list.enumerated() {
       try Task.checkCancellation()
       do {
-        try await run(command: command)
-      } catch var error as ShellError where index < commands.count - 1 {
+        // The earlier commands may have set variables and aliases.
+        try await run(session.translator.translate(command: command.typed))
+      } catch var error as ShellError where index < list.count - 1 {
         error.cause = [error.cause, "the rest of the line was not run"].compactMap(\.self).joined(separator: "; ")
         throw error
       }
     }
   }
 
-  private func run(command typed: Statement) async throws {
-    if try await runbook.updateEnvironment(typed) { return }
-    let pasted = PastedCommand(typed, session.table, session.settings)
-    let original = pasted?.statement ?? typed
-    var statement = original
-    var meaning = spellings.meaning(of: original)
-    if let words = await KubectlSpelling.translateCustomResource(original.commandWords, in: session.etcd) {
-      meaning = .command(original.replacingCommand(with: FlagSpelling.translate(words, session.table), pipedTo: nil))
+  private func run(_ typed: Translation) async throws {
+    if try await runbook.updateEnvironment(typed.typed) { return }
+    var command = typed
+    if let words = await KubectlSpelling.translateCustomResource(typed.original.commandWords, in: session.etcd) {
+      command.meaning = .command
+      command.line = session.translator.translate(command: typed.original.replacingCommand(with: words)).line
     }
-    if case .command(let translated)? = meaning { statement = translated }
-    let translation = translation(of: original, to: statement)
-    statement = translation.statement
-    if pasted != nil { try runbook.refuseSecondClient(in: statement) }
-    try refuseMisplacedCommand(in: statement)
-    if let pasted { try await runbook.verify(pasted, as: statement) }
-
-    switch meaning {
-    case .advice(let advice)?:
-      throw ShellError("etch has no equivalent of this command", remedy: advice)
-    case .identity?:
-      return session.console.writeLine(identity.escapingControls)
-    case .command? where needsApproval(translation):
+    try checkSystemText(of: command)
+    if let pasted = command.pasted { try await runbook.verify(pasted, as: command.statement) }
+    switch command.meaning {
+    case .advice(let advice): throw ShellError("etch has no equivalent of this command", remedy: advice)
+    case .identity: return session.console.writeLine(identity.escapingControls)
+    case .command: break
+    }
+    if command.needsApproval {
       // In the edit buffer, a pasted line's keys would become relative to the current directory.
-      guard pasted == nil || session.viewpoint.directory.isEmpty else { return try await runbook.run(original) }
-      throw Correction(text: statement.text, reason: translation.reason)
-    case .command?:
-      showTranslation(statement, order: translation.order)
-    case nil:
-      break
+      if command.pasted != nil, !session.viewpoint.directory.isEmpty { return try await runbook.run(command.original) }
+      throw Correction([command.statement], because: command.reasons)
     }
-    try await restoreTunnel(for: statement)
-    try await ListingOrder.$current.withValue(translation.order) {
-      if pasted == nil { try await run(statement, typedAs: typed) } else { try await runbook.run(statement) }
-    }
-  }
-
-  private func run(_ statement: Statement, typedAs typed: Statement) async throws {
+    if command.isChanged { showTranslation(command.statement) }
+    try await restoreTunnel(for: command)
     do {
-      try await session.run(statement)
+      try await command.pasted == nil ? session.run(command.statement) : runbook.run(command.statement)
     } catch let error as ShellError where error.status == ExitStatus.badFeature {
-      guard let listing = await resourceListing(for: typed) else { throw error }
+      guard let listing = await resourceListing(for: command.typed) else { throw error }
       showTranslation(listing)
       try await session.run(listing)
     }
@@ -131,9 +106,9 @@ struct PromptInterpreter: Sendable {
   }
 
   /// A lost SSH connection returns by itself, unless ssh needs an answer. Before a command, the terminal is free for that.
-  private func restoreTunnel(for statement: Statement) async throws {
+  private func restoreTunnel(for command: Translation) async throws {
     guard !session.node.isEmbedded, let tunnel = session.connection.tunnel,
-      let parsed = try? session.line(statement).command.get()
+      let parsed = command.layers.first
     else { return }
     // Commands such as `exit` and `connect` must work while the host is down.
     let usesCluster = parsed.layers.contains { $0.command.group != .session } || parsed.allEffects.contains(.runsLines)
@@ -149,47 +124,19 @@ struct PromptInterpreter: Sendable {
     }
   }
 
-  /// True if the statement is valid and may change the cluster, a file or the session's connection.
-  func needsApproval(_ statement: Statement) -> Bool {
-    guard let parsed = try? session.line(statement).command.get() else { return false }
-    return parsed.allEffects.contains(.writesFiles) || parsed.layers.contains(where: Self.makesChanges)
-  }
-
-  private static func makesChanges(_ parsed: CommandTable.Parsed) -> Bool {
-    switch parsed.command.name {
-    case "lab status", "lab timeline": return false
-    case "connect", "login", "unwatch": return true
-    case "use": return !parsed.words.isEmpty
-    default:
-      let effects = parsed.effects
-      return parsed.command.place == .lab || effects.writes || !effects.isDisjoint(with: [.runsLines, .runsPrograms])
-    }
-  }
-
-  private func needsApproval(_ translation: Translation) -> Bool {
-    !translation.isUnambiguous && needsApproval(translation.statement)
-  }
-
-  private func layers(of statement: Statement) -> [CommandTable.Parsed] {
-    (try? session.line(statement).command.get().layers) ?? []
-  }
-
-  private func translation(of typed: Statement, to statement: Statement) -> Translation {
-    Translation(of: typed, to: statement, commandName: layers(of: statement).last?.command.name)
-  }
-
-  private func refuseMisplacedCommand(in statement: Statement) throws(ShellError) {
-    for text in layers(of: statement).compactMap({ $0.redirection?.systemText }) {
-      if let command = MisplacedCommand(in: text, session.table, session.settings) { throw command.error }
+  /// Refuses a line that would pass one of etch's commands, or a second client, to the system shell.
+  private func checkSystemText(of command: Translation) throws(ShellError) {
+    if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
+    for text in command.layers.compactMap({ $0.redirection?.systemText }) {
+      if let misplaced = MisplacedCommand(in: text, session.table, session.settings) { throw misplaced.error }
     }
   }
 
   /// Some translations are approximate, so the user needs to see which command produced the output.
-  private func showTranslation(_ statement: Statement, order: ListingOrder? = nil) {
+  private func showTranslation(_ statement: Statement) {
     guard (try? session.line(statement).command.get())?.command.needsNode == true else { return }
     let style = TerminalStyle(color: session.console.isColored && session.settings.isColored)
-    let text = "running: \(statement.text)" + (order.map { " (\($0.text))" } ?? "")
-    session.console.writeError(style.paint(text.escapingControls, TerminalStyle.dim) + "\n")
+    session.console.writeError(style.paint("running: \(statement.text)".escapingControls, TerminalStyle.dim) + "\n")
   }
 
   private var identity: String {

@@ -45,14 +45,10 @@ struct PromptLoop {
       return nil
     }
     let text = entry + pipe
-    let spellings = FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
-    guard let statements = try? Tokenizer.statements(in: text, rule: session.systemLineRule), statements.count == 1
-    else { return LineStart(text, isEntered: false) }
-    let commands = CommandList(statements[0], session.table, session.settings).commands
-    // The effects of a command are unknown until the earlier commands of its list have set their variables.
-    guard commands.count == 1 else { return LineStart(text, isEntered: false) }
-    let statement = spellings.translation(of: statements[0]) ?? statements[0]
-    return LineStart(text, isEntered: !interpreter.needsApproval(statement))
+    let statements = (try? Tokenizer.statements(in: text, rule: session.systemLineRule)) ?? []
+    let commands = statements.flatMap(session.translator.translate)
+    // The effects of a command are unknown until the earlier commands have set their variables.
+    return LineStart(text, isEntered: commands.count == 1 && !commands[0].makesChanges)
   }
 
   /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.

@@ -27,37 +27,26 @@ package struct PromptRunner {
   }
 
   /// - Parameter script: runs before ~/.etchrc, which may connect to another cluster. If it fails, no prompt opens.
-  package func run(_ table: CommandTable, on plain: Console, after script: [ScriptReader]) async -> Int32 {
+  package func run(on plain: Console, after script: [ScriptReader]) async -> Int32 {
     guard LineEditor.isPossible() else { return await runWithoutEditor(on: plain, after: script) }
     let interrupts = InterruptSource()
     // The completer needs the session, whose console needs the editor, which needs the completer.
     let completing = Mutex<Completer?>(nil)
-    let hinter = Hinter(table: table)
+    let current: @Sendable () -> Session? = { completing.withLock { $0 }?.session }
     var configuration = LineEditor.Configuration(programName: "etch")
     configuration.historyFile = Self.historyFile(in: environment)
-    let secrets = SecretDetector(table: table)
     // Answers to questions don't belong in the history.
     configuration.isSecret = { line in
-      let session = completing.withLock { $0 }?.session
-      let settings = session?.settings ?? Settings()
-      let directory = session?.viewpoint.directory ?? []
-      return secrets.holdsSecret(atPrompt: line, settings: settings, in: directory) || Answer(line) != nil
+      Answer(line) != nil || current().map { $0.translator.holdsSecret(line, in: $0.viewpoint.directory) } ?? true
     }
-    let suggestions = SuggestionFilter(table: table)
-    configuration.isSuggested = { line in
-      suggestions.allows(line, completing.withLock { $0 }?.settings ?? Settings())
-    }
-    let rule = SystemLineRule { words in completing.withLock { $0 }?.session.systemLineRule.meaning(words) ?? .text }
+    let suggestions = SuggestionFilter()
+    configuration.isSuggested = { line in current().map { suggestions.allows(line, $0.translator) } ?? false }
+    let rule = SystemLineRule { words in current()?.systemLineRule.meaning(words) ?? .text }
     configuration.isIncomplete = { Tokenizer.isIncomplete($0, rule: rule) }
-    configuration.hinter = { line in
-      hinter.hint(line, completing.withLock { $0 }?.settings ?? Settings())
-    }
-    let highlighter = Highlighter(table: table)
+    configuration.hinter = { line in current().flatMap { Hinter(translator: $0.translator).hint(line) } }
     configuration.highlighter = { line in
-      let completer = completing.withLock { $0 }
-      let settings = completer?.settings ?? Settings()
-      guard plain.isColored, settings.isColored else { return [] }
-      return highlighter.highlights(line, settings, completer?.variables ?? Variables())
+      guard let session = current(), plain.isColored, session.settings.isColored else { return [] }
+      return Highlighter(translator: session.translator).highlights(line)
     }
     configuration.lastWord = { Tokenizer.lastWord(of: $0, rule: rule) }
     configuration.usesColor = plain.isColored

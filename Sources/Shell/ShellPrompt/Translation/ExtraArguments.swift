@@ -6,7 +6,9 @@ import ShellLanguage
 ///     put /motd hello world       put /motd 'hello world'
 ///     mget a b c                  txn get a ; get b ; get c
 enum ExtraArguments {
-  static func translate(_ words: [Word]) -> [Word]? {
+  static let equalsSignReason = "separate the key and the value with a space, not with ="
+
+  static func translate(_ words: [Word]) -> Rewrite? {
     let arguments = Array(words.dropFirst().prefix { !$0.looksLikeFlag })
     let flags = words.dropFirst(1 + arguments.count)
     let hasSeparator = arguments.contains { $0.endsInSemicolon || ["&&", "||", "&"].contains(where: $0.isKeyword) }
@@ -17,9 +19,10 @@ enum ExtraArguments {
     switch name {
     case "put", "set":
       let valueWords = arguments.dropFirst().drop { $0.isKeyword("=") }
-      return Word(joining: valueWords).map { [words[0], arguments[0], $0] + flags }
+      let reason = arguments[1].isKeyword("=") ? equalsSignReason : "a value that contains spaces needs quotes"
+      return Word(joining: valueWords).map { Rewrite(words: [words[0], arguments[0], $0] + flags, reason: reason) }
     case "del":
-      return [Word("rm")] + words.dropFirst()
+      return Rewrite(words: [Word("rm")] + words.dropFirst(), reason: "`del` takes one key, and `rm` takes several")
     case "get", "cat", "mget":
       return flags.isEmpty ? transaction(arguments.map { [Word("get"), $0] }) : nil
     case "exists" where flags.isEmpty:
@@ -49,7 +52,7 @@ enum ExtraArguments {
     return arguments.map { Statement(words: words[..<arguments.startIndex] + [$0]) }
   }
 
-  private static func transaction(_ requests: [[Word]]) -> [Word] {
-    [Word("txn")] + requests.joined(separator: [Word(";")])
+  private static func transaction(_ requests: [[Word]]) -> Rewrite {
+    Rewrite(words: [Word("txn")] + requests.joined(separator: [Word(";")]), reason: "etch uses `txn` for several keys")
   }
 }

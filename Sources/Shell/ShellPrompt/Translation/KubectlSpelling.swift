@@ -57,10 +57,10 @@ enum KubectlSpelling {
     return resource.map { "/registry/\($0.directory)/" }
   }
 
-  static func translate(_ words: [Word]) -> [Word]? {
+  static func translate(_ words: [Word]) -> Rewrite? {
     guard let request = request(in: words), let resource = resources.first(where: { $0.names.contains(request.type) })
     else { return nil }
-    return translate(request, for: resource)
+    return Rewrite(words: translate(request, for: resource), reason: "etch reads the keys that Kubernetes stores")
   }
 
   /// The same for a type that the cluster defines. `get KEY END` is left alone, because it is valid as it is.

@@ -39,8 +39,7 @@ final class PastedCommandRunner: Sendable {
   }
 
   /// The session would run the pasted command, and the system the other client, which chooses its own cluster.
-  func refuseSecondClient(in statement: Statement) throws(ShellError) {
-    let layers = (try? session.line(statement).command.get().layers) ?? []
+  func refuseSecondClient(in layers: [CommandTable.Parsed]) throws(ShellError) {
     guard layers.flatMap(\.externalPrograms).contains(where: \.runsEtcdClient) else { return }
     throw ShellError(
       "the line was not run, because it runs etcdctl or etch more than once",

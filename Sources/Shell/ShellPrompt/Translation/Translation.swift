@@ -1,83 +1,58 @@
-import KeyCommands
+import ShellCore
 import ShellLanguage
 
-/// A line as it was typed, and the etch command that it stands for.
+/// A command as it was typed at the prompt, and what it stands for.
 struct Translation {
-  private let typed: Statement
-  private(set) var statement: Statement
-  /// The order that `ls -t` or `ls -S` asks for, which etch's own flags cannot express.
-  private(set) var order: ListingOrder?
-
-  /// - Parameter commandName: the name of the translated line's innermost command; nil if the line is invalid.
-  init(of typed: Statement, to translated: Statement, commandName: String?) {
-    self.typed = typed
-    statement = translated
-    guard commandName == "ls" else { return }
-    let letters = typed.flagNames.filter { $0.dropFirst().allSatisfy("lrRtSsaA1FGChp".contains) }.joined()
-    guard let letter = letters.last(where: "tS".contains) else { return }
-    // Next to a sorting flag, -r has its Unix meaning.
-    let isReversed = letters.contains("r")
-    order = ListingOrder(by: letter == "t" ? .revision : .size, isReversed: isReversed)
-    if isReversed, !letters.contains("R") {
-      statement = translated.replacingCommand(with: translated.commandWords.filter { $0.text != "-r" })
-    }
+  enum Meaning: Equatable {
+    case command
+    /// etch has no equivalent command.
+    case advice(String)
+    /// A question about the session's user and endpoints.
+    case identity
   }
 
-  /// True if the typed line leaves no doubt about what it changes, so the user need not approve the translation.
-  var isUnambiguous: Bool {
-    if order != nil { return true }
-    switch statement.name {
-    case "unwatch": return typed.operands.last?.hasPrefix("%") == true
-    // `rm -r` asks for confirmation itself.
-    case "rm": return typed.operands == statement.operands && statement.flagNames == ["-r"]
-    default: return false
-    }
+  let typed: Statement
+  /// Set if the command was written for a system shell.
+  let pasted: PastedCommand?
+  var meaning = Meaning.command
+  /// What to run. It may still be invalid, in which case its error is more helpful than "unknown command".
+  var line: Line
+  /// Why ``line`` differs from ``original``.
+  var reasons: [String] = []
+  /// True if the typed words leave no doubt about what they change, so the user need not approve the translation.
+  var isCertain = false
+
+  var statement: Statement { line.statement }
+  /// The typed command without a pasted program name and connection flags.
+  var original: Statement { pasted?.statement ?? typed }
+  var isChanged: Bool { meaning != .command || statement != original }
+  var isValid: Bool { meaning == .command && !line.isRejectedAtPrompt }
+  var layers: [CommandTable.Parsed] { (try? line.command.get().layers) ?? [] }
+  var needsApproval: Bool { isChanged && !isCertain && makesChanges }
+
+  /// True if the command may change the cluster, a file or the session's connection.
+  var makesChanges: Bool {
+    guard meaning == .command, let parsed = layers.first else { return false }
+    return parsed.allEffects.contains(.writesFiles) || layers.contains(where: Self.makesChanges)
   }
 
-  /// What was wrong with the typed line.
-  var reason: String {
-    if statement == typed.withoutTrailingSemicolon {
-      return "the trailing semicolon was removed; to keep it, put the argument in quotes"
+  private static func makesChanges(_ parsed: CommandTable.Parsed) -> Bool {
+    switch parsed.command.name {
+    case "lab status", "lab timeline": return false
+    case "connect", "login", "unwatch": return true
+    case "use": return !parsed.words.isEmpty
+    default:
+      let effects = parsed.effects
+      return parsed.command.place == .lab || effects.writes || !effects.isDisjoint(with: [.runsLines, .runsPrograms])
     }
-    if typed.name == "echo" { return "`put` writes a key; to write a file instead, use `!echo …`" }
-    if typed.name == "del", statement.name == "rm" {
-      return "`del` takes one exact key, and `rm` takes patterns and several keys"
-    }
-    if ["put", "set"].contains(typed.name), let reason = reasonForValue { return reason }
-    if typed.operands.contains(where: { $0.contains("{") && !statement.operands.contains($0) }) {
-      return "etch does not expand braces, so both names must be written out"
-    }
-    if typed.operands == statement.operands {
-      let foreign = typed.flagNames.filter { !statement.flagNames.contains($0) }
-      if !foreign.isEmpty { return "this command does not take \(foreign.joined(separator: " or ")) in etch" }
-    }
-    guard let (old, new) = zip(typed.operands, statement.operands).first(where: { $0 != $1 }) else {
-      return "`\(typed.name)` has a different syntax in etch"
-    }
-    if statement.name == "let", typed.name != "let" { return "etch sets variables with `let`" }
-    return "etch uses `\(new)` here instead of `\(old)`"
-  }
-
-  private var reasonForValue: String? {
-    let arguments = Array(typed.operands.dropFirst())
-    if arguments.count == 1 || arguments.dropFirst().first == "=" {
-      return "separate the key and the value with a space, not with ="
-    }
-    if statement.operands.contains(where: { $0.contains(" ") && !arguments.contains($0) }) {
-      return "a value that contains spaces needs quotes"
-    }
-    guard typed.flagNames.isEmpty else { return nil }
-    return "etch does not take options such as EX, NX or XX after the value"
   }
 }
 
-extension Statement {
-  fileprivate var name: String { words.first?.text.lowercased() ?? "" }
-
-  /// The command's words, including its name, that are not flags.
-  fileprivate var operands: [String] { commandWords.filter { !$0.looksLikeFlag }.map(\.text) }
-
-  var flagNames: [String] {
-    commandWords.prefix { $0.text != "--" }.filter(\.looksLikeFlag).map { String($0.text.prefix { $0 != "=" }) }
-  }
+/// The result of one rule for inexact input.
+struct Rewrite {
+  var words: [Word]
+  /// A system shell command to insert at the start of the pipeline.
+  var pipe: String?
+  var reason: String
+  var isCertain = false
 }

@@ -2,38 +2,72 @@ import ShellLanguage
 
 /// The Unix shell habits that a fixed pattern of words cannot describe.
 enum UnixSpelling {
-  static func translate(_ words: [Word]) -> [Word]? { jobCommand(words) ?? expandingBraces(words) }
+  static func translate(_ words: [Word]) -> Rewrite? {
+    jobCommand(words) ?? expandingBraces(words) ?? sortedListing(words) ?? forcedRemoval(words) ?? assignment(words)
+  }
 
-  /// Advice for a flag that etch lacks, and that cannot be ignored because it changes the result.
-  static func advice(for words: [Word]) -> String? {
-    for flag in Statement(words: words).flagNames {
-      switch (words[0].text, flag) {
-      case ("find", "-delete"):
-        return "use `rm` with a pattern for each depth, as in `rm /tmp/lock* /tmp/*/lock*`; it asks before it deletes"
-      case ("find", "-exec"): return "pass a pattern to the command, as in `get /app/*/port` or `rm /tmp/lock*`"
-      case ("tree", "-d"): return "use `du DIRECTORY` to see directories, or limit the depth with `tree -L DEPTH`"
-      case ("du", "-a"), ("du", "-ah"): return "use `ls -lRS DIRECTORY` to see the size of every key"
-      default: continue
-      }
-    }
-    return nil
+  /// In `ls -lh` and `du -h`, the h stands for "human-readable", although the parser would read it as --help.
+  static func asksForReadableSizes(_ words: [Word]) -> Bool {
+    guard let name = words.first?.text, name == "ls" || name == "du" else { return false }
+    let arguments = words.dropFirst().map(\.text).prefix { $0 != "--" }
+    if name == "ls", arguments == ["-h"] { return false }
+    return arguments.contains { $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.contains("h") }
   }
 
   /// `kill -9 %1 %2` and `fg %1`. Without a number, `%%` selects the job that the command would use by default.
-  private static func jobCommand(_ words: [Word]) -> [Word]? {
+  private static func jobCommand(_ words: [Word]) -> Rewrite? {
     let name = words[0].text
     guard ["kill", "stop", "unwatch", "fg"].contains(name) else { return nil }
     let jobs = words.dropFirst().map(\.text).drop { ["-2", "-9", "-15", "-INT", "-KILL", "-TERM"].contains($0) }
     guard !jobs.isEmpty, jobs.allSatisfy({ $0.hasPrefix("%") }) else { return nil }
     let numbers = jobs.filter { !["%", "%%", "%+"].contains($0) }.map { Word(String($0.dropFirst())) }
-    return [Word(name == "fg" ? "fg" : "unwatch")] + numbers
+    return Rewrite(
+      words: [Word(name == "fg" ? "fg" : "unwatch")] + numbers, reason: "etch names a job by its number",
+      isCertain: true)
   }
 
   /// `cp KEY{,.bak}` and `mv /app/{old,new}`
-  private static func expandingBraces(_ words: [Word]) -> [Word]? {
+  private static func expandingBraces(_ words: [Word]) -> Rewrite? {
     guard ["cp", "mv"].contains(words[0].text), let last = words.last, last.origin == .bare, !last.mayHaveVariables,
       let match = last.text.wholeMatch(of: /([^{}]*)\{([^{},]*),([^{},]*)\}([^{}]*)/)
     else { return nil }
-    return words.dropLast() + [match.2, match.3].map { Word("\(match.1)\($0)\(match.4)") }
+    return Rewrite(
+      words: words.dropLast() + [match.2, match.3].map { Word("\(match.1)\($0)\(match.4)") },
+      reason: "etch does not expand braces, so both names must be written out")
+  }
+
+  /// `ls -ltr` and `ll -S`. Next to a sorting flag, -r reverses the order.
+  private static func sortedListing(_ words: [Word]) -> Rewrite? {
+    guard ["ls", "ll", "la"].contains(words[0].text) else { return nil }
+    let flags = words.filter { $0.looksLikeFlag && $0.text.dropFirst().allSatisfy("lrRtSsaA1FGChp".contains) }
+    let letters = flags.map(\.text).joined()
+    guard let letter = letters.last(where: "tS".contains) else { return nil }
+    let orders = letter == "t" ? ["newest", "oldest"] : ["largest", "smallest"]
+    var command = ["ls", "--order", orders[letters.contains("r") ? 1 : 0]]
+    if words[0].text != "ls" || letters.contains(where: "ls".contains) { command.append("-l") }
+    if letters.contains("R") { command.append("-r") }
+    return Rewrite(
+      words: command.map { Word($0) } + words.dropFirst().filter { !flags.contains($0) },
+      reason: "etch sorts a listing with --order", isCertain: true)
+  }
+
+  /// `rm -rf` needs no approval, because `rm -r` asks for confirmation itself.
+  private static func forcedRemoval(_ words: [Word]) -> Rewrite? {
+    let flags = words.filter(\.looksLikeFlag)
+    let letters = Set(flags.flatMap { $0.text.lowercased().dropFirst() })
+    guard words[0].text == "rm", letters.contains("r"), letters.isSubset(of: "rfv") else { return nil }
+    return Rewrite(
+      words: [words[0], Word("-r")] + words.dropFirst().filter { !$0.looksLikeFlag },
+      reason: "this command does not take -f in etch", isCertain: true)
+  }
+
+  /// `NAME=VALUE`, as runbooks use it to define their endpoints.
+  private static func assignment(_ typed: [Word]) -> Rewrite? {
+    let words = Array(typed.drop { $0.text == "export" })
+    guard words.count == 1, words[0].verbatim == nil, !words[0].bytes.contains(UInt8(ascii: "`")),
+      let (name, value) = words[0].assignment
+    else { return nil }
+    return Rewrite(
+      words: ["let", name, "=", "echo"].map { Word($0) } + [value], reason: "etch sets variables with `let`")
   }
 }

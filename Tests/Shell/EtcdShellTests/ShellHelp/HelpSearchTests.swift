@@ -2,9 +2,10 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
-@testable import ShellHelp
 @testable import ShellCore
+@testable import ShellHelp
 @testable import ShellLanguage
+@testable import Vocabulary
 
 @Suite("help finds commands and pages by what they are for")
 struct HelpSearchTests {

@@ -2,8 +2,9 @@ import ShellLanguage
 import Testing
 
 @testable import EtcdShell
-@testable import ShellPrompt
 @testable import ShellCore
+@testable import ShellPrompt
+@testable import Vocabulary
 
 @Suite("Commands and flags from other tools")
 struct FamiliarSpellingTests {

@@ -1,57 +1,37 @@
 import ShellCore
 import ShellFlags
 import ShellLanguage
+import Vocabulary
 
-/// Flags from other tools, and their meaning in etch. `-n=` matches the flag with any value, and `-o=wide` with one value.
-struct FlagSpelling: Sendable {
-  enum Replacement {
-    /// The flag asks for etch's default behaviour, or affects only the layout of the output.
-    case ignored
-    case flags(String)
-    /// The flag's value is the command's first argument, as in `find -name PATTERN`.
-    case firstArgument
-  }
-
-  fileprivate let names: [String]
-  /// Empty for all commands.
-  fileprivate let commands: [String]
-  fileprivate let replacement: Replacement
-
-  init(_ names: String, of commands: String = "", _ replacement: Replacement) {
-    self.names = names.split(separator: " ").map(String.init)
-    self.commands = commands.split(separator: " ").map(String.init)
-    self.replacement = replacement
-  }
-
-  /// Translates the flags in a command's words. Unknown flags are kept, so that the parser reports them.
-  static func translate(_ words: [Word], _ table: CommandTable) -> [Word] {
-    guard case .argument(let command, _) = table.role(of: [], after: words[...], Settings()), command.readsFlags else {
-      return words
-    }
-    var translator = FlagTranslator(command, table, words)
-    return translator.translate()
-  }
-}
-
-private struct FlagTranslator {
+/// Translates the flags of other tools in a command's words. Unknown flags are kept, so that the parser reports them.
+struct FlagTranslator {
   private let command: Command
   private let reader: FlagReader
   private let spellings: [FlagSpelling]
   private var remaining: ArraySlice<Word>
   private var translated: [Word] = []
+  private var reasons: [String] = []
 
   /// Longer words are misspelled long flags or values, not combined shorthands.
   private static let combinedFlagLimit = 8
 
-  init(_ command: Command, _ table: CommandTable, _ words: [Word]) {
-    let flags = command.flags + table.commonFlags
+  static func translate(_ words: [Word], _ table: CommandTable) -> (words: [Word], reasons: [String]) {
+    guard case .argument(let command, _) = table.role(of: [], after: words[...], Settings()), command.readsFlags else {
+      return (words, [])
+    }
+    var translator = FlagTranslator(command, table, words)
+    return (translator.translate(), translator.reasons)
+  }
+
+  private init(_ command: Command, _ table: CommandTable, _ words: [Word]) {
+    let flags = command.flags + command.promptFlags + table.commonFlags
     self.command = command
     reader = FlagReader(flags: flags, commandName: nil)
-    spellings = FlagSpelling.all.filter { $0.commands.isEmpty || $0.commands.contains(command.name) }
+    spellings = FlagSpelling.all(of: command.name)
     remaining = words[...]
   }
 
-  mutating func translate() -> [Word] {
+  private mutating func translate() -> [Word] {
     while let word = remaining.popFirst() {
       if word.text == "--" { return translated + [word] + remaining }
       if !word.looksLikeFlag || !(takeFlag(word) || takeCount(word) || takeShorthands(word)) { translated.append(word) }
@@ -104,27 +84,30 @@ private struct FlagTranslator {
 
   private mutating func takeSpelling(_ name: String, _ inlineValue: Word?) -> Bool {
     for spelling in spellings {
-      if inlineValue == nil, spelling.names.contains(name) {
-        apply(spelling.replacement, values: [])
-        return true
-      }
+      if inlineValue == nil, spelling.names.contains(name) { return apply(spelling.replacement, for: name, values: []) }
       guard let value = inlineValue ?? remaining.first else { continue }
       let takesAnyValue = spelling.names.contains("\(name)=")
       guard takesAnyValue || spelling.names.contains("\(name)=\(value.text)") else { continue }
       if inlineValue == nil { remaining.removeFirst() }
-      apply(spelling.replacement, values: takesAnyValue ? [value] : [])
-      return true
+      return apply(spelling.replacement, for: name, values: takesAnyValue ? [value] : [])
     }
     return false
   }
 
-  private mutating func apply(_ replacement: FlagSpelling.Replacement, values: [Word]) {
+  /// - Returns: false if the flag has no translation.
+  private mutating func apply(_ replacement: FlagSpelling.Replacement, for name: String, values: [Word]) -> Bool {
+    func words(in text: String) -> [Word] { text.split(separator: " ").map { Word(String($0)) } }
     switch replacement {
-    case .ignored: break
-    case .flags(let text): translated += text.split(separator: " ").map { Word(String($0)) } + values
-    case .firstArgument:
-      let name = translated.firstIndex { $0.text.lowercased() == command.name }
-      translated.insert(contentsOf: values, at: name.map { $0 + 1 } ?? translated.count)
+    case .advice, .resembles: return false
+    case .ignored: reasons.append("this command does not take \(name) in etch")
+    case .flags(let text):
+      translated += words(in: text) + values
+      reasons.append("etch uses `\(text)` instead of `\(name)`")
+    case .firstArgument(let flags):
+      let position = translated.firstIndex { $0.text.lowercased() == command.name }
+      translated.insert(contentsOf: words(in: flags) + values, at: position.map { $0 + 1 } ?? translated.count)
+      reasons.append("etch takes the value of \(name) as the first argument")
     }
+    return true
   }
 }

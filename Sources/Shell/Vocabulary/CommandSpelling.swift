@@ -6,22 +6,27 @@ import ShellLanguage
 /// placeholder such as `<key>` matches one argument. The remaining words are appended to the translation. If the pattern
 /// has placeholders, only flags may remain: a second argument would turn `get KEY` into a range. A final `<end>` has the
 /// same effect.
-struct CommandSpelling: Sendable {
-  enum Result {
+package struct CommandSpelling: Sendable {
+  package enum Meaning: Sendable {
     case command(template: String, pipe: String?)
-    case other(FamiliarSpellings.Meaning)
+    /// etch has no equivalent command.
+    case advice(String)
+    /// A question about the session's user and endpoints.
+    case identity
   }
 
-  struct Match {
-    var arguments: [Substring: Word] = [:]
+  package struct Match {
+    var arguments: [Substring: Word]
     var remainder: [Word]
+    /// The pattern with the alternatives that were typed, and without the arguments: `setex KEY N VALUE`.
+    package let form: String
 
-    func words(for template: String) -> [Word] {
+    package func words(for template: String) -> [Word] {
       template.split(separator: " ").map { arguments[$0] ?? Word($0 == "''" ? "" : String($0)) } + remainder
     }
 
     /// The arguments are quoted, because the system shell runs the text.
-    func text(for pipe: String) -> String {
+    package func text(for pipe: String) -> String {
       pipe.split(separator: " ").map { part in
         guard let text = arguments[part]?.text else { return String(part) }
         return Int(text) == nil ? "'" + text.replacing("'", with: #"'\''"#) + "'" : text
@@ -34,27 +39,50 @@ struct CommandSpelling: Sendable {
 
   private let pattern: [[Substring]]
   private let acceptsMoreArguments: Bool
-  let result: Result
+  package let meaning: Meaning
 
   init(_ pattern: String, _ template: String, pipe: String? = nil) {
-    self.init(pattern, result: .command(template: template, pipe: pipe))
+    self.init(pattern, meaning: .command(template: template, pipe: pipe))
   }
 
-  init(_ pattern: String, advice: String) { self.init(pattern, result: .other(.advice(advice))) }
+  init(_ pattern: String, advice: String) { self.init(pattern, meaning: .advice(advice)) }
 
-  init(_ pattern: String, result: Result) {
+  init(_ pattern: String, meaning: Meaning) {
     self.pattern = pattern.split(separator: " ").filter { $0 != "<end>" }.map { $0.split(separator: "|") }
     acceptsMoreArguments = !pattern.contains("<")
-    self.result = result
+    self.meaning = meaning
   }
 
   /// The alternatives for the pattern's first word. Empty if the spelling only leads to advice.
-  var firstWords: [String] {
-    if case .other(.advice) = result { return [] }
+  package var firstWords: [String] {
+    if case .advice = meaning { return [] }
     return pattern[0].map(String.init)
   }
 
-  func match(_ words: [Word]) -> Match? {
+  /// The etch command with placeholders, such as `get KEY | head`; nil if there is none.
+  package var usage: String? {
+    guard case .command(let template, let pipe) = meaning else { return nil }
+    return Self.withPlaceholders(template + (pipe.map { " | \($0)" } ?? ""))
+  }
+
+  /// The spelling for words that etch has rejected. Scripts get as advice what the prompt would run.
+  package static func first(matching words: [Word]) -> CommandSpelling? {
+    // A bare path or address is more often a script or a program.
+    all.first { !$0.pattern[0][0].hasPrefix("<") && $0.match(words) != nil }
+  }
+
+  /// The advice for an error. It repeats no argument, since one may be a secret.
+  package var remedy: String? {
+    if case .advice(let advice) = meaning { return advice }
+    return usage.map { $0.contains(" ") ? "did you mean `\($0)`?" : "did you mean \($0)?" }
+  }
+
+  private static func withPlaceholders(_ text: String) -> String {
+    text.split(separator: " ").map { $0.hasPrefix("<") ? $0.dropFirst().dropLast().uppercased() : String($0) }
+      .joined(separator: " ")
+  }
+
+  package func match(_ words: [Word]) -> Match? {
     guard words.count >= pattern.count else { return nil }
     var arguments: [Substring: Word] = [:]
     for (names, word) in zip(pattern, words) {
@@ -70,7 +98,8 @@ struct CommandSpelling: Sendable {
     }
     let remainder = Array(words.dropFirst(pattern.count))
     if !acceptsMoreArguments, remainder.first?.looksLikeFlag == false { return nil }
-    return Match(arguments: arguments, remainder: remainder)
+    let form = zip(pattern, words).map { $0[0].hasPrefix("<") ? String($0[0]) : $1.shown }.joined(separator: " ")
+    return Match(arguments: arguments, remainder: remainder, form: Self.withPlaceholders(form))
   }
 
   /// git's `HEAD~2` is the revision -2.

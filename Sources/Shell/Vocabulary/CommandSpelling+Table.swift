@@ -1,14 +1,14 @@
 // Commands from Unix shells, git, kubectl, redis-cli, zkCli, consul, psql and etcdctl v2.
 extension CommandSpelling {
   /// The first spelling that produces a valid command is used, so specific patterns come before general ones.
-  static let all = Array(
+  package static let all = Array(
     [
       readingKeys, cluster, leasesAndAccess, session, listingKeys, history, writingKeys, withoutArguments,
       withoutEquivalent,
     ].joined())
 
   /// Words that are skipped before a command, as in `git log` and `consul kv get`.
-  static let ignoredPrefixes: Set = ["$", "sudo", "git", "consul", "kv", "redis-cli"]
+  package static let ignoredPrefixes: Set = ["$", "sudo", "git", "consul", "kv", "redis-cli"]
 
   private static let readingKeys: [Self] = [
     Self("cat|less|more|view|read|print|bat|open|fetch|value|dump|hgetall|json.get <key>", "get <key>"),
@@ -55,7 +55,7 @@ extension CommandSpelling {
   ]
 
   private static let cluster: [Self] = [
-    Self("info|stats|srvr|mntr|leader|master|quorum|uptime|df|free|cluster-info|sync", "status"),
+    Self("info|stats|srvr|mntr|leader|master|quorum|uptime|df|free|cluster-info", "status"),
     Self("info server|replication|memory|stats|clients|persistence|cpu|cluster|all", "status"),
     Self("info keyspace", "du --count-only"),
     Self("show|cluster|member|node|server status|info|leader", "status"),
@@ -85,7 +85,6 @@ extension CommandSpelling {
     Self("alarm clear|reset", "alarm disarm"),
     Self("list|show alarms", "alarm list"),
     Self("alarms", "alarm list"),
-    Self("compact", "compaction"),
     Self("defragment|vacuum|gc", "defrag"),
     Self("backup|save|bgsave", "snapshot save"),
     Self("snapshot create|take", "snapshot save"),
@@ -143,12 +142,12 @@ extension CommandSpelling {
   ]
 
   private static let session: [Self] = [
-    Self("whoami|id|who|hostname|\\conninfo", result: .other(.identity)),
-    Self("acl|auth whoami", result: .other(.identity)),
-    Self("config current-context", result: .other(.identity)),
+    Self("whoami|id|who|hostname|\\conninfo", meaning: .identity),
+    Self("acl|auth whoami", meaning: .identity),
+    Self("config current-context", meaning: .identity),
     Self("config|context get-contexts", "use"),
     Self("kubectl config get-contexts", "use"),
-    Self("kubectl config current-context", result: .other(.identity)),
+    Self("kubectl config current-context", meaning: .identity),
     Self("contexts|ctx|kubectx", "use"),
     Self("config use-context", "use"),
     Self("\\c|\\connect|open <endpoint>", "connect <endpoint>"),
@@ -186,7 +185,6 @@ extension CommandSpelling {
     Self("scan 0 count <n>", "keys"),
     Self("scan 0", "keys"),
     Self("scan|--scan", "keys"),
-    Self("randomkey <end>", "get --prefix '' --keys-only --limit 1"),
     Self("..|../|cd..|up", "cd .."),
     Self("...|../..", "cd ../.."),
     Self("chdir|pushd", "cd"),
@@ -278,16 +276,14 @@ extension CommandSpelling {
     Self("set +e", advice: "to continue a script after an error, use `:set keep-going on`"),
     Self("set -x|-v", advice: "to see the requests that a command would send, use `explain COMMAND`"),
     Self("set|put <key> <value> px <n>", advice: "a TTL is in whole seconds; use `put KEY VALUE --ttl SECONDS`"),
-    Self(
-      "grep -v|-w|-o|-x|-F|-A|-B|-C",
-      advice: "to use this flag, pipe the values to the system's grep: `get --prefix PREFIX | grep …`"),
+    Self("grep -w", advice: "to match whole words, put \\b before and after the pattern"),
     Self("client|clients", advice: "etcd does not list its clients; use `top` to see the load on each member"),
     Self("select", advice: "read keys with `get --prefix PREFIX`, or search their values with `grep PATTERN`"),
     Self("insert", advice: "write a key with `put KEY VALUE`"),
     Self("commit|exec|push", advice: "each write is committed immediately; use `txn` to combine several writes"),
     Self("restore|reset|checkout", advice: "use `undo`, `revert KEY REVISION` or `snapshot restore FILE`"),
     Self("redo", advice: "press Up to repeat the command, or use `revert KEY` to restore the value before the undo"),
-    Self("undo --list|-l|list|--show", advice: "use `undo --dry-run` to preview the next undo, or `history`"),
+    Self("undo list", advice: "use `undo --dry-run` to preview the next undo, or `history`"),
     Self("chmod|chown|setacl|grant", advice: "use `role grant-permission ROLE readwrite KEY`"),
     Self("getacl", advice: "use `role get ROLE`, or `can USER read KEY`"),
     Self("unlock", advice: "list the background locks with `watches`, and release one with `unwatch NUMBER`"),
@@ -298,6 +294,19 @@ extension CommandSpelling {
     Self(
       "kubectl|docker|podman|crictl|ssh",
       advice: "to run another program, put ! before it; to use another cluster, run `connect ENDPOINTS`"),
+    Self("listen", advice: "to let clients connect, start etch with `--listen PORT`"),
+    Self("drain", advice: "before you stop the leader, use `move-leader OTHER-MEMBER`; a follower needs no draining"),
+    Self(
+      "wal|dump-logs|etcd-dump-logs",
+      advice: "to see the changes in a WAL, use `etch --replay DATA-DIR log --prefix ''`; see `help replay`"),
+    Self(
+      "snapshot get|ls|keys|tree|find|grep|du|log|export|open|browse|read|cat|dump",
+      advice: "to read a snapshot, use `etch --from-snapshot FILE`, optionally followed by a command"),
+    Self("snapshot diff|compare", advice: "to compare keys with a snapshot, use `diff PREFIX --with FILE`"),
+    Self("snapshot verify|check|validate", advice: "to verify a snapshot, use `snapshot status FILE`"),
+    Self("context use|switch", advice: "type `use NAME` at the prompt, or start etch with `--context NAME`"),
+    Self(
+      "context save|add|create|new|set", advice: "add `context NAME`, followed by the connection flags, to ~/.etchrc"),
     Self("date|curl|bash|sh|systemctl|journalctl|etcd", advice: "to run another program, put ! before it"),
   ]
 

@@ -1,0 +1,37 @@
+import ShellLanguage
+import ShellTerminal
+
+/// Remedies for the ways in which people try to run a script, a program or a session command from the command line.
+package enum LaunchAdvice {
+  package static let programAfterScript = "to run a program after the script, put -- before the program"
+
+  /// For an unknown command among the program's arguments.
+  ///
+  /// - Parameter resemblesCommand: true if etch has a command to suggest instead.
+  static func remedy(forCommand word: Word, resemblesCommand: Bool) -> String? {
+    guard word.isArgument else { return nil }
+    if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
+    let meansProgram =
+      ["run", "exec", "make"].contains(word.text) || !resemblesCommand && ChildProcess.isInstalled(word.text)
+    return meansProgram ? "to run a program against a new node, use `etch -- PROGRAM`" : nil
+  }
+
+  /// For a command that needs a session, but was run as a single command.
+  static func remedy(forSessionCommand name: String) -> String {
+    switch name {
+    case "context", "use":
+      """
+      define contexts with `context` lines in ~/.etchrc, list them with `etch -c use`, and select one with \
+      `etch --context NAME`
+      """
+    case "undo": "use `revert KEY` to restore a key's previous value"
+    default: "to run several commands in one session, use `etch -c COMMAND -c COMMAND`"
+    }
+  }
+
+  /// For a line without a command in a file that was run as a script.
+  package static func remedy(forScriptNamed name: String) -> String? {
+    let isData = [".yaml", ".yml", ".json", ".ndjson", ".env", ".properties"].contains(where: name.hasSuffix)
+    return isData ? "to load the keys in a data file, use `etch -c 'import FILE'`" : nil
+  }
+}

@@ -1,0 +1,21 @@
+import ShellCore
+import ShellLanguage
+
+extension Translator {
+  /// True if a line has a secret as it was typed, or in any of the commands that the prompt makes of it.
+  func holdsSecret(_ line: String, in currentDirectory: [UInt8]) -> Bool {
+    let detector = SecretDetector(table: table)
+    var directory = currentDirectory
+    func isSecret(_ text: String) -> Bool {
+      detector.holdsSecret(text, settings: settings)
+        || detector.holdsSecretValue(text, settings: settings, in: directory)
+    }
+    if isSecret(line) { return true }
+    for command in ((try? Tokenizer.statements(in: line)) ?? []).flatMap(translate) {
+      if isSecret(command.typed.text) || isSecret(command.statement.text) { return true }
+      // In `cd /secrets && put db x`, the directory makes the value a secret.
+      if command.typed.words[0].text == "cd" { directory += command.typed.words.dropFirst().flatMap(\.bytes) }
+    }
+    return false
+  }
+}

@@ -1,0 +1,34 @@
+import ShellLanguage
+import Vocabulary
+
+/// Recognises familiar spellings in a line that is still being typed.
+extension Translator {
+  /// The names that a familiar command can begin with, sorted.
+  static let firstWords = Set(CommandSpelling.all.flatMap(\.firstWords))
+    .union(CommandSpelling.ignoredPrefixes).union(["etch", "etcdctl", "etcdutl"])
+    .filter { $0.first?.isLetter == true }.sorted()
+
+  /// True if the words translate to a valid command, or would with one more argument.
+  func accepts(unfinished words: [Word]) -> Bool {
+    // A number is also a valid key, name or ID.
+    [words, words + [Word("1")]].contains { translate(command: Statement(words: $0)).isValid }
+  }
+
+  /// Translates the complete words before the cursor, so that the next word can be completed: `ll` becomes `ls -l`,
+  /// and `sudo etcdctl get` becomes `get`. Other words are returned unchanged.
+  func wordsForCompletion(_ line: [Word]) -> [Word] {
+    // After a pipe or redirection, separators are for the system shell.
+    let hasTail = line.contains { $0.sign != nil }
+    let typed = hasTail ? line : CommandList(Statement(words: line), table, settings).last.words
+    let words = PastedCommand(Statement(words: typed), table, settings)?.statement.words ?? typed
+    guard case .unknown = table.role(of: [], after: words[...], settings) else { return words }
+    let next = Word("next", line: 0)
+    let statement = Statement(words: words + [next])
+    for candidate in candidates(for: Translation(typed: statement, pasted: nil, line: parse(statement)))
+    where candidate.meaning == .command {
+      let translated = candidate.statement.words
+      if let index = translated.firstIndex(of: next) { return Array(translated[..<index]) }
+    }
+    return words
+  }
+}

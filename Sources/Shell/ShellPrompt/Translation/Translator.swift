@@ -1,0 +1,128 @@
+import ShellCore
+import ShellLanguage
+import Vocabulary
+
+/// Finds the etch commands that a line at the prompt stands for: lists, pasted etcdctl lines, and commands and flags that
+/// people know from other tools, such as `cat KEY` and `ls -laR`.
+///
+/// A command is changed only if etch would otherwise reject or misread it. The translation is a pure function of the
+/// words, so running a line, completing it, highlighting it and keeping its secrets out of the history all agree.
+struct Translator: Sendable {
+  let table: CommandTable
+  var settings = Settings()
+  var variables = Variables()
+
+  /// Commands don't begin later in a line than this, and the limit keeps each keystroke fast.
+  private static let leadingWordLimit = 8
+
+  /// The commands of a line, in order.
+  func translate(_ line: Statement) -> [Translation] {
+    let commands = CommandList(line, table, settings).commands.flatMap { ExtraArguments.commandPerName($0, settings) }
+    guard commands.count > 1 else { return [translate(command: line)] }
+    let list = commands.map(translate(command:))
+    guard let mistake = list.first(where: { !understands($0) }) else { return list }
+    // The separator may be text, as in `put /motd closed; back soon`.
+    let whole = translate(command: line)
+    return whole.isValid || whole.isChanged || !mistake.layers.isEmpty ? [whole] : list
+  }
+
+  /// True if the prompt can run or correct the command. A variable may be set by the time that the command runs.
+  func understands(_ translation: Translation) -> Bool {
+    let words = translation.statement.words
+    return translation.isValid || translation.meaning == .identity
+      || words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
+  }
+
+  func translate(command typed: Statement) -> Translation {
+    let pasted = PastedCommand(typed, table, settings)
+    let original = pasted?.statement ?? typed
+    var translation = Translation(typed: typed, pasted: pasted, line: parse(original))
+    if let separated = original.separatingOperators {
+      translation.line = parse(separated)
+      translation.reasons.append("an operator needs spaces around it")
+    }
+    let statement = translation.statement.withoutTrailingSemicolon
+    if let misread = MisreadCommand.correction(of: statement) {
+      translation.meaning = misread.meaning
+      translation.line = parse(misread.statement)
+      translation.reasons.append(misread.reason)
+      return translation
+    }
+    if isExact(translation) { return translation }
+    if statement != translation.statement {
+      translation.line = parse(statement)
+      translation.reasons.append("the trailing semicolon was removed; to keep it, put the argument in quotes")
+      if isExact(translation) { return translation }
+    }
+    let candidates = candidates(for: translation)
+    if let best = candidates.first(where: { $0.meaning != .command || isExact($0) }) { return best }
+    // The error of one of etch's own commands should be about that command.
+    let isOwn = statement.words.first.flatMap { table[table.fullFirst($0.text)] }?.readsFlags == true
+    return (isOwn ? candidates.last : candidates.first { $0.statement != statement }) ?? translation
+  }
+
+  func parse(_ statement: Statement) -> Line { Line(statement, table, settings, variables) }
+
+  private func isExact(_ translation: Translation) -> Bool {
+    translation.isValid && !UnixSpelling.asksForReadableSizes(translation.statement.commandWords)
+  }
+
+  /// The possible meanings of the innermost command, best first.
+  func candidates(for typed: Translation) -> [Translation] {
+    let words = typed.statement.commandWords
+    let start = words.indices.prefix(Self.leadingWordLimit).last { index in
+      guard case .command = table.role(of: [], after: words[..<index], settings, entersDefinitions: false) else {
+        return false
+      }
+      return true
+    }
+    guard let start else { return [] }
+    var command = Array(words[start...])
+    var found: [Translation] = []
+    func add(_ rewrite: Rewrite?) {
+      guard let rewrite else { return }
+      let flags = FlagTranslator.translate(rewrite.words, table)
+      var candidate = typed
+      candidate.line = parse(
+        typed.statement.replacingCommand(with: words[..<start] + flags.words, pipedTo: rewrite.pipe))
+      if rewrite.words != command || flags.reasons.isEmpty { candidate.reasons.append(rewrite.reason) }
+      candidate.reasons += flags.reasons
+      candidate.isCertain = rewrite.isCertain
+      found.append(candidate)
+    }
+    func add(meaning: Translation.Meaning) {
+      found.append(typed)
+      found[found.count - 1].meaning = meaning
+    }
+    for _ in 0..<Self.leadingWordLimit {
+      guard let first = command.first, settings.aliases[first.text] == nil else { break }
+      add(KubectlSpelling.translate(command))
+      if let rewrite = UnixSpelling.translate(command) {
+        // No other spelling may read a job's number as the name of a node.
+        add(rewrite)
+        break
+      }
+      for spelling in CommandSpelling.all {
+        guard let match = spelling.match(command) else { continue }
+        switch spelling.meaning {
+        case .command(let template, let pipe):
+          let reason = "etch uses `\(spelling.usage ?? template)` instead of `\(match.form)`"
+          add(Rewrite(words: match.words(for: template), pipe: pipe.map(match.text), reason: reason))
+        case .advice(let advice): add(meaning: .advice(advice))
+        case .identity: add(meaning: .identity)
+        }
+      }
+      add(ExtraArguments.translate(command))
+      if table.beginsCommand(first.text) {
+        add(Rewrite(words: command, reason: "etch spells this command differently"))
+      }
+      guard CommandSpelling.ignoredPrefixes.contains(first.text) else { break }
+      command.removeFirst()
+    }
+    return found
+  }
+}
+
+extension Session {
+  var translator: Translator { Translator(table: table, settings: settings, variables: variables) }
+}

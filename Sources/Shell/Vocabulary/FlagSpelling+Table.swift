@@ -1,0 +1,94 @@
+extension FlagSpelling {
+  /// The first match is used, so the flags of particular commands come first.
+  static let all = withoutEquivalent + withEquivalent
+
+  /// `rm -f` is not translated to --yes, because people type it out of habit and should still be asked to confirm.
+  private static let withEquivalent: [Self] = [
+    Self("-o=wide -s", of: "ls", .flags("-l")),
+    Self("-a -A -1 -F -G -C -h -p --all --sort --keys-only --quorum", of: "ls", .ignored),
+    Self("-a -C -F -f -h", of: "tree", .ignored),
+    Self("--level= --max-depth=", of: "tree", .flags("-L")),
+    Self("-s -h -k -m -b -d=0 -d=1 --max-depth=0 --max-depth=1 --summarize --human-readable", of: "du", .ignored),
+    Self("-name= --name=", of: "find", .firstArgument()),
+    Self("-iname=", of: "find", .firstArgument(adding: "-i")),
+    Self("-type=f -print", of: "find", .ignored),
+    Self("-n -H -E -I -a -s --line-number", of: "grep", .ignored),
+    Self("-e= --regexp=", of: "grep", .firstArgument()),
+    Self("--files-with-matches", of: "grep", .flags("-l")),
+    Self("-o=wide", of: "get", .flags("-w table")),
+    Self("-o=name -k --keys --key-only", of: "get", .flags("--keys-only")),
+    Self("-v --value --values --value-only --values-only --raw", of: "get", .flags("--print-value-only")),
+    Self("--count", of: "get", .flags("--count-only -w fields")),
+    Self("--detailed --verbose -o=extended", of: "get", .flags("-w fields")),
+    Self("-q --quorum --sort --pretty", of: "get", .ignored),
+    Self("-a -A --all", of: "get", .flags("--prefix")),
+    Self("-p", of: "get, watch", .flags("--prefix")),
+    Self("-n= --max-count= --tail= --top=", of: "get, log, bigkeys, hotkeys", .flags("--limit")),
+    Self("-p --patch --oneline --graph --stat --all", of: "log", .ignored),
+    Self("-u", of: "diff", .ignored),
+    Self("-q --name-only --stat", of: "diff", .flags("--keys-only")),
+    Self("-f --follow --forever", of: "watch", .ignored),
+    Self("-n -i --no-clobber --interactive", of: "cp, mv", .flags("--if-rev 0")),
+    Self("-f -i -v --force", of: "rm, del, cp, mv", .ignored),
+    Self("-a", of: "cp", .flags("-r")),
+    Self("--expire= --ex=", of: "put, set", .flags("--ttl")),
+    Self("-p --parents", of: "mkdir", .ignored),
+    Self("-a -h -l -s -v --all --short --verbose --cluster --client", of: "status, version, watches", .ignored),
+    Self("-v --verbose --cluster", of: "health", .ignored),
+    Self(
+      "-o=wide --output=wide -w=wide -o=extended --no-pager --color --color=auto --color=always --no-headers", .ignored),
+    Self("-o= --output= --format=", .flags("-w")),
+    Self("--json", .flags("-w json")),
+    Self("--yaml", .flags("-w yaml")),
+    Self("--table", .flags("-w table")),
+    Self("-R --recurse", .flags("-r")),
+    // --rev is a starting point in some commands, and the time of the read in the others.
+    Self("--since=", of: "log, diff, watch, await", .flags("--rev")),
+    Self("--at=", of: "get, ls, tree, find, keys, grep, du, browse, export, cp, bigkeys, hotkeys", .flags("--rev")),
+    Self("--revision=", .flags("--rev")),
+    Self("--dry-run=client --dry-run=server", .flags("--dry-run")),
+    Self("-f --force", .resembles("--yes")),
+    Self("-n", .resembles("--limit")),
+    Self("-p", .resembles("--prefix")),
+  ]
+
+  private static let withoutEquivalent: [Self] = [
+    Self(
+      "-v -o -x -F -A -B -C", of: "grep",
+      .advice("to use this flag, pipe the values to the system's grep: `get --prefix PREFIX | grep …`")),
+    Self(
+      "-delete", of: "find",
+      .advice("use `rm` with a pattern for each depth, as in `rm /tmp/lock* /tmp/*/lock*`; it asks before it deletes")),
+    Self("-exec", of: "find", .advice("pass a pattern to the command, as in `get /app/*/port` or `rm /tmp/lock*`")),
+    Self("-path", of: "find", .advice("use `keys PATTERN`, in which * also matches slashes")),
+    Self("-d", of: "tree", .advice("use `du DIRECTORY` to see directories, or limit the depth with `tree -L DEPTH`")),
+    Self("-a -ah", of: "du", .advice("use `ls -lr DIRECTORY` to see the size of every key")),
+    Self(
+      "--depth", of: "du", .advice("at the prompt, use a pattern with a * for each level, as in `du /registry/*/*`")),
+    Self("--since", of: "hotkeys", .advice("use `--revisions N` to count the changes in the last N revisions")),
+    Self("--list -l --show", of: "undo", .advice("use `undo --dry-run` to preview the next undo, or `history`")),
+    Self(
+      "--keep --retain --retention --rotate", of: "snapshot save",
+      .advice("to keep only recent backups, see the backup script in `help recipes`")),
+    Self(
+      "--rev --revision --to-revision --at --until --replay", of: "snapshot restore",
+      .advice(
+        """
+        to restore to a revision, first save a snapshot of it with `etch --from-snapshot FILE --replay DATA-DIR --until \
+        REVISION snapshot save NEW-FILE`; see `help replay`
+        """)),
+    Self(
+      "--port", of: program,
+      .advice("use `--listen PORT` to accept clients, or `--endpoints HOST:PORT` to connect to a cluster")),
+    Self(
+      "--seed --init --script --fixture", of: program,
+      .advice("use `-f FILE` for a script, or `-c 'import FILE'` for a data file")),
+    Self("--snapshot --restore", of: program, .resembles("--from-snapshot")),
+    Self(
+      "-J --jump --proxy-jump --bastion", of: program,
+      .advice("for --ssh through a jump host, set ProxyJump in ~/.ssh/config")),
+    Self(
+      "--verbose --trace --monitor", of: program,
+      .advice("use --echo to print each script line, or `-c 'monitor &'` to print each client request")),
+  ]
+}
