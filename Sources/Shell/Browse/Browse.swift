@@ -7,7 +7,7 @@ import ShellTerminal
 extension Command {
   package static let browse = Command(
     "browse", group: .navigation, summary: "Browses keys in a live, full-screen view",
-    parameters: [Parameter("directory", .directory, optional: true)],
+    parameters: [Parameter("directory", .directory, .readsOne, optional: true)],
     details: """
       Lists directories with their key counts and sizes, and shows the selected value beside the list. You can filter,
       sort, edit, delete, copy and restore keys, and view their history and leases. Press ? for the keyboard shortcuts

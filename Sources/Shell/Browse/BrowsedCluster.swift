@@ -122,7 +122,7 @@ actor BrowsedCluster {
       func trim() {
         entries = Array(order.sorted(entries) { ($0.name, $0.valueBytes, $0.count) }.prefix(Self.rankedMax))
       }
-      var scan = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision) {}
+      var scan = FilteredScan(KeyRange(prefix: prefix), on: etcd, at: revision) {}
       try await scan.measure(below: prefix) { entry in
         entries.append(entry)
         count += 1

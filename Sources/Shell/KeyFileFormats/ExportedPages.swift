@@ -12,7 +12,7 @@ package struct ExportedPages {
   private let warn: WarningHandler
   /// The warning for an export of no keys, whose prefix may be mistyped.
   private let noKeysWarning: String?
-  private var pages: KeyScan
+  private var pages: FilteredScan
   /// The leases that have been written already.
   private var leases: Set<Int64> = []
   private var isEmpty = true
@@ -22,18 +22,20 @@ package struct ExportedPages {
   private var recordLikeMembers: [Document.Member] = []
 
   package init(
-    of prefix: Data, on etcd: any Etcd, at revision: Int64, as form: ExportForm, expectsKeys: Bool,
+    of prefix: Data, _ filter: KeyFilter = KeyFilter(), on etcd: any Etcd, at revision: Int64, as form: ExportForm,
+    expectsKeys: Bool,
     warn: @escaping WarningHandler
   ) {
     self.etcd = etcd
     self.form = form
     self.warn = warn
-    noKeysWarning = expectsKeys ? "no key begins with \(Quoting.quoted(prefix))" : nil
-    pages = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision)
+    let warning = filter.isEmpty ? "no key begins with \(Quoting.quoted(prefix))" : "no keys are selected"
+    noKeysWarning = expectsKeys ? warning : nil
+    pages = FilteredScan(KeyRange(prefix: prefix), filter, on: etcd, at: revision)
   }
 
-  /// The number of keys; known after the first page, like the revision.
-  package var total: Int { pages.count }
+  /// The number of keys, if it is known after the first page, as the revision is.
+  package var total: Int? { pages.total }
   package var revision: Int64 { pages.revision }
 
   private var format: ExportFormat { form.format }
@@ -63,7 +65,7 @@ package struct ExportedPages {
   private mutating func nextKeys() async throws -> [KeyValue]? {
     guard let page = try await pages.next(valueBytes: KeyScan.printedBytes) else {
       isAtEnd = true
-      if total == 0, let noKeysWarning { try warn(noKeysWarning) }
+      if pages.count == 0, let noKeysWarning { try warn(noKeysWarning) }
       return nil
     }
     if format != .ndjson, !hasWarnedOfLeases, let leased = page.first(where: { $0.lease != 0 }) {
@@ -81,18 +83,20 @@ package struct ExportedPages {
   ///
   /// - Parameter marksTruncation: after a failure, adds an unparsable line, so that a partial export cannot look
   ///   complete.
-  package mutating func stream(marksTruncation: Bool, to write: (_ lines: [UInt8], _ total: Int) async throws -> Void)
+  package mutating func stream(
+    marksTruncation: Bool, to write: (_ lines: [UInt8], _ countSoFar: Int) async throws -> Void
+  )
     async throws
   {
     var hasWritten = false
     do {
       while let page = try await next() {
-        try await write(page.lines, total)
+        try await write(page.lines, pages.count)
         hasWritten = true
       }
     } catch {
       if marksTruncation, hasWritten {
-        try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8), total)
+        try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8), pages.count)
       }
       throw error
     }

@@ -15,6 +15,8 @@ package struct Flag: Sendable {
   package let refusal: (@Sendable (_ typed: String) -> String)?
 
   package var role: Role?
+  /// True if the command takes its keys exactly as they were typed when the flag is given.
+  package var makesKeysLiteral = false
   /// The effects that the flag adds to its command's.
   package var effects: Effects = []
   /// Overrides the ``placeholder`` that the flag's name and kind suggest.
@@ -123,6 +125,8 @@ package final class TypedFlag<Value: Sendable>: CommandFlag {
   fileprivate func with(_ role: Flag.Role) -> TypedFlag { changed { $0.role = role } }
 
   package func adding(_ effects: Effects) -> TypedFlag { changed { $0.effects.formUnion(effects) } }
+
+  package var withLiteralKeys: TypedFlag { changed { $0.makesKeysLiteral = true } }
 
   package func withPlaceholder(_ name: String) -> TypedFlag { changed { $0.valueName = name } }
 

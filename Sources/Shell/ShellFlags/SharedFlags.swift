@@ -6,10 +6,13 @@ package enum DryRun {
   package static func described(_ summary: String) -> TypedFlag<Bool> { Flag.bool("dry-run", summary) }
 }
 
-/// The two ways to name many keys. A command's body gets `-r X` as `--prefix X/`, unless it has a `-r` of its own.
+/// The ways to select many keys. A command's body gets `-r X` as `--prefix X/`, unless it has a `-r` of its own.
 package enum Scope {
   package static let prefix = Flag.scope("prefix", "apply to all keys that start with the specified prefix")
   package static let directory = Flag.scope("recursive", short: "r", "apply to all keys under the specified directory")
+  package static let exclusions = Flag.bytes(
+    "exclude", "leave out the keys and directories that match this pattern, as in `find`; may be repeated"
+  ).withPlaceholder("PATTERN")
 }
 
 /// `--rev`. A command's body gets every spelling of a revision as a number.

@@ -5,13 +5,13 @@ extension Etcd {
   ///
   /// - Returns: the event's revision, or 0 if there is none; and whether the search had to skip compacted revisions.
   package func lastChange(
-    in range: KeyRange, from first: Int64, through last: Int64
+    in range: KeyRange, _ filter: KeyFilter, from first: Int64, through last: Int64
   ) async throws -> (revision: Int64, isPartial: Bool) {
     var start = first
     var found = Int64(0)
     while start <= last {
       let end = try await Replay(range: range, etcd: self, known: 0, last: last).run(from: start) {
-        found = $0.revision
+        if filter.contains($0.kv.key) { found = $0.revision }
       }
       guard case .compacted(let revision) = end else { break }
       start = max(revision, start + 1)

@@ -11,7 +11,7 @@ import EtcdAPI
 package struct KeyChanges {
   /// One of the two revisions.
   private struct Side {
-    var pages: KeyScan
+    var pages: FilteredScan
     var page: ArraySlice<KeyValue> = []
 
     mutating func first() async throws(EtcdError) -> KeyValue? {
@@ -30,10 +30,12 @@ package struct KeyChanges {
 
   /// - Parameters:
   ///   - oldRevision: 0 for the newest; the same goes for `newRevision`.
-  package init(_ range: KeyRange, on etcd: any Etcd, from oldRevision: Int64, to newRevision: Int64) {
+  package init(
+    _ range: KeyRange, _ filter: KeyFilter, on etcd: any Etcd, from oldRevision: Int64, to newRevision: Int64
+  ) {
     self.etcd = etcd
-    old = Side(pages: KeyScan(range, on: etcd, at: oldRevision, keysOnly: true))
-    new = Side(pages: KeyScan(range, on: etcd, at: newRevision, keysOnly: true))
+    old = Side(pages: FilteredScan(range, filter, on: etcd, at: oldRevision, keysOnly: true))
+    new = Side(pages: FilteredScan(range, filter, on: etcd, at: newRevision, keysOnly: true))
   }
 
   /// The revisions that are compared; known after the first call of ``next()``.

@@ -104,6 +104,13 @@ package struct KeyPattern: Sendable {
     return slashes >= segments - 1 && matchesWhole(key[start...])
   }
 
+  /// The outermost directory of a key that matches, with its slash, or else the key if it matches.
+  package func match(in key: Data) -> Data? {
+    let end = key.indices.first { key[$0] == DirectoryPath.separator && (matches(key[..<$0]) || matches(key[...$0])) }
+    if let end { return Data(key[...end]) }
+    return matches(key) ? key : nil
+  }
+
   /// Matches each `*` with as little as possible, and extends it when the rest doesn't match.
   private func matchesWhole(_ key: Data) -> Bool {
     var position = key.startIndex

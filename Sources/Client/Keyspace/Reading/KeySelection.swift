@@ -75,9 +75,6 @@ package struct KeySelection: Sendable {
         && (key.count == name.count || name.last == DirectoryPath.separator
           || key[key.startIndex + name.count] == DirectoryPath.separator)
     }
-    return pattern.matches(key)
-      || key.indices.contains { end in
-        key[end] == DirectoryPath.separator && (pattern.matches(key[..<end]) || pattern.matches(key[...end]))
-      }
+    return pattern.match(in: key) != nil
   }
 }

@@ -21,7 +21,7 @@ extension Command {
     examples: ["put /app/port 8080", "bigkeys --limit 3"], effects: .readsKeys, output: .records
   ) { invocation in
     let limit = Int(clamping: try invocation.count(listedKeys))
-    let range = KeyRange(prefix: Data(invocation.words.first?.bytes ?? invocation.viewpoint.directory))
+    let range = KeyRange(prefix: invocation.prefix(at: 0))
     var pages = invocation.scan(range)
     var largest: [(size: Int, kv: KeyValue)] = []
     var count = 0
@@ -35,7 +35,7 @@ extension Command {
       size += page.reduce(0) { $0 + $1.key.count + $1.value.count }
       largest = Array((largest + sizes).sorted { $0.size > $1.size }.prefix(limit))
       for index in largest.indices { largest[index].kv.value = Data() }
-      if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.count) }
+      if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.total) }
       bar?.advance(by: page.count)
     }
     bar?.end()

@@ -29,11 +29,12 @@ extension Command {
     let limit = Int(clamping: try invocation.count(listedKeys))
     let depth = try invocation.count(revisionCount)
     let history = try await RecentChanges.read(depth, upTo: invocation.viewpoint.revision, from: invocation.etcd)
-    let prefix = invocation.words.first?.bytes ?? invocation.viewpoint.directory
+    let prefix = invocation.prefix(at: 0)
+    let filter = invocation.filter
     let levels = try invocation.count(levels)
     var sums: [Data: (count: Int, size: Int)] = [:]
-    for (key, change) in history.changes where key.starts(with: prefix) {
-      let name = levels == 0 ? Data(key) : DirectoryPath.entry(of: Data(key), below: Data(prefix), depth: levels)
+    for (key, change) in history.changes where key.starts(with: prefix) && filter.contains(Data(key)) {
+      let name = levels == 0 ? Data(key) : DirectoryPath.entry(of: Data(key), below: prefix, depth: levels)
       sums[name, default: (0, 0)].count += change.count
       sums[name]!.size += change.size
     }

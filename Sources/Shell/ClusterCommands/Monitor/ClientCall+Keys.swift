@@ -7,8 +7,10 @@ import ShellOutput
 extension ClientCall.Keys {
   private var range: KeyRange { KeyRange(key: key, end: rangeEnd) }
 
-  /// True if the range includes any key with this prefix.
-  func overlaps(prefix: Data) -> Bool { key.starts(with: prefix) || range.contains(prefix) }
+  /// True if the range includes any key with this prefix. A filter can only rule out a single key.
+  func overlaps(prefix: Data, _ filter: KeyFilter) -> Bool {
+    (key.starts(with: prefix) || range.contains(prefix)) && (!range.isSingleKey || filter.contains(key))
+  }
 
   /// `/app/port`, `/app/*` for a prefix, `/a../c` for a range, and `/a..` for a range without an end.
   var text: String {

@@ -27,7 +27,8 @@ extension Command {
     examples: ["monitor /app/ &", "monitor --clients"], effects: .keepsRunning,
     except: { .keepsRunning.when($0.flags[listsClients]) }, output: .records, runsInBackground: true
   ) { invocation in
-    let prefix = Data(invocation.words.first?.bytes ?? [])
+    let prefix = invocation.words.isEmpty ? Data() : invocation.prefix(at: 0)
+    let filter = invocation.filter
     if invocation[listsClients] {
       if invocation.isBackground {
         throw ShellError.badArguments("monitor --clients cannot run in the background", remedy: "remove the trailing &")
@@ -39,7 +40,8 @@ extension Command {
     // Subscribes before the next line of a script can start a client.
     let queue = CallQueue(capacity: printer.queueCapacity)
     let subscription = monitor.subscribe { call in
-      if prefix.isEmpty || call.keys.contains(where: { $0.overlaps(prefix: prefix) }) { queue.add(call) }
+      let isUnrestricted = prefix.isEmpty && (filter.isEmpty || call.keys.isEmpty)
+      if isUnrestricted || call.keys.contains(where: { $0.overlaps(prefix: prefix, filter) }) { queue.add(call) }
     }
     let follow: @Sendable () async -> Void = {
       await printer.follow(queue)
@@ -78,7 +80,7 @@ extension Invocation {
     var fields = Records(["client", "node", "connected seconds", "watches"])
     var table = Records(["client", "node", "connected", "watches"])
     for connection in connections {
-      let watches = connection.watches.filter { $0.overlaps(prefix: prefix) }
+      let watches = connection.watches.filter { $0.overlaps(prefix: prefix, filter) }
       if watches.isEmpty, !prefix.isEmpty { continue }
       let seconds = connection.age.components.seconds
       let names: [Records.Field] = [.text(connection.client), .text(connection.node)]

@@ -25,7 +25,8 @@ struct Differences {
 
   /// Without this, a mistyped prefix would look like one without changes.
   func warnOfEmptyPrefix(_ prefix: Data) {
-    invocation.console.writeErrorLine("no key begins with \(Quoting.quoted(prefix)) at either revision")
+    let relation = invocation.filter.isEmpty ? "begins with" : "is selected by"
+    invocation.console.writeErrorLine("no key \(relation) \(Quoting.quoted(prefix)) at either revision")
   }
 
   func showKey(of change: KeyChange) { showKey(of: change, after: change.kind.sign) }

@@ -9,7 +9,7 @@ import ShellOutput
 
 extension Command {
   package static let edit = Command(
-    "edit", group: .keys, summary: "Edits a value in your editor", parameters: [Parameter("key", .key)],
+    "edit", group: .keys, summary: "Edits a value in your editor", parameters: [Parameter("key", .key, .creates)],
     flags: [DryRun.described("show your changes without writing them")],
     details: """
       Opens the value in $VISUAL, $EDITOR or vi. When you save and quit, etch writes the new value and shows the
@@ -50,9 +50,6 @@ private struct Editing {
     self.invocation = invocation
     key = invocation.words[0].data
     (old, revision) = try await invocation.etcd.pair(key)
-    if old == nil, invocation.asks, (try? await invocation.etcd.isDirectoryEmpty(key)) == false {
-      try await invocation.confirm("\(Quoting.quoted(key)) is a directory; create a key with the same name?")
-    }
     value = try invocation.edited(old)
     file = try EditedFile(value.text, of: key.ending(in: value.suffix))
   }

@@ -13,7 +13,7 @@ extension Command {
 
   package static let cp = Command(
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
-    flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, Scope.exclusions, replacedRevision) + Plan.flags,
     details: """
       Copies the value to new_key, overwriting any existing value. If new_key ends with a slash, the key is copied
       into that directory. The copy is not attached to a lease.
@@ -26,7 +26,7 @@ extension Command {
 
   package static let mv = Command(
     "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: places,
-    flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, Scope.exclusions, replacedRevision) + Plan.flags,
     details: """
       Renames the key to new_key, overwriting any existing value. If new_key ends with a slash, the key is moved into
       that directory. Each key moves atomically and keeps its lease, but moving many keys can take several
@@ -75,8 +75,9 @@ private struct Transfer {
     let hasTargets = invocation.printsFields && !plan.isPreviewed ? try? await hasKeys(in: destinations) : false
     let changes = ChangeSet { take in
       // Each key is guarded, so a later revision will do after a compaction.
-      var scan = KeyScan(
-        isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), on: invocation.etcd, at: past == 0 ? revision : past
+      var scan = FilteredScan(
+        isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), invocation.filter, on: invocation.etcd,
+        at: past == 0 ? revision : past
       ) {}
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }

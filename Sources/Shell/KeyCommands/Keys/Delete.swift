@@ -9,7 +9,7 @@ import ShellOutput
 extension Command {
   package static let del = Command(
     "del", group: .keys, summary: "Deletes a key, or a range of keys",
-    parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
+    parameters: [Parameter("key", .key, .changes), Parameter("range_end", .key, optional: true)],
     flags: DeleteFlags.all,
     details: """
       Deletes one key, or with --prefix all keys that begin with a prefix. At a terminal, del says what was deleted;
@@ -37,7 +37,8 @@ extension Command {
       try invocation.warn(
         "deleting every key from \(first) up to, but not including, \(last); pass --range to suppress this warning")
     }
-    guard let response = try await plan.carryOut(request) else { return }
+    let deletion = try await invocation.filter.isEmpty ? plan.carryOut(request) : Removal(plan).run(request)
+    guard let response = deletion else { return }
     guard invocation.audience == .person else { return try await invocation.show(.deleteRange(response)) }
     try await invocation.show(.deleteRange(response)) {
       let isOneKey = range.isSingleKey && response.deleted == 1
@@ -60,7 +61,8 @@ extension Command {
 
   private static func plainDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try invocation.deleteRequest()
-    return request.rangeEnd.isEmpty && invocation.audience != .person ? .with { $0.requestDeleteRange = request } : nil
+    guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, invocation.audience != .person else { return nil }
+    return .with { $0.requestDeleteRange = request }
   }
 }
 

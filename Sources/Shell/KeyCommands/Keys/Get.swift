@@ -18,7 +18,7 @@ extension Command {
 
   package static let get = Command(
     "get", group: .keys, summary: "Reads a key, or a range of keys",
-    parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
+    parameters: [Parameter("key", .key, .reads), Parameter("range_end", .key, optional: true)],
     flags: GetFlags.all + [isStreamed.flag],
     details: """
       Prints each key on one line and its value on the next. Use --prefix to read all keys that begin with a prefix.
@@ -27,8 +27,7 @@ extension Command {
       When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
       the value is written, with no newline added. With -w yaml, a Kubernetes object is printed as kubectl prints it.
 
-      At the prompt, `get /app/` and `get /app/*` imply --prefix, and a pattern such as /config/*/port reads the
-      matching keys, unless a key has exactly that name. A Kubernetes object that you pipe to jq is converted to JSON.
+      At the prompt, a Kubernetes object that you pipe to jq is converted to JSON, and to YAML for grep.
 
       If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
       range, or in a machine-readable format (-w fields, json, protobuf or ndjson).
@@ -38,10 +37,7 @@ extension Command {
     wordsMessage: "get command needs one argument as key and an optional argument as range_end"
   ) { try await readKeys($0) }
 
-  private static func readKeys(_ typed: Invocation) async throws {
-    // `let` expects the value of one key.
-    let isLiteral = typed[GetFlags.fromKey] || typed[GetFlags.missingOK] || typed.console.result != nil
-    let invocation = isLiteral ? typed : try await typed.expandingDirectory()
+  private static func readKeys(_ invocation: Invocation) async throws {
     var request = try invocation.rangeRequest()
     // For a person, the number is the whole answer. etcdctl prints it in this format only.
     let isCounted = invocation.format == .simple && invocation.audience.hasPerson || invocation.printsFields
@@ -59,26 +55,18 @@ extension Command {
     if isTable { request.keysOnly = false }
 
     let reader = RangeReader(invocation: invocation)
-    let matching = isLiteral ? nil : try await reader.readMatches(request)
-    let isOneKey = request.rangeEnd.isEmpty && matching == nil
-    let (response, part) =
-      if let matching { (matching, RangePart.whole) } else {
-        try await reader.read(request, isStreamed: invocation[isStreamed])
-      }
+    let isOneKey = request.rangeEnd.isEmpty
+    let (response, part) = try await reader.read(request, isStreamed: invocation[isStreamed])
+    if response.count == 0, invocation.isPattern(at: 0) { throw ShellError.noMatch(for: invocation.words[0]) }
     if showsCount {
       return invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }
     }
     let isMissing = isOneKey && response.count == 0
     let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
     if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
-      if let intended = await invocation.correctingMissingKey() { return try await readKeys(intended) }
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
     if invocation.audience == .person, response.count == 0, !request.rangeEnd.isEmpty {
-      if invocation[Scope.prefix] {
-        let intended = try await invocation.addingLeadingSlash()
-        if intended.words != invocation.words { return try await readKeys(intended) }
-      }
       reader.noteEmptyRange()
       await invocation.warnOfWildcard(in: request.key)
     }
@@ -119,7 +107,7 @@ enum GetFlags {
   static let minCreateRevision = Flag.integer("min-create-rev", "omit keys created before this revision")
   static let maxCreateRevision = Flag.integer("max-create-rev", "omit keys created after this revision")
   static let valueOnly = Flag.bool("print-value-only", "print only the values, without their keys (requires -w simple)")
-  static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error")
+  static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error").withLiteralKeys
 
   static let all = Flag.list(
     Scope.prefix, fromKey, limit, order, target, keysOnly, countOnly, Consistency.flag, minModRevision,
@@ -198,11 +186,13 @@ private struct RangeReader {
   func read(_ request: RangeRequest, isStreamed: Bool) async throws -> (RangeResponse, RangePart) {
     let plain = RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
     guard !request.rangeEnd.isEmpty, request == plain, invocation.session.conventions.readsInPages else {
+      guard invocation.filter.isEmpty else { return (try await readFiltered(request), .whole) }
       return (try await isStreamed ? invocation.etcd.rangeInParts(request) : invocation.etcd.range(request), .whole)
     }
     let printsPages = invocation.format != .table && invocation.console.result == nil
     let range = request.range
-    var scan = KeyScan(range, on: invocation.etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
+    var scan = FilteredScan(
+      range, invocation.filter, on: invocation.etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
     var response = RangeResponse()
     var isFirst = true
     while let page = try await scan.next(valueBytes: KeyScan.printedBytes) {
@@ -222,22 +212,22 @@ private struct RangeReader {
     return (response, RangePart(isFirst: isFirst, isLast: true))
   }
 
-  /// Reads the keys that match a pattern such as `/config/*/port`. Nil if the argument is not a pattern, or if the
-  /// request needs the server to sort or limit a range.
-  func readMatches(_ request: RangeRequest) async throws -> RangeResponse? {
-    guard request.rangeEnd.isEmpty, request.limit == 0, request.sortOrder == .none, request.sortTarget == .key,
-      let pattern = try await invocation.pattern(in: invocation.words[0])
-    else { return nil }
-    let requests = try await invocation.matches(of: pattern).keys.map { key in
-      var single = request
-      single.key = key
-      return single
-    }
-    let responses = try await invocation.etcd.ranges(requests)
-    guard var joined = responses.first else { throw ShellError.noMatch(for: invocation.words[0]) }
-    joined.kvs = responses.flatMap(\.kvs)
-    joined.count = responses.reduce(0) { $0 + $1.count }
-    return joined
+  /// The server sorts and filters the names of the whole range. The limit can only be applied here.
+  private func readFiltered(_ request: RangeRequest) async throws -> RangeResponse {
+    var names = request
+    names.limit = 0
+    names.countOnly = false
+    names.keysOnly = true
+    var response = try await invocation.etcd.range(names)
+    let selected = invocation.filter.keys(in: response.kvs)
+    response.count = Int64(selected.count)
+    response.kvs = request.countOnly ? [] : Array(selected.prefix(request.limit > 0 ? Int(request.limit) : .max))
+    response.more = !request.countOnly && response.kvs.count < selected.count
+    if request.keysOnly { return response }
+    let revision = request.revision > 0 ? request.revision : response.header.revision
+    let found = try await invocation.etcd.pairs(of: response.kvs.map(\.key), at: revision)
+    response.kvs = response.kvs.compactMap { found[$0.key] }
+    return response
   }
 
   /// Says what was searched, since an empty result prints nothing.

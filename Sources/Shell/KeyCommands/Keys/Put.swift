@@ -8,7 +8,7 @@ import ShellOutput
 extension Command {
   package static let put = Command(
     "put", group: .keys, summary: "Writes a value to a key",
-    parameters: [Parameter("key", .key), Parameter("value", .value, optional: true)],
+    parameters: [Parameter("key", .key, .creates), Parameter("value", .value, optional: true)],
     flags: PutFlags.all,
     details: """
       Stores the value under the key, creating the key or replacing its current value. Use --ttl or --lease to make

@@ -6,36 +6,39 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-/// An `rm` of several names or of a pattern, which only the prompt accepts.
+/// Deletes keys that no single range describes: several names, a pattern, or a range with exclusions.
 struct Removal {
-  private let invocation: Invocation
-  private let patterns: [KeyPattern?]
+  private let plan: Plan
+  private var invocation: Invocation { plan.invocation }
   private var isRecursive: Bool { invocation[Scope.directory] }
 
-  /// Nil for a single literal name. As in a Unix shell, quotes make a name literal.
-  init?(_ invocation: Invocation) async throws {
-    var patterns: [KeyPattern?] = []
-    for word in invocation.words {
-      let isLiteral = word.origin != .bare || !word.endsBare || word.verbatim != nil || invocation[Scope.prefix]
-      patterns.append(isLiteral ? nil : try await invocation.pattern(in: word))
-    }
-    guard patterns.count > 1 || patterns[0] != nil else { return nil }
-    self.invocation = invocation
-    self.patterns = patterns
-  }
+  init(_ plan: Plan) { self.plan = plan }
 
-  /// Deletes nothing unless every argument selects a key, since a stray word may be half of a name with a space.
+  /// `rm`. Deletes nothing unless every argument selects a key, since a stray word may be half of a name with a space.
   func run() async throws {
     var selected: Set<Data> = []
-    for (word, pattern) in zip(invocation.words, patterns) {
-      if let pattern {
-        selected.formUnion(try await keys(matching: pattern, word))
-      } else {
-        selected.formUnion(try await keys(named: word))
-      }
+    for index in invocation.words.indices {
+      let isPattern = invocation.isPattern(at: index)
+      selected.formUnion(try await isPattern ? keys(matchingAt: index) : keys(namedAt: index))
     }
-    let keys = selected.sorted { $0.lexicographicallyPrecedes($1) }
-    let plan = Plan(invocation: invocation)
+    guard let outcome = try await delete(selected.sorted { $0.lexicographicallyPrecedes($1) }) else { return }
+    invocation.report("deleted \(keyCount(outcome.summary.stepCount))", outcome.fields)
+  }
+
+  /// `del`.
+  ///
+  /// - Returns: nil after a dry run.
+  func run(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
+    if request.prevKv { throw ShellError.badArguments("--prev-kv cannot be combined with a pattern or --exclude") }
+    let selected = try await invocation.isPattern(at: 0) ? keys(matchingAt: 0) : keys(in: request.range, at: 0)
+    guard let outcome = try await delete(selected) else { return nil }
+    return .with {
+      $0.header.revision = outcome.revision ?? 0
+      $0.deleted = Int64(outcome.summary.stepCount)
+    }
+  }
+
+  private func delete(_ keys: [Data]) async throws -> Plan.Outcome? {
     let revision = try await plan.baseRevision()
     let changes = ChangeSet { take in
       var rest = keys[...]
@@ -49,40 +52,51 @@ struct Removal {
       }
     }
     try await plan.warnOfUndoLimit(before: changes)
-    guard let outcome = try await plan.carryOut(changes, as: "deleted") else { return }
-    invocation.report("deleted \(keyCount(outcome.summary.stepCount))", outcome.fields)
+    return try await plan.carryOut(changes, as: "deleted")
   }
 
-  private func keys(matching pattern: KeyPattern, _ word: Word) async throws -> [Data] {
-    let matches = try await invocation.matches(of: pattern)
-    if matches.isEmpty { throw ShellError.noMatch(for: word) }
-    var found = matches.keys
+  /// As in a Unix shell, the directories that match are deleted only with -r.
+  private func keys(matchingAt index: Int) async throws -> [Data] {
+    let word = invocation.words[index]
+    let filter = invocation.filter(at: index)
+    var found: [Data] = []
     var skipped = ChangeSet.Sample()
-    for directory in matches.directories {
-      if isRecursive { found += try await keys(withPrefix: directory) } else { skipped.add(directory) }
+    var lastSkipped: Data?
+    for key in try await keys(in: KeyRange(prefix: invocation.prefix(at: index)), at: index) {
+      guard !isRecursive, !invocation[Scope.prefix], let match = filter.match(in: key),
+        match.last == DirectoryPath.separator
+      else {
+        found.append(key)
+        continue
+      }
+      if exchange(&lastSkipped, with: match) != match { skipped.add(match) }
     }
-    if found.isEmpty, let directory = skipped.first.first { throw Self.directoryError(directory, at: 0, word: word) }
+    if found.isEmpty {
+      throw skipped.first.first.map { Self.directoryError($0, at: 0, word: word) } ?? .noMatch(for: word)
+    }
     if skipped.count > 0 {
       invocation.console.writeErrorLine("skipping directories, because -r was not specified: \(skipped.listed)")
     }
     return found
   }
 
-  private func keys(named word: Word) async throws -> [Data] {
+  private func keys(namedAt index: Int) async throws -> [Data] {
+    let word = invocation.words[index]
     let name = word.data
     let (key, revision) = try await invocation.etcd.pair(name)
-    var found = key == nil ? [] : [name]
+    var found = key != nil && invocation.filter(at: index).contains(name) ? [name] : []
     if isRecursive || invocation[Scope.prefix] {
-      found += try await keys(withPrefix: isRecursive ? DirectoryPath.prefix(of: name) : name)
+      found += try await keys(in: KeyRange(prefix: invocation.prefix(at: index)), at: index)
     }
     if !found.isEmpty { return found }
+    if invocation.isGiven(Scope.exclusions) { throw ShellError.noMatch(for: word) }
     if try await !invocation.etcd.isDirectoryEmpty(name) { throw Self.directoryError(name, at: revision, word: word) }
     throw invocation.failure(V2Error.keyNotFound(name).error(at: revision, word: word), leaving: "nothing was deleted")
   }
 
-  private func keys(withPrefix prefix: Data) async throws -> [Data] {
+  private func keys(in range: KeyRange, at index: Int) async throws -> [Data] {
     var keys: [Data] = []
-    var scan = KeyScan(KeyRange(prefix: prefix), on: invocation.etcd, keysOnly: true)
+    var scan = FilteredScan(range, invocation.filter(at: index), on: invocation.etcd, keysOnly: true)
     while let page = try await scan.next() { keys += page.map(\.key) }
     return keys
   }

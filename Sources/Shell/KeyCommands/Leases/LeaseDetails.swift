@@ -7,7 +7,7 @@ import ShellOutput
 extension Command {
   package static let leaseOf = Command(
     "lease of", group: .leases, summary: "Shows the lease that a key is attached to",
-    parameters: [Parameter("key", .key)],
+    parameters: [Parameter("key", .key, .readsOne)],
     details: """
       Shows the same information as `lease timetolive`, but takes a key instead of a lease ID. Fails with exit status
       4 if the key has no lease.

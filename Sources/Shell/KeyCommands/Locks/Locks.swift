@@ -8,7 +8,7 @@ import ShellOutput
 extension Command {
   package static let locks = Command(
     "locks", group: .locks, summary: "Lists the holders and waiters of locks and elections",
-    parameters: [Parameter("lockname", .key, optional: true)],
+    parameters: [Parameter("lockname", .key, .readsOne, optional: true)],
     details: """
       Shows one line per client, in queue order. The first client holds the lock or leads the election. The ttl column
       is the time left on the client's lease, in seconds, and the value column is its election proposal.

@@ -22,6 +22,9 @@ extension Invocation {
   ///   - revision: the store's, for the text of etcdctl v2.
   ///   - isDirectory: true if keys below this name were expected.
   func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
+    if let index = words.indices.first(where: { isPattern(at: $0) && words[$0].data == key }) {
+      return .noMatch(for: words[index])
+    }
     let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
     // The search for a similar key costs further requests.
     guard audience == .person || Command.isFailureExpected else { return forScript }
@@ -54,7 +57,7 @@ extension Invocation {
 
   /// The command for keys that begin with the text before a `*`, which is an ordinary character in a key.
   func wildcardHint(for key: Data) async -> KeyHint? {
-    guard key.last == UInt8(ascii: "*") else { return nil }
+    guard key.last == UInt8(ascii: "*"), filter.patterns.isEmpty else { return nil }
     let range = KeyRange(prefix: key.dropLast())
     let request = RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
     guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
@@ -95,6 +98,24 @@ extension Invocation {
     note(
       "\(Quoting.quoted(key)) is a directory; use --prefix to select the keys in it",
       run: [line(forPrefix: directory).command])
+  }
+
+  /// A key in the same directory whose name differs by a typing mistake.
+  private func misspelledKey(for key: Data) async -> Data? {
+    let name = Data(key.reversed().prefix { $0 != DirectoryPath.separator }.reversed())
+    // Any two short names look alike.
+    guard session.isAttended, name.count >= 4 else { return nil }
+    let directory = Data(key.dropLast(name.count))
+    // The first letter is rarely wrong, and keeps the range small.
+    let request = RangeRequest(KeyRange(prefix: directory + name.prefix(1)), at: viewpoint.revision) {
+      $0.keysOnly = true
+      $0.limit = 200
+    }
+    guard let kvs = try? await etcd.range(request).kvs else { return nil }
+    let names = kvs.filter { $0.key != key }.compactMap {
+      String(validating: $0.key.dropFirst(directory.count), as: UTF8.self)
+    }
+    return NearMiss.best(for: String(decoding: name, as: UTF8.self), among: names).map { directory + $0.utf8 }
   }
 
   /// Finds the directory of the same name, or a name that differs only in its first or last slash.

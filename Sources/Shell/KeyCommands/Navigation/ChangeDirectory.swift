@@ -7,13 +7,11 @@ import ShellOutput
 extension Command {
   package static let changeDirectory = Command(
     "cd", group: .navigation, summary: "Changes the current key directory",
-    parameters: [Parameter("directory", .directory, optional: true)],
+    parameters: [Parameter("directory", .directory, .readsOne, optional: true)],
     details: """
       After `cd /app`, the key `port` means /app/port. A key that begins with a slash is always absolute. Use `cd ..`
       to go to the parent directory and `cd -` to return to the previous one. Without an argument, cd returns to the
       top level, where keys are used exactly as typed.
-
-      At the prompt, `cd app` enters /app/ if only that directory exists. To enter app/ anyway, quote the name.
       """,
     examples: ["put /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in
@@ -22,9 +20,13 @@ extension Command {
     if word.origin == .bare, word.bytes == invocation.viewpoint.directory([UInt8(ascii: "-")]) {
       return session.changeDirectory(to: session.previousDirectory)
     }
-    let directory = DirectoryPath.prefix(of: try await invocation.addingLeadingSlash().directory(at: 0))
+    let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
-      invocation.console.writeErrorLine("there are no keys in \(Quoting.quoted(directory)) yet")
+      if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).0) != nil {
+        invocation.console.writeErrorLine("\(Quoting.quoted(word.bytes)) is a key, and there are no keys below it")
+      } else {
+        invocation.console.writeErrorLine("there are no keys in \(Quoting.quoted(directory)) yet")
+      }
     }
     session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable(asPrefix: false))
   }

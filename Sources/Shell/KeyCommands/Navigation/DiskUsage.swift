@@ -13,7 +13,7 @@ extension Command {
 
   package static let diskUsage = Command(
     "du", group: .navigation, summary: "Shows the size and key count of each directory entry",
-    parameters: [Parameter("directory", .directory, optional: true)],
+    parameters: [Parameter("directory", .directory, .reads, optional: true)],
     flags: [countOnly, order, Scope.prefix],
     details: """
       Prints the size, number of keys and name of each entry, followed by the total for the directory. Sizes include
@@ -24,8 +24,7 @@ extension Command {
       are not encrypted.
       """,
     examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
-  ) { typed in
-    let invocation = try await typed.addingLeadingSlash().expandingStar()
+  ) { invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let isMeasured = !invocation[countOnly]
@@ -35,22 +34,22 @@ extension Command {
         "--count-only and --sort size cannot be combined", at: invocation.word(of: countOnly))
     }
     var table = UsageTable(invocation: invocation, hasSizes: isMeasured)
-    var total = EntryUsage(name: prefix)
+    var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)
     var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
       total.add(entry)
       if order == .name { table.add(entry) } else { held.append(entry) }
     }
     var encryption = EncryptionTally()
-    if isMeasured {
-      var scan = invocation.scan(KeyRange(prefix: prefix))
+    if isMeasured || !invocation.filter.isEmpty {
+      var scan = invocation.scan(KeyRange(prefix: prefix), keysOnly: !isMeasured)
       try await scan.measure(below: prefix, take) { page in
-        if Registry.contains(prefix) { for kv in page { encryption.add(kv) } }
+        if isMeasured, Registry.contains(prefix) { for kv in page { encryption.add(kv) } }
       }
     } else {
       try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take)
     }
-    if total.count == 0, !prefix.isEmpty {
+    if total.count == 0, !directory.isEmpty {
       let file = try await invocation.file(directory)
       total = EntryUsage(name: file.key, count: 1)
       total.keyBytes = file.key.count
@@ -97,7 +96,7 @@ private struct UsageTable {
 
   private static let layout = TableLayout(["size": .number, "keys": .number], remedy: "add -w json")
 
-  /// - Parameter entry: has an empty name for the whole store.
+  /// - Parameter entry: has an empty name for a total that is not a directory.
   mutating func add(_ entry: EntryUsage) {
     let bytes = Int64(entry.keyBytes + entry.valueBytes)
     let size: Records.Field = hasSizes ? .size(bytes) : .nothing

@@ -8,8 +8,8 @@ import ShellLanguage
 extension Command {
   package static let find = Command(
     "find", group: .navigation, summary: "Finds keys by name",
-    parameters: [Parameter("pattern", .text), Parameter("directory", .directory, optional: true)],
-    flags: [ignoresCase, Scope.prefix],
+    parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .literal, optional: true)],
+    flags: [ignoresCase, Scope.prefix, Scope.exclusions],
     details: """
       Lists the keys whose last path segments match the pattern. For example, `port` finds /app/port and /app/db/port,
       and `db/*` finds the keys in any directory named db. In a pattern, * matches any text within a segment, ?
@@ -22,20 +22,21 @@ extension Command {
       If nothing matches at the prompt, find lists the names that contain the pattern, ignoring case.
       """,
     examples: ["put /app/db/port 5432", "find port", "find 'd*/port' /app"], effects: .readsKeys, output: .records
-  ) { invocation in
+  ) { typed in
+    var invocation = typed
     var text = invocation.words[0].bytes
-    var prefix = invocation.prefix(at: 1)
-    if invocation.words.count == 2, !KeyPattern(text).canMatch(below: prefix) {
+    if invocation.words.count == 2, !KeyPattern(text).canMatch(below: invocation.prefix(at: 1)) {
       // No key in this directory can match, so the words are in Unix's order: the directory, then the name.
       var name = invocation.words[1].bytes[...]
       if name.starts(with: invocation.viewpoint.directory) { name.removeFirst(invocation.viewpoint.directory.count) }
       if invocation[Scope.directory] { name = name.dropLast() }
       text = Array(name)
-      prefix = Data(invocation.viewpoint.directory(invocation.words[0].bytes))
-      if invocation[Scope.directory] || !invocation[Scope.prefix] { prefix = DirectoryPath.prefix(of: prefix) }
-    } else {
-      prefix = try await invocation.addingLeadingSlash(at: 1).prefix(at: 1)
+      var directory = Data(invocation.viewpoint.directory(invocation.words[0].bytes))
+      if invocation[Scope.directory] { directory = DirectoryPath.prefix(of: directory) }
+      invocation = invocation.replacingArgument(at: 1, with: directory)
     }
+    invocation = try await invocation.resolvingTypedKey(at: 1, for: .reads)
+    let prefix = invocation.prefix(at: 1)
     var listing = Listing(["key"], by: invocation)
     let search = NameSearch(text: text, prefix: prefix, ignoresCase: invocation[ignoresCase])
     var directories = ChangeSet.Sample()

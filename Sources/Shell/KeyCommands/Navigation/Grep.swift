@@ -12,7 +12,7 @@ extension Command {
 
   package static let grep = Command(
     "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
-    parameters: [Parameter("pattern", .text), Parameter("directory", .directory, optional: true)],
+    parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .reads, optional: true)],
     flags: [ignoresCase, keysOnly, Scope.prefix],
     details: """
       Prints key:line for every line that matches the pattern, which is a regular expression. The search reads every
@@ -20,11 +20,12 @@ extension Command {
       """,
     examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
     output: .records
-  ) { typed in
-    let invocation = try await typed.addingLeadingSlash(at: 1).expandingStar(at: 1)
+  ) { invocation in
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
     var range = KeyRange(prefix: invocation.prefix(at: 1))
-    if invocation.session.isAttended, invocation.words.count == 2, !invocation[Scope.prefix] {
+    if invocation.session.isAttended, invocation.words.count == 2, !invocation[Scope.prefix],
+      !invocation.isPattern(at: 1)
+    {
       // The argument may name a single key, as it would name a file.
       let name = invocation.words[1].data
       let isEmpty = try? await invocation.etcd.isDirectoryEmpty(name, at: invocation.viewpoint.revision)
@@ -51,6 +52,7 @@ extension Command {
     }
     try await listing.end()
     if pages.count == 0 {
+      if invocation.isPattern(at: 1) { throw ShellError.noMatch(for: invocation.words[1]) }
       invocation.noteEmpty("there are no keys to search", under: invocation.prefix(at: 1))
       await invocation.warnOfWildcard(in: invocation.directory(at: 1))
     } else if listing.isEmpty {

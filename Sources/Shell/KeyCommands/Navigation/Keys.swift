@@ -20,11 +20,15 @@ extension Command {
   ) { invocation in
     let text = invocation.directory(at: 0)
     let pattern = KeyPattern(wholeKey: Array(text), in: invocation.viewpoint.directory, crossesSlashes: true)
-    let isPattern = pattern.hasWildcards && !invocation[Scope.prefix]
+    let isPattern = pattern.hasWildcards && !invocation[Scope.prefix] || invocation.isPattern(at: 0)
+    let filter = invocation.filter
     var listing = Listing(["key"], by: invocation)
-    var pages = invocation.scan(KeyRange(prefix: isPattern ? pattern.head : text), keysOnly: true)
+    var pages = invocation.scan(
+      KeyRange(prefix: isPattern ? pattern.head : text), KeyFilter(exclusions: filter.exclusions), keysOnly: true)
     while let page = try await pages.next() {
-      for kv in page where !isPattern || pattern.matches(kv.key) { listing.add(kv.key) }
+      for kv in page where !isPattern || pattern.matches(kv.key) || filter.match(in: kv.key) != nil {
+        listing.add(kv.key)
+      }
     }
     try await listing.end()
     guard listing.isEmpty else { return }

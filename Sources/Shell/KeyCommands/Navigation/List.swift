@@ -12,27 +12,26 @@ extension Command {
 
   package static let ls = Command(
     "ls", group: .navigation, summary: "Lists the keys and directories in a directory",
-    parameters: [Parameter("directory", .directory, optional: true).repeatedAtPrompt],
+    parameters: [Parameter("directory", .directory, .reads, optional: true).repeatedAtPrompt],
     flags: [isRecursive, isLong], promptFlags: [ListingOrder.flag],
     details: """
       A directory is a key prefix that ends with a slash, and is listed with that slash. Large subdirectories do not
       slow ls down: its running time depends only on the number of entries that it lists. With -l, the values are read
       too, because etcd does not report sizes.
 
-      At the prompt, you can specify several names, and patterns such as /registry/*/shop.
+      At the prompt, you can specify several names.
 
       If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
       a script, that key is reported on standard error instead.
       """,
     examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
-  ) { typed in
-    let invocation = try await typed.addingLeadingSlash()
+  ) { invocation in
     var listing = Listing(["entry"], by: invocation, isLong: invocation[isLong])
     var missing: [ShellError] = []
-    if invocation.words.isEmpty { try await list(invocation.directory(at: 0), into: &listing, by: invocation) }
-    for word in invocation.words {
+    if invocation.words.isEmpty { try await list(at: 0, into: &listing, by: invocation) }
+    for index in invocation.words.indices {
       do {
-        try await list(matchesOf: word, into: &listing, by: invocation)
+        try await list(at: index, into: &listing, by: invocation)
       } catch let error as ShellError where invocation.words.count > 1 {
         missing.append(error)
       }
@@ -43,30 +42,22 @@ extension Command {
     if listing.isEmpty { invocation.noteEmpty("no keys found") }
   }
 
-  private static func list(matchesOf word: Word, into listing: inout Listing, by invocation: Invocation) async throws {
-    guard let pattern = try await invocation.pattern(in: word) else {
-      return try await list(word.data, into: &listing, by: invocation)
-    }
-    var matches = try await invocation.matches(of: pattern)
-    if pattern.head.isEmpty {
-      // The top level also contains the names that begin with a slash.
-      let rooted = try await invocation.matches(of: KeyPattern([DirectoryPath.separator] + word.bytes))
-      matches.keys += rooted.keys
-      matches.directories += rooted.directories
-    }
-    if matches.isEmpty { throw ShellError.noMatch(for: word) }
-    for key in matches.keys { listing.add(key) }
-    for directory in matches.directories { try await list(directory, into: &listing, by: invocation) }
-  }
-
-  private static func list(_ directory: Data, into listing: inout Listing, by invocation: Invocation) async throws {
-    let prefix = invocation[Scope.prefix] ? directory : DirectoryPath.prefix(of: directory)
+  private static func list(at index: Int, into listing: inout Listing, by invocation: Invocation) async throws {
+    let directory = invocation.directory(at: index)
+    let prefix = invocation.prefix(at: index)
+    let filter = invocation.filter(at: index)
+    let listsAll = invocation[isRecursive] || invocation[Scope.prefix]
     var isEmpty = true
-    if invocation[isRecursive] || invocation[Scope.prefix] {
-      var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
+    if listsAll || !filter.isEmpty {
+      var pages = invocation.scan(KeyRange(prefix: prefix), filter, keysOnly: true)
+      var last: Data?
       while let page = try await pages.next() {
         isEmpty = false
-        for kv in page { listing.add(kv.key) }
+        for kv in page {
+          let entry =
+            listsAll ? kv.key : DirectoryPath.entry(of: kv.key, below: filter.match(in: kv.key) ?? prefix).name
+          if exchange(&last, with: entry) != entry { listing.add(entry) }
+        }
       }
     } else {
       var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: invocation.viewpoint.revision)
@@ -81,7 +72,7 @@ extension Command {
           "there is also a key with the same name as the directory", run: [invocation.suggestion("get", keys: [entry])])
       }
     }
-    if isEmpty, !prefix.isEmpty { listing.add(try await invocation.file(directory).key) }
+    if isEmpty, !directory.isEmpty { listing.add(try await invocation.file(directory).key) }
   }
 }
 
@@ -115,7 +106,8 @@ extension Invocation {
   /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
   func file(_ directory: Data) async throws -> KeyValue {
     let (file, revision) = try await etcd.pair(directory, at: viewpoint.revision)
-    guard let file else { throw await missingKey(directory, at: revision, isDirectory: true) }
-    return file
+    if let file, filter.contains(file.key) { return file }
+    if isGiven(Scope.exclusions) { throw ShellError.noMatch(for: Word(Array(directory))) }
+    throw await missingKey(directory, at: revision, isDirectory: true)
   }
 }

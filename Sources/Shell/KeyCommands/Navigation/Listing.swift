@@ -86,7 +86,7 @@ struct Listing {
     var long = Records(["size", "revision", "lease"] + (hasAges ? ["age"] : []) + records.names)
     long.rows = entries.map { $0.details + [.key(invocation.format == .simple ? invocation.nameHere($0.key) : $0.key)] }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
-    if invocation.words.count == 1 {
+    if invocation.words.count == 1, !invocation.isPattern(at: 0) {
       let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
       columns[records.names[0]] = .key(in: String(decoding: directory, as: UTF8.self))
     }

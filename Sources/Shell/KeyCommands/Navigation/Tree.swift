@@ -11,12 +11,11 @@ extension Command {
 
   package static let tree = Command(
     "tree", group: .navigation, summary: "Shows directories and keys as a tree",
-    parameters: [Parameter("directory", .directory, optional: true)],
+    parameters: [Parameter("directory", .directory, .reads, optional: true)],
     flags: [depth, Scope.prefix],
     details: "A key that has the same name as its directory, such as /app/, is shown as a dot.",
     examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], effects: .readsKeys, output: .lines
-  ) { typed in
-    let invocation = try await typed.addingLeadingSlash().expandingStar()
+  ) { invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let root = prefix.lastIndex(of: DirectoryPath.separator).map { prefix[...$0] } ?? Data()
@@ -33,14 +32,20 @@ extension Command {
         }
       }
     }
-    if depth > 0 {
+    if depth > 0, invocation.filter.isEmpty {
       try await invocation.listedEtcd.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
     } else {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
-      while let page = try await pages.next() { for kv in page { show(kv.key, isKey: true) } }
+      var last: Data?
+      while let page = try await pages.next() {
+        for kv in page {
+          let entry = depth > 0 ? DirectoryPath.entry(of: kv.key, below: root, depth: depth) : kv.key
+          if exchange(&last, with: entry) != entry { show(entry, isKey: entry == kv.key) }
+        }
+      }
     }
-    if isEmpty, prefix.isEmpty { invocation.noteEmpty("no keys found") }
-    if isEmpty, !prefix.isEmpty { invocation.reportRow(key: try await invocation.file(directory).key) }
+    if isEmpty, directory.isEmpty { invocation.noteEmpty("no keys found") }
+    if isEmpty, !directory.isEmpty { invocation.reportRow(key: try await invocation.file(directory).key) }
   }
 }
 

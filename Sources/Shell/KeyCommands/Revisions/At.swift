@@ -8,7 +8,7 @@ import ShellOutput
 extension Command {
   package static let at = Command(
     "at", group: .revisions, summary: "Views the keys as they were at an earlier revision",
-    parameters: [Parameter("revision", .revision, optional: true)],
+    parameters: [Parameter("revision", .revision, .literal, optional: true)],
     details: """
       Makes the following commands read keys as they were at the specified revision. Writes are refused until you
       return to the present with `at now`. A negative number is relative: `at -3` goes back three revisions. Without

@@ -17,15 +17,19 @@ extension Comparer {
     }
     let differences = Differences(invocation)
     var isDifferent = false
+    var hasKeys = false
+    let filter = invocation.filter
     let sameCount = try await newKeys.compare(with: oldKeys, by: ==) { change, _ in
-      isDifferent = true
+      hasKeys = true
       var change = change
       let newName = new.key + change.key.dropFirst(old.key.count)
+      guard filter.contains(change.key), filter.contains(newName) else { return }
+      isDifferent = true
       change.new?.key = newName
       if change.old == nil { change.key = newName }
       if keysOnly { differences.showKey(of: change) } else { differences.show(change, between: revisions) }
     }
-    if sameCount == 0, !isDifferent {
+    if sameCount == 0, !hasKeys {
       throw ShellError(
         "no keys found under \(Quoting.quoted(old.key)) or \(Quoting.quoted(new.key))", status: ExitStatus.badFeature)
     }

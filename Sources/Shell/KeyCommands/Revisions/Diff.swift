@@ -12,14 +12,15 @@ extension Command {
     "keys-only", "list only key names, marked - (removed), + (added) or ~ (changed); applies to --prefix and --with")
 
   private static let source = Flag.file(
-    "with", "compare with a file, a local directory, a backup or another cluster (context:NAME)")
+    "with", "compare with a file, a local directory, a backup or another cluster (context:NAME)"
+  ).withLiteralKeys
   static let setsStatus = Flag.bool("exit-code", "exit with status 4 if there are differences")
 
   package static let diff = Command(
     "diff", group: .revisions, summary: "Compares keys across revisions or against a backup",
     parameters: [
-      Parameter("key", .pastKey, optional: true), Parameter("from", .revision, optional: true),
-      Parameter("to", .revision, optional: true),
+      Parameter("key", .pastKey, .reads, optional: true), Parameter("from", .revision, .readsOne, optional: true),
+      Parameter("to", .revision, .readsOne, optional: true),
     ],
     flags: Flag.list(Scope.prefix, keysOnly, setsStatus, source) + KeyFileFlags.ofDiff
       + Flag.list(Flag.revision("rev", "the revision to compare from; -3 means three revisions ago")),
@@ -88,10 +89,13 @@ extension Command {
       throw ShellError.badArguments("--\(flag.name) needs --with", at: invocation.word(of: flag))
     }
     let comparer = Comparer(invocation: invocation)
-    let (old, new) = try await comparer.sides(isPrefix: invocation[Scope.prefix])
+    let (old, new) = try await comparer.sides(isPrefix: invocation.selectsMany)
     let mayCompareDirectories = old.key != new.key && invocation.session.isAttended
     let differences = Differences(invocation)
-    if invocation[Scope.prefix] {
+    if invocation.selectsMany {
+      if old.key != new.key, invocation.isPattern(at: 0) {
+        throw ShellError.badArguments("a pattern can only be compared at two revisions", at: invocation.words[1])
+      }
       if mayCompareDirectories {
         return try await comparer.showDifferences(betweenPrefixes: old, new, keysOnly: invocation[keysOnly])
       }
@@ -100,7 +104,9 @@ extension Command {
           "--prefix compares one prefix at two revisions; it cannot compare two different prefixes",
           remedy: "two prefixes can be compared at the interactive prompt", at: invocation.words[1])
       }
-      var changes = KeyChanges(KeyRange(prefix: old.key), on: invocation.etcd, from: old.revision, to: new.revision)
+      var changes = KeyChanges(
+        KeyRange(prefix: invocation.prefix(at: 0)), invocation.filter, on: invocation.etcd, from: old.revision,
+        to: new.revision)
       var isDifferent = false
       while let some = try await changes.next() {
         for change in some {
@@ -115,6 +121,7 @@ extension Command {
       if changes.isEmpty { differences.warnOfEmptyPrefix(old.key) }
       return isDifferent
     }
+    guard invocation.filter.contains(old.key) else { return false }
     let responses = try await invocation.etcd.ranges(
       [old, new].map { side in
         .with {
@@ -126,15 +133,9 @@ extension Command {
     let revisions = (old.revision == 0 ? revision : old.revision, new.revision == 0 ? revision : new.revision)
     let change = KeyChange(key: old.key, old: responses[0].kvs.first, new: responses[1].kvs.first)
     if change.old == nil, change.new == nil {
-      if mayCompareDirectories, try await !invocation.etcd.isDirectoryEmpty(old.key, at: old.revision) {
-        return try await comparer.showDifferences(
-          betweenPrefixes: (DirectoryPath.prefix(of: old.key), old.revision),
-          (DirectoryPath.prefix(of: new.key), new.revision),
-          keysOnly: invocation[keysOnly])
-      }
       var error = await invocation.missingKey(old.key, at: revisions.0)
       if let path = invocation.words.first(where: { PeekedFile.exists($0.text) }), old.key != new.key {
-        error.remedy = "to compare local files with keys, use `diff --with \(Quoting.quoted(path.bytes)) --into DIR`"
+        error.remedy = "\(path.shown) is a local file; to compare it with keys, use `diff --with FILE --into DIR`"
       }
       throw error
     }

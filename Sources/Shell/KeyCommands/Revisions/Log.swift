@@ -11,12 +11,12 @@ extension Command {
 
   package static let log = Command(
     "log", group: .revisions, summary: "Shows the change history of a key",
-    parameters: [Parameter("key", .key), .start],
+    parameters: [Parameter("key", .key, .reads), .start],
     flags: [Scope.prefix, limit, WholeValues.flag],
     details: """
       Lists the changes since the last compaction, oldest first. Each change has a label, such as /app/port@3, that
       you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown, and the
-      prompt adds the time of the change if it is known. At the prompt, `log /app/` implies --prefix.
+      prompt adds the time of the change if it is known.
 
       To see compacted changes, and which user made each change, start etch with --replay. See `help replay`.
 
@@ -25,8 +25,7 @@ extension Command {
     examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"], output: .plain
   ) { try await showHistory($0) }
 
-  private static func showHistory(_ typed: Invocation) async throws {
-    let invocation = try await typed.expandingDirectory()
+  private static func showHistory(_ invocation: Invocation) async throws {
     let limit = Int(try invocation.count(limit))
     let range = try invocation.keyRange()
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
@@ -37,7 +36,9 @@ extension Command {
     var waiting: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
     var last: [Data: KeyValue] = [:]
     let showsChanges = invocation.showsChanges
+    let filter = invocation.filter
     let extent = try await history.read { entry in
+      guard filter.contains(entry.kv.key) else { return }
       isEmpty = false
       let old = showsChanges ? exchange(&last[entry.kv.key], with: entry.type == .put ? entry.kv : nil) : nil
       guard entry.revision >= invocation[Revision.start] else { return }
@@ -54,14 +55,11 @@ extension Command {
     if !extent.isCertain {
       try invocation.warn("changes may be missing: \(KeyHistory.uncertaintyReason)")
     }
-    if isEmpty, range.isSingleKey {
-      if let intended = await invocation.correctingMissingKey() { return try await showHistory(intended) }
-      throw await invocation.missingKey(range.key, in: extent)
-    }
+    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, in: extent) }
     if !hasChanges {
       let start = max(invocation[Revision.start], extent.compacted)
       invocation.noteEmpty(
-        "no changes found for \(typed.words[0].shown)" + (start > 0 ? " since revision \(start)" : ""))
+        "no changes found for \(invocation.words[0].shown)" + (start > 0 ? " since revision \(start)" : ""))
     }
   }
 }

@@ -12,7 +12,7 @@ extension Command {
 
   package static let revert = Command(
     "revert", group: .revisions, summary: "Restores keys to their values at an earlier revision",
-    parameters: [Parameter("key", .pastKey), .start],
+    parameters: [Parameter("key", .pastKey, .changes), .start],
     flags: [
       prefix, DryRun.described("show the changes without writing them"), Confirmation.yes,
       Flag.revision("rev", "the revision to restore; -3 means three revisions ago"),
@@ -32,7 +32,7 @@ extension Command {
   ) { invocation in
     let key = invocation.words[0].data
     let typed = invocation.given(Revision.start)
-    let isPrefix = invocation[prefix]
+    let isPrefix = invocation.selectsMany
     if typed == 0 || typed == nil && isPrefix {
       throw ShellError.badArguments(
         "revert needs a revision",
@@ -49,7 +49,8 @@ extension Command {
       Differences(invocation).show($0, between: (now, revision))
     }
     let changes = ChangeSet { take in
-      var changes = KeyChanges(try invocation.keyRange(), on: invocation.etcd, from: now, to: revision)
+      var changes = KeyChanges(
+        try invocation.keyRange(), invocation.filter, on: invocation.etcd, from: now, to: revision)
       var leases = LeaseCache(etcd: invocation.etcd)
       while let some = try await changes.next() {
         for var change in some {

@@ -244,6 +244,9 @@ struct TransactionReader {
     }
     let parsed = try invocation.session.table.parse(words, globals: [])
     let nested = try await invocation.nested(parsed)
+    guard nested.filter.isEmpty else {
+      throw ShellError("a pattern or --exclude cannot be part of a transaction", remedy: "use --prefix", at: words[1])
+    }
     var operation = RequestOp()
     switch words[0].text {
     case "put":

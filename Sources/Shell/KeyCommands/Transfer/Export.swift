@@ -73,7 +73,7 @@ extension Command {
   private static func runExport(_ invocation: Invocation) async throws {
     let form = try form(of: invocation)
     var pages = ExportedPages(
-      of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,
+      of: invocation.prefix(at: 0), invocation.filter, on: invocation.etcd, at: invocation.viewpoint.revision,
       as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
@@ -84,14 +84,14 @@ extension Command {
     if form.format == .folder {
       let export = try FolderExport(invocation)
       let keys = try await pages.allKeys()
-      try await export.run(keys, within: invocation.words[0].data.dropFirst(form.renaming.strip.count))
+      try await export.run(keys, within: invocation.prefix(at: 0).dropFirst(form.renaming.strip.count))
       count = keys.count
     } else if isStandardOutput, isDryRun {
       while let page = try await pages.next() { count += page.count }
     } else if isStandardOutput {
       var replacedFile = invocation.console.replacedFile
-      return try await pages.stream(marksTruncation: invocation.audience != .person) { lines, total in
-        if total == 0, let path = replacedFile.take() {
+      return try await pages.stream(marksTruncation: invocation.audience != .person) { lines, countSoFar in
+        if countSoFar == 0, let path = replacedFile.take() {
           try await EmptyExport(invocation: invocation, path: path).protectFile()
         }
         invocation.console.write(lines)
@@ -162,6 +162,10 @@ extension Command {
     }
     if invocation[prunes], chosen != .folder {
       throw .badArguments("--prune requires --format folder", at: invocation.word(of: prunes))
+    }
+    if invocation[prunes], !invocation.filter.isEmpty {
+      throw .badArguments(
+        "--prune cannot be combined with a pattern or --exclude", cause: "it would delete the files of the other keys")
     }
     if chosen == .folder, invocation.words.count < 2 || ["", "-"].contains(invocation.words[1].text) {
       throw .badArguments("--format folder needs the path of a local directory", at: invocation.word(of: format))

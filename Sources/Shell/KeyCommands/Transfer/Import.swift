@@ -9,7 +9,7 @@ import ShellOutput
 extension Command {
   package static let `import` = Command(
     "import", group: .keys, summary: "Imports keys from files, a backup or another cluster",
-    parameters: [Parameter("file", .file), Parameter("name", .key, optional: true, repeated: true)],
+    parameters: [Parameter("file", .file), Parameter("name", .key, .literal, optional: true, repeated: true)],
     flags: Plan.flags + KeyFileFlags.all,
     details: """
       Writes the keys from a file, or from standard input if the file is -. Keys that already have the same value are

@@ -9,13 +9,18 @@ struct ImportScope {
   let renaming: Renaming
   let names: [Word]
   private let selection: KeySelection
+  /// Applies to the keys under their new names.
+  private let filter: KeyFilter
   /// True if the names select keys after the renaming, and not before.
   private let namesTargets: Bool
 
-  init(_ renaming: Renaming, names: [Word], selecting selection: KeySelection, in source: KeySource) {
+  init(
+    _ renaming: Renaming, names: [Word], selecting selection: KeySelection, _ filter: KeyFilter, in source: KeySource
+  ) {
     self.renaming = renaming
     self.names = names
     self.selection = selection
+    self.filter = filter
     func isWithin(_ directory: Data, _ name: Word) -> Bool {
       DirectoryPath.prefix(of: name.data).starts(with: directory)
     }
@@ -43,9 +48,12 @@ struct ImportScope {
   /// - Parameter isConfined: false lets names reach beyond `--into`.
   func targets(on etcd: any Etcd, at revision: Int64, isConfined: Bool) -> StoredKeys {
     let isNamed = renaming.isNone || namesTargets && !names.isEmpty
-    if renaming.isNone || isNamed && !isConfined { return StoredKeys(selection, on: etcd, at: revision) }
+    if renaming.isNone || isNamed && !isConfined {
+      return StoredKeys(selection, on: etcd, at: revision, where: filter.isEmpty ? nil : filter.contains)
+    }
     return StoredKeys(KeySelection(prefix: renaming.into), on: etcd, at: revision) { key in
-      namesTargets ? selection.contains(key) : renaming.oldNames(of: key).contains(where: selection.contains)
+      guard filter.contains(key) else { return false }
+      return namesTargets ? selection.contains(key) : renaming.oldNames(of: key).contains(where: selection.contains)
     }
   }
 
@@ -78,7 +86,7 @@ struct ImportScope {
 
     mutating func next() async throws -> [KeyValue]? {
       while let page = try await base.next() {
-        let keys = scope.namesTargets ? selected(renamed(page)) : renamed(selected(page))
+        let keys = scope.filter.keys(in: scope.namesTargets ? selected(renamed(page)) : renamed(selected(page)))
         count += keys.count
         if !keys.isEmpty { return keys }
       }

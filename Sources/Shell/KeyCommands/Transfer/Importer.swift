@@ -103,7 +103,7 @@ struct Importer {
     checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys, (any Etcd)?) async throws -> Void
   ) async throws {
     try await invocation.withKeySource(source, checksFileFirst: checksFileFirst) { source in
-      let scope = ImportScope(renaming, names: names, selecting: selection, in: source)
+      let scope = ImportScope(renaming, names: names, selecting: selection, invocation.filter, in: source)
       var keys = scope.keys(of: source)
       let history: (any Etcd)? = if case .store(let etcd, _) = source { etcd } else { nil }
       try await body(scope, &keys, history)

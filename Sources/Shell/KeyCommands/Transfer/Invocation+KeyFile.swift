@@ -36,7 +36,7 @@ enum KeyFileFlags {
 
   static let ofMaps = Flag.list(depth, spreadsLists)
   static let all =
-    Flag.list(into, strip, prunes, DeletionLimit.flag, format) + ofMaps
+    Flag.list(into, strip, Scope.exclusions, prunes, DeletionLimit.flag, format) + ofMaps
     + Flag.list(allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
 
   /// The same flags, described for `diff`, which changes nothing.

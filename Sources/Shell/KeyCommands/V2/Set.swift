@@ -9,7 +9,7 @@ import ShellOutput
 // The writing commands of etcdctl v2, on the v3 store. Keys are stored as typed.
 
 extension Command {
-  private static let keyAndValue = [Parameter("key", .key), Parameter("value", .value)]
+  private static let keyAndValue = [Parameter("key", .key, .creates), Parameter("value", .value)]
 
   private static let swapWithValue = Flag.bytes("swap-with-value", "write only if the key has this value")
   private static let swapWithIndex = Flag.integer(
@@ -49,13 +49,12 @@ extension Command {
 
   package static let rm = Command(
     "rm", group: .v2, summary: "Removes a key or, with --recursive, a directory",
-    parameters: [Parameter("key", .key).repeatedAtPrompt],
+    parameters: [Parameter("key", .key, .changes).repeatedAtPrompt],
     flags: Flag.list(isRecursive, withValue, withIndex) + Plan.deletionFlags,
     details: """
       Prints the deleted value. Fails with error 100 and exit status 4 if the key is missing.
 
-      At the prompt, you can specify several names, and patterns such as /tmp/test*. rm then lists the keys and asks for
-      confirmation. A name is not a pattern if it is quoted, or if a key or directory has exactly that name.
+      At the prompt, you can specify several names. rm then lists the keys and asks for confirmation.
       """,
     examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain
   ) { invocation in
@@ -66,9 +65,9 @@ extension Command {
         "--with-index \(index): expected a number from 1 on",
         plainly: "--with-index must be at least 1, but is \(index)", at: invocation.word(of: withIndex))
     }
-    if condition == nil, let removal = try await Removal(invocation) { return try await removal.run() }
-    if invocation.words.count > 1 {
-      throw ShellError.badArguments("--with-value and --with-index apply to only one key", at: invocation.words[1])
+    if invocation.words.count > 1 || !invocation.filter.isEmpty {
+      if condition == nil { return try await Removal(Plan(invocation: invocation)).run() }
+      throw ShellError.badArguments("--with-value and --with-index apply to only one key", at: invocation.words.last)
     }
     let key = Data(invocation.words[0].bytes)
     for scope in [isRecursive, Scope.prefix] where invocation[scope] {

@@ -11,7 +11,7 @@ extension Command {
 
   package static let awaitChanges = Command(
     "await", group: .watches, summary: "Waits for a key to change and shows the changes",
-    parameters: [Parameter("key", .key), .start],
+    parameters: [Parameter("key", .key, .reads), .start],
     flags: [Scope.prefix, changeCount, timeLimit, WholeValues.flag],
     details: """
       Works like `watch`, but exits successfully after --count changes. If --timeout elapses first, it exits with
@@ -22,8 +22,8 @@ extension Command {
     let count = Int(try invocation.count(changeCount))
     let range = try invocation.keyRange()
     let start = invocation[Revision.start]
-    let stream = try await invocation.etcd.watch(
-      WatchCreateRequest(range, from: start) { $0.prevKv = invocation.showsChanges })
+    let request = WatchCreateRequest(range, from: start) { $0.prevKv = invocation.showsChanges }
+    let stream = invocation.filter.applied(to: try await invocation.etcd.watch(request))
     let timeout = invocation.given(timeLimit)
     let timer = timeout.map { timeout in
       Task {

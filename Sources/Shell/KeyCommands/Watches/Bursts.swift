@@ -43,12 +43,13 @@ final class Bursts: Sendable {
   ///   - quiet: the time without a change that ends a burst.
   ///   - checkInterval: the time between two looks for a restored cluster; nil for none.
   static func of(
-    _ stream: WatchStream, _ request: WatchCreateRequest, on etcd: any Etcd, at revision: Int64, after quiet: Duration,
+    _ stream: WatchStream, _ request: WatchCreateRequest, _ filter: KeyFilter, on etcd: any Etcd, at revision: Int64,
+    after quiet: Duration,
     checkInterval: Duration?
   ) -> WatchStream {
     let bursts = Bursts(quiet: quiet, checkInterval: checkInterval, revision: revision)
     let reader = Task {
-      let outcome = await bursts.read(stream, request, on: etcd)
+      let outcome = await bursts.read(stream, request, filter, on: etcd)
       bursts.state.withLock { $0.outcome = Task.isCancelled ? .success(nil) : outcome }
       bursts.updates.continuation.finish()
     }
@@ -57,9 +58,11 @@ final class Bursts: Sendable {
     return WatchStream(responses: responses) {}
   }
 
-  private func read(_ first: WatchStream, _ request: WatchCreateRequest, on etcd: any Etcd) async -> Result<
-    WatchResponse?, EtcdError
-  > {
+  private func read(_ first: WatchStream, _ request: WatchCreateRequest, _ filter: KeyFilter, on etcd: any Etcd) async
+    -> Result<
+      WatchResponse?, EtcdError
+    >
+  {
     var stream = first
     var request = request
     while true {
@@ -75,7 +78,7 @@ final class Bursts: Sendable {
       case .gap(let revision):
         // The lost events don't matter to a program that reads the keys anew.
         request.startRevision = revision + 1
-        do { stream = try await etcd.watch(request) } catch { return .failure(error) }
+        do { stream = filter.applied(to: try await etcd.watch(request)) } catch { return .failure(error) }
         state.withLock { $0.newest = revision }
         note(.with { $0.events = [.with { $0.kv.modRevision = revision }] })
       }

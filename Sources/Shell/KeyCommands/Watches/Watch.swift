@@ -22,7 +22,7 @@ extension Command {
   package static let watch = Command(
     "watch", group: .watches, summary: "Shows changes to keys as they happen",
     parameters: [
-      Parameter("key", .key, optional: true), Parameter("range_end", .key, optional: true),
+      Parameter("key", .key, .reads, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),
     ],
     flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress, settle, WholeValues.flag],
@@ -50,8 +50,7 @@ extension Command {
     effects: [.keepsRunning, .runsPrograms, .readsInput],
     except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
     output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
-  ) { typed in
-    let invocation = try await typed.expandingDirectory()
+  ) { invocation in
     let watch = Watch(invocation: invocation)
     if invocation[watchesInteractively] {
       try watch.refuseSettling()
@@ -63,7 +62,7 @@ extension Command {
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
     if let quiet = invocation.given(settle) {
       stream = Bursts.of(
-        stream, request, on: invocation.etcd, at: created.header.revision, after: quiet,
+        stream, request, invocation.filter, on: invocation.etcd, at: created.header.revision, after: quiet,
         checkInterval: invocation.session.node.isEmbedded ? nil : .seconds(2))
       // The watch is open, so a change that this run misses causes another.
       do {
@@ -80,12 +79,12 @@ extension Command {
     if invocation.audience == .person, request.rangeEnd.isEmpty, program.isEmpty || !request.lacksPrefix {
       await invocation.warnOfDirectory(request.key)
     }
-    if !invocation.session.isAttended || !program.isEmpty { await invocation.warnOfWildcard(in: request.key) }
+    await invocation.warnOfWildcard(in: request.key)
     if invocation.isBackground {
       let number = Mutex(0)
       let limit = watch.eventLimit(running: program) { number.withLock { $0 } }
       let range = request.range
-      invocation.session.jobs.startWatch(title, stream, of: range, from: start) { response, job in
+      invocation.session.jobs.startWatch(title, stream, of: range, invocation.filter, from: start) { response, job in
         number.withLock { $0 = job }
         try await watch.show(response, running: program, job: job, within: limit)
       }
@@ -115,8 +114,9 @@ struct Watch {
   func open(_ request: WatchCreateRequest) async throws -> WatchStream {
     do throws(EtcdError) {
       let printsWholeResponses = [.json, .fields, .protobuf].contains(invocation.format)
-      if printsWholeResponses { return try await invocation.etcd.watch(request) }
-      return try await invocation.etcd.watchInParts(request)
+      let etcd = invocation.etcd
+      return invocation.filter.applied(
+        to: try await printsWholeResponses ? etcd.watch(request) : etcd.watchInParts(request))
     } catch {
       guard let reason = error.watchCancelReason else { throw error }
       var refusal = WatchResponse()
@@ -206,8 +206,8 @@ struct Watch {
     let range =
       if keys == 2 {
         KeyRange(key: key, end: Data(invocation.words[1].bytes))
-      } else if invocation[Scope.prefix] {
-        KeyRange(prefix: key)
+      } else if invocation.selectsMany {
+        KeyRange(prefix: invocation.prefix(at: 0))
       } else {
         KeyRange(key: key)
       }

@@ -4,7 +4,7 @@ import Keyspace
 import ShellFlags
 import ShellLanguage
 
-/// Reduces the spellings of revisions and ranges to one, before a command's body runs.
+/// Reduces the ways to name revisions and keys to one, before a command's body runs.
 ///
 ///     typed                                   the body gets
 ///     ls /app@-1     ls /app --rev -1         /app, and the revision in its viewpoint
@@ -15,15 +15,17 @@ struct ArgumentResolver: Sendable {
   /// False for `rm -r` and `ls -r`, which keep their meaning from etcdctl v2.
   private let turnsDirectoryIntoPrefix: Bool
 
-  /// Nil if the command takes neither revisions nor ranges.
-  init?(own: [Flag], all: [Flag]) {
+  /// False if the command takes neither revisions nor ranges, so that only a typed line has anything to resolve.
+  let hasFlagsToResolve: Bool
+
+  init(own: [Flag], all: [Flag]) {
     let takesDirectory = all.hasScope(Scope.directory.flag)
     takesRevision = all.contains { $0.role == .revision }
     turnsDirectoryIntoPrefix = takesDirectory && !own.hasScope(Scope.directory.flag)
-    guard takesRevision || takesDirectory else { return nil }
+    hasFlagsToResolve = takesRevision || takesDirectory
   }
 
-  func reduced(_ typed: Invocation) async throws -> Invocation {
+  func resolve(_ typed: Invocation) async throws -> Invocation {
     var invocation = typed
     if typed.flags[Scope.directory], typed.flags[Scope.prefix] {
       throw ShellError.badArguments("--prefix and --recursive cannot be combined", at: typed.word(of: Scope.directory))
@@ -32,9 +34,14 @@ struct ArgumentResolver: Sendable {
       if typed.command.effects.contains(.readsKeys) { invocation.viewpoint.revision = revision }
       try invocation.flags.replace(Revision.start.flag, with: Array("\(revision)".utf8), word: word)
     }
-    if turnsDirectoryIntoPrefix, typed.flags[Scope.directory], let word = typed.word(of: Scope.directory) {
+    if typed.flags.all(Scope.exclusions).contains(where: \.isEmpty) {
+      throw ShellError.badArguments(
+        "--exclude needs a pattern, but its value is empty", at: typed.word(of: Scope.exclusions))
+    }
+    if typed.session.isAttended { invocation = try await invocation.resolvingTypedKeys() }
+    if turnsDirectoryIntoPrefix, invocation.flags[Scope.directory], let word = invocation.word(of: Scope.directory) {
       for (index, parameter) in zip(invocation.keyIndices, typed.command.parameters)
-      where parameter.isKey || parameter.kind == .directory {
+      where (parameter.isKey || parameter.kind == .directory) && invocation.patterns[index] == nil {
         invocation.words[index].bytes = Array(DirectoryPath.prefix(of: invocation.words[index].data))
       }
       invocation.flags.switchOn(Scope.prefix.flag, word: word)
@@ -118,9 +125,10 @@ extension Invocation {
   }
 
   /// True if the first key is the start of a range, and so need not exist.
-  private var namesRange: Bool {
-    command.flags.contains { $0.name == "from-key" && isGiven($0) }
-      || keyIndices.count > 1 && command.parameters.dropFirst().contains { $0.isKey && $0.isOptional }
+  var namesRange: Bool {
+    let keys = zip(keyIndices, command.parameters).map(\.1).filter(\.isKey)
+    return command.flags.contains { $0.name == "from-key" && isGiven($0) }
+      || keys.dropFirst().contains(where: \.isOptional)
   }
 
   /// False also if the server refuses to say. The command's own request will report that.

@@ -13,6 +13,7 @@ extension Invocation {
     if isPrefix, isFromKey {
       throw .badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one")
     }
+    if isPattern(at: 0) { return KeyRange(prefix: prefix(at: 0)) }
     let key = Data(words[0].bytes)
     if words.count > 1 {
       if isPrefix || isFromKey {
@@ -25,10 +26,31 @@ extension Invocation {
     return isFromKey ? KeyRange(from: key) : KeyRange(key: key)
   }
 
-  /// The beginning of all keys that a directory stands for: its name with a slash, or as it is with `--prefix`.
+  /// The beginning of all keys that an argument stands for: a directory with its slash, a prefix as it is, or the text
+  /// before a pattern's first wildcard.
   package func prefix(at index: Int) -> Data {
-    self[Scope.prefix] ? directory(at: index) : DirectoryPath.prefix(of: directory(at: index))
+    if let pattern = patterns[index]?.patterns.last { return pattern.head }
+    let isPrefix = flags[Scope.prefix] || command.parameter(at: index).isPrefix
+    return isPrefix ? directory(at: index) : DirectoryPath.prefix(of: directory(at: index))
   }
+
+  package func isPattern(at index: Int) -> Bool { patterns[index] != nil }
+
+  /// True if the first argument stands for more than one key.
+  package var selectsMany: Bool { flags[Scope.prefix] || isPattern(at: 0) }
+
+  /// The argument's pattern, and those of `--exclude`.
+  package func filter(at index: Int) -> KeyFilter {
+    var filter = patterns[index] ?? KeyFilter()
+    for text in flags.all(Scope.exclusions) {
+      let isRelative = text.starts(with: "./".utf8) || text.starts(with: "../".utf8)
+      filter.exclusions.append(isRelative ? KeyPattern(wholeKey: viewpoint.key(text)) : KeyPattern(text))
+    }
+    return filter
+  }
+
+  /// The filter of a command that selects keys with one argument.
+  package var filter: KeyFilter { filter(at: patterns.keys.first ?? 0) }
 
   /// The name that means this key in the session's directory, for a person. A script gets the key itself.
   ///
@@ -104,9 +126,9 @@ extension Invocation {
     return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
   }
 
-  /// Reads keys for a list, at the session's revision.
-  package func scan(_ range: KeyRange, keysOnly: Bool = false) -> KeyScan {
-    KeyScan(range, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) { [console] in
+  /// Reads the selected keys of a range for a list, at the session's revision.
+  package func scan(_ range: KeyRange, _ other: KeyFilter? = nil, keysOnly: Bool = false) -> FilteredScan {
+    FilteredScan(range, other ?? filter, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) { [console] in
       console.writeErrorLine(
         "the history was compacted during the read, so the remaining keys come from a later revision")
     }
@@ -152,11 +174,11 @@ extension CommandTable.Parsed {
         word.origin != .hereDocument || index < command.parameters.count - 1 || command.maximumWords < .max
       else { return word }
       var word = word
-      let kind = command.parameters[min(index, command.parameters.count - 1)].kind
+      let kind = command.parameter(at: index).kind
       let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: withTimes) != nil
       guard [.key, .pastKey, .revision, .directory].contains(kind), !isRevision else { return word }
       // A revision must not hide the steps before it: `..@3`.
-      let mayHaveRevision = kind == .pastKey || kind == .revision || withTimes && command.resolver != nil
+      let mayHaveRevision = kind == .pastKey || kind == .revision || withTimes && command.resolver.hasFlagsToResolve
       let name = (mayHaveRevision ? word.splitAtRevision(withTimes: withTimes)?.key : nil) ?? word.bytes
       let isDirectory = kind == .directory && !flags[Scope.prefix]
       word.rewrite(to: (isDirectory ? viewpoint.directory(name) : viewpoint.key(name)) + word.bytes[name.count...])

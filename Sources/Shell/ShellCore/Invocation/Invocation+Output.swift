@@ -105,7 +105,7 @@ extension Invocation {
     invocation.document = JSONDocument(on: console, isArray: command.output.isArray)
     var isComplete = false
     defer { invocation.document?.end(isComplete: isComplete) }
-    try await command.run(invocation)
+    try await command.run(command.resolver.resolve(invocation))
     isComplete = true
   }
 

@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import Keyspace
 import ShellFlags
 import ShellLanguage
 import ShellOutput
@@ -24,6 +25,8 @@ package struct Invocation: Sendable {
   package internal(set) var viewpoint: Viewpoint
   /// All flags, for commands that pass them on.
   package internal(set) var flags: FlagValues
+  /// The filters of the arguments that are patterns, by position.
+  var patterns: [Int: KeyFilter] = [:]
   private let release = ServerRelease()
   /// The pipe, file or view that gets the output, for a command that runs another one; nil if there is none.
   package let divertedOutput: Console?
@@ -57,16 +60,23 @@ package struct Invocation: Sendable {
         "\(parsed.command.name) --dry-run cannot be part of a transaction",
         remedy: "use `txn --dry-run …` to preview the whole transaction", at: parsed.flags.word(of: DryRun.flag))
     }
-    let nested = Invocation(
+    var nested = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
-    return try await parsed.command.resolver?.reduced(nested) ?? nested
+    if let word = word(of: Confirmation.yes) { nested.flags.switchOn(Confirmation.yes.flag, word: word) }
+    return try await parsed.command.resolver.resolve(nested)
   }
 
   package func run() async throws {
     try checkFormat()
     if command.place == .lab, let path = session.node.labSocket { return try await run(throughLabSocket: path) }
     do {
-      if needsDocument { try await runInDocument() } else { try await command.run(self) }
+      if needsDocument {
+        try await runInDocument()
+      } else if command.resolver.hasFlagsToResolve || session.isAttended {
+        try await command.run(command.resolver.resolve(self))
+      } else {
+        try await command.run(self)
+      }
     } catch let error as EtcdError {
       throw await explained(error)
     }
@@ -81,13 +91,6 @@ package struct Invocation: Sendable {
   package func replacingArgument(at index: Int, with name: Data) -> Invocation {
     var invocation = self
     invocation.words[index].rewrite(to: Array(name))
-    return invocation
-  }
-
-  /// The same command with `--prefix`, and with this prefix in place of one argument.
-  package func selecting(prefix: Data, at index: Int) -> Invocation {
-    var invocation = replacingArgument(at: index, with: prefix)
-    invocation.flags.switchOn(Scope.prefix.flag, word: words[index])
     return invocation
   }
 

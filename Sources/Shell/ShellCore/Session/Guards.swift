@@ -131,7 +131,7 @@ package struct Guards {
     let command = parsed.command
     let isRanged = command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }
     let words = parsed.words.indices.filter { index in
-      let parameter = command.parameters[min(index, command.parameters.count - 1)]
+      let parameter = command.parameter(at: index)
       return parameter.isKey && (isRanged || parameter.isRepeated)
     }.map { parsed.words[$0] }
     let sources = isRanged ? words.prefix(1) : words[...]

@@ -8,7 +8,7 @@ package final class Job: Sendable {
   /// The part that a job plays for a script.
   package enum Role: Sendable {
     /// Prints the events from this revision on.
-    case watch(WatchStream, KeyRange, start: Int64)
+    case watch(WatchStream, KeyRange, KeyFilter, start: Int64)
     /// Holds a lock or leads an election for the lines that follow.
     case holder(Fence)
     /// Runs a program, and ends with it.
@@ -61,11 +61,11 @@ package final class Job: Sendable {
 
   /// Waits until all events up to a revision have been printed, or the job has ended.
   func catchUp(with revision: Int64, on etcd: any Etcd) async throws {
-    guard case .watch(let stream, let range, let start) = role else { return }
+    guard case .watch(let stream, let range, let filter, let start) = role else { return }
     let shown = state.withLock { $0.lastEvent }
     if shown >= revision { return }
     // A search that finds an event ends sooner on old releases, so it begins with the one that is known.
-    let last = try await etcd.lastChange(in: range, from: max(start, shown), through: revision)
+    let last = try await etcd.lastChange(in: range, filter, from: max(start, shown), through: revision)
     while try await !wait(for: .seconds(5), until: { $0.lastEvent >= last.revision }) {
       // A watch would wait for ever for a cluster that has gone.
       _ = try await etcd.currentRevision()
@@ -98,7 +98,7 @@ package final class Job: Sendable {
   }
 
   package func cancel() {
-    if case .watch(let stream, _, _) = role { stream.cancel() }
+    if case .watch(let stream, _, _, _) = role { stream.cancel() }
     let task = state.withLock { $0.task }
     task?.cancel()
   }

@@ -35,10 +35,10 @@ package final class Jobs: Sendable {
   ///   - first: the first revision that it covers.
   ///   - show: prints one response of the job with this number. Called in order.
   package func startWatch(
-    _ title: String, _ stream: WatchStream, of range: KeyRange, from first: Int64,
+    _ title: String, _ stream: WatchStream, of range: KeyRange, _ filter: KeyFilter, from first: Int64,
     show: @escaping @Sendable (WatchResponse, _ number: Int) async throws -> Void
   ) {
-    start(title, as: .watch(stream, range, start: first)) { [console] job in
+    start(title, as: .watch(stream, range, filter, start: first)) { [console] job in
       while let response = try await stream.responses.next() {
         try await show(response, job.number)
         console.flush()
@@ -129,7 +129,7 @@ package final class Jobs: Sendable {
       for job in watches { try await job.catchUp(with: now, on: etcd) }
     } catch let error as EtcdError where error.is(.userEmpty) {
       // The script has enabled authentication, and can use only the watches that are open.
-      for job in watches { if case .watch(let stream, _, _) = job.role { try? await job.awaitProgress(of: stream) } }
+      for job in watches { if case .watch(let stream, _, _, _) = job.role { try? await job.awaitProgress(of: stream) } }
     } catch {
       throw ShellError(any: error).rewording { "a watch may have missed its last events: \($0)" }
     }

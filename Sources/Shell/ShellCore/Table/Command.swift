@@ -23,7 +23,7 @@ package final class Command: Sendable {
   package let effects: Effects
   let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
   let flagsWithEffects: [Flag]
-  let resolver: ArgumentResolver?
+  let resolver: ArgumentResolver
   /// The kind of result, which decides the formats that the command takes.
   package let output: CommandOutput.Kind
   package let place: Place
@@ -140,13 +140,13 @@ package final class Command: Sendable {
     self.runsInBackground = runsInBackground
     self.wordsMessage = wordsMessage
     self.checkForm = checkForm
-    resolver = ArgumentResolver(own: ownFlags, all: self.flags)
-    if let resolver {
-      self.plainWrite = plainWrite.map { write in { @Sendable in try await write(try await resolver.reduced($0)) } }
-      self.run = { [run] in try await run(try await resolver.reduced($0)) }
+    let resolver = ArgumentResolver(own: ownFlags, all: self.flags)
+    self.resolver = resolver
+    self.run = run
+    if let plainWrite, resolver.hasFlagsToResolve {
+      self.plainWrite = { try await plainWrite(try await resolver.resolve($0)) }
     } else {
       self.plainWrite = plainWrite
-      self.run = run
     }
     takesAnyWords = parameters.allSatisfy { $0.kind == .key || $0.kind == .value }
     minimumWords = parameters.count { !$0.isOptional }
@@ -172,6 +172,9 @@ package final class Command: Sendable {
     return TypedRevision(word.bytes) == nil || !parameters.contains { $0.kind == .revision }
   }
 
+  /// The parameter of the argument at a position. The last one may take several.
+  package func parameter(at index: Int) -> Parameter { parameters[min(index, parameters.count - 1)] }
+
   /// True if all parameters are keys and values, which need no check.
   let takesAnyWords: Bool
   package let minimumWords: Int
@@ -192,6 +195,7 @@ extension [Flag] {
     var implied: [Flag] = []
     let scopes = Flag.list(Scope.prefix, Scope.directory)
     if parameters.contains(where: \.isPrefix) || scopes.contains(where: hasScope) { implied += scopes }
+    if parameters.contains(where: { $0.use == .reads || $0.use == .changes }) { implied.append(Scope.exclusions.flag) }
     if effects.contains(.readsKeys) {
       implied.append(Revision.read.flag)
     } else if parameters.first?.isKey == true, parameters.contains(where: { $0.kind == .revision }) {

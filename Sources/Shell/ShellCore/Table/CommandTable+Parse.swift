@@ -302,7 +302,7 @@ extension CommandTable.Parsed {
   /// Expands `~` in the words that name files.
   mutating func expandPaths() {
     guard command.parameters.contains(where: { $0.kind == .file }) else { return }
-    for index in words.indices where command.parameters[min(index, command.parameters.count - 1)].kind == .file {
+    for index in words.indices where command.parameter(at: index).kind == .file {
       words[index].bytes = HomePath.expanded(words[index].bytes, in: words[index])
     }
   }

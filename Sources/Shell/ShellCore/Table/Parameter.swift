@@ -5,6 +5,7 @@ import ShellLanguage
 package struct Parameter: Sendable {
   package let name: String
   package let kind: Kind
+  let use: KeyUse
   /// The advice for an argument of the wrong kind.
   private let remedy: String?
   package let isOptional: Bool
@@ -61,7 +62,27 @@ package struct Parameter: Sendable {
     case text
   }
 
-  package init(_ name: String, _ kind: Kind, optional: Bool = false, repeated: Bool = false, remedy: String? = nil) {
+  /// What a command does with the keys that an argument names. It decides how the prompt treats inexact names.
+  package enum KeyUse: Sendable {
+    /// Reads or watches any number of keys.
+    case reads
+    /// Reads one key or directory, so a pattern must have a single match.
+    case readsOne
+    /// Changes any number of existing keys, after a confirmation.
+    case changes
+    /// Writes one key, which may be new.
+    case creates
+    /// Any other use, which needs the exact name.
+    case names
+    /// The command interprets the argument itself.
+    case literal
+  }
+
+  package init(
+    _ name: String, _ kind: Kind, _ use: KeyUse = .names, optional: Bool = false, repeated: Bool = false,
+    remedy: String? = nil
+  ) {
+    self.use = use
     self.name = name
     self.kind = kind
     self.isOptional = optional
@@ -77,14 +98,14 @@ package struct Parameter: Sendable {
 
   /// The revision after a key that a command starts from, and which can also be given as `KEY@3` or `--rev 3`.
   package static var start: Parameter {
-    var parameter = Parameter("revision", .revision, optional: true)
+    var parameter = Parameter("revision", .revision, .literal, optional: true)
     parameter.isStart = true
     return parameter
   }
 
   /// A key prefix.
   package static func prefix(optional: Bool = false) -> Parameter {
-    var parameter = Parameter("prefix", .key, optional: optional)
+    var parameter = Parameter("prefix", .key, .reads, optional: optional)
     parameter.isPrefix = true
     return parameter
   }

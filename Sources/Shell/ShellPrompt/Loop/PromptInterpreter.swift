@@ -86,6 +86,9 @@ struct PromptInterpreter: Sendable {
     try await restoreTunnel(for: command)
     do {
       try await command.pasted == nil ? session.run(command.statement) : runbook.run(command.statement)
+    } catch let error as ShellError where error.insertion != nil {
+      guard let corrected = command.typed.corrected(for: error) else { throw error }
+      throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
     } catch let error as ShellError where error.status == ExitStatus.badFeature {
       guard let listing = await resourceListing(for: command.typed) else { throw error }
       showTranslation(listing)

@@ -19,6 +19,16 @@ extension Statement {
     return statement
   }
 
+  /// The statement with the error's insertion; nil if the error is not about one of the command's words.
+  func corrected(for error: ShellError) -> Statement? {
+    guard let insertion = error.insertion,
+      let index = commandWords.lastIndex(where: { $0.line == error.line && $0.column == error.column }), index > 0
+    else { return nil }
+    var statement = self
+    statement.words[index].bytes.insert(contentsOf: insertion.utf8, at: 0)
+    return statement
+  }
+
   var withoutTrailingSemicolon: Statement {
     guard tail == nil, let last = words.last, last.endsInSemicolon else { return self }
     var statement = self

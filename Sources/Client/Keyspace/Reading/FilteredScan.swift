@@ -1,0 +1,72 @@
+import Essentials
+import EtcdAPI
+
+/// A ``KeyScan`` of the keys that pass a filter.
+///
+/// A pattern often selects a small part of its range, so the names are read first, and then only the values of matches.
+package struct FilteredScan {
+  private var scan: KeyScan
+  private let filter: KeyFilter
+  private let etcd: any Etcd
+  private let readsValuesLater: Bool
+  private var names: ArraySlice<KeyValue> = []
+  private var batch = ValueBatch()
+  /// The number of keys that have been returned.
+  package private(set) var count = 0
+
+  package init(
+    _ range: KeyRange, _ filter: KeyFilter = KeyFilter(), on etcd: any Etcd, at revision: Int64 = 0,
+    keysOnly: Bool = false, firstLimit: Int? = nil, afterCompaction: (@Sendable () -> Void)? = nil
+  ) {
+    self.filter = filter
+    self.etcd = etcd
+    readsValuesLater = !keysOnly && !filter.patterns.isEmpty
+    scan = KeyScan(
+      range, on: etcd, at: revision, keysOnly: keysOnly || readsValuesLater, firstLimit: firstLimit,
+      afterCompaction: readsValuesLater ? nil : afterCompaction)
+  }
+
+  /// The number of keys that the scan will return; nil if only its end can tell. Known after the first page.
+  package var total: Int? { filter.isEmpty ? scan.count : nil }
+  package var header: ResponseHeader? { scan.header }
+  package var revision: Int64 { scan.revision }
+
+  /// Returns the next keys, at least one; nil after the last.
+  package mutating func next(valueBytes: Int = .max) async throws(EtcdError) -> [KeyValue]? {
+    while names.isEmpty {
+      guard let page = try await scan.next(valueBytes: valueBytes) else { return nil }
+      names = filter.keys(in: page)[...]
+    }
+    var page = Array(names.prefix(readsValuesLater ? batch.count : .max))
+    names = page.count == names.count ? [] : names.dropFirst(page.count)
+    if readsValuesLater {
+      let found = try await etcd.pairs(of: page.map(\.key), at: revision)
+      batch.learn(from: found.values)
+      try EtcdError.checkComplete(found.count, of: page.count)
+      page = page.compactMap { found[$0.key] }
+    }
+    count += page.count
+    return page
+  }
+
+  /// Reads to the end, and reports each entry in key order: what a pattern matches, or else what is below a prefix.
+  ///
+  /// - Parameter visit: receives each page.
+  package mutating func measure(
+    below prefix: Data, _ report: (EntryUsage) -> Void, visiting visit: ([KeyValue]) -> Void = { _ in }
+  ) async throws {
+    var entry: EntryUsage?
+    while let page = try await next() {
+      try Task.checkCancellation()
+      visit(page)
+      for kv in page {
+        let name = filter.match(in: kv.key) ?? DirectoryPath.entry(of: kv.key, below: prefix).name
+        if name != entry?.name, let done = exchange(&entry, with: EntryUsage(name: name)) { report(done) }
+        entry!.count += 1
+        entry!.keyBytes += kv.key.count
+        entry!.valueBytes += kv.value.count
+      }
+    }
+    if let entry { report(entry) }
+  }
+}

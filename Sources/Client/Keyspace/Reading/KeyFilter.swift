@@ -1,0 +1,44 @@
+import Essentials
+import EtcdAPI
+
+/// Narrows a range to the keys that a pattern selects, and that no exclusion does. etcd can only select by range.
+///
+/// A pattern that matches a directory selects all keys in it.
+package struct KeyFilter: Sendable {
+  /// Empty to select the whole range. The first that matches decides ``match(in:)``.
+  package var patterns: [KeyPattern]
+  package var exclusions: [KeyPattern]
+
+  package init(patterns: [KeyPattern] = [], exclusions: [KeyPattern] = []) {
+    self.patterns = patterns
+    self.exclusions = exclusions
+  }
+
+  package var isEmpty: Bool { patterns.isEmpty && exclusions.isEmpty }
+
+  /// The key, or its directory, that a pattern matches.
+  package func match(in key: Data) -> Data? { patterns.lazy.compactMap { $0.match(in: key) }.first }
+
+  package func contains(_ key: Data) -> Bool {
+    (patterns.isEmpty || match(in: key) != nil) && exclusions.allSatisfy { $0.match(in: key) == nil }
+  }
+
+  package func keys(in page: [KeyValue]) -> [KeyValue] { isEmpty ? page : page.filter { contains($0.key) } }
+
+  /// The same watch without the events of other keys.
+  package func applied(to stream: WatchStream) -> WatchStream {
+    if isEmpty { return stream }
+    let responses = ResponseStream<WatchResponse> { () async throws(EtcdError) in
+      while var response = try await stream.responses.next() {
+        // A response without events is a progress report, so none may lose all of its events.
+        if response.events.isEmpty { return response }
+        response.events.removeAll { !contains($0.kv.key) }
+        if !response.events.isEmpty { return response }
+      }
+      return nil
+    } cancel: {
+      stream.cancel()
+    }
+    return WatchStream(responses: responses, requestProgress: stream.requestProgress)
+  }
+}
