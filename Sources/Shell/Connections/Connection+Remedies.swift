@@ -5,7 +5,6 @@ import ShellLanguage
 // Advice that depends on `--local` and `--ssh`, which the client knows nothing about.
 extension Connection {
   private var hostName: String { sshHost ?? "this machine" }
-  private var isAtPrompt: Bool { roster != nil }
 
   /// Improves the client's remedy for a connection that has failed.
   package func remedy(for problem: EtcdError.ConnectionProblem, at endpoint: String, insteadOf usual: String) -> String

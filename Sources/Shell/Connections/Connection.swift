@@ -9,6 +9,8 @@ package struct Connection: Sendable, Equatable {
   package var endpoints: [String] = [] { didSet { if endpoints != oldValue { roster = nil } } }
   /// The members to fail over to when these endpoints fail. Only a prompt has one.
   package var roster: MemberRoster?
+  /// Decides whether a remedy names a command or a flag.
+  package private(set) var isAtPrompt = false
   /// The name of the `context` that the endpoints come from, and what marks its cluster.
   package var context: String? { didSet { if context == nil { color = nil } } }
   /// The context that this connection began with, even if its endpoints have been replaced since.
@@ -116,10 +118,11 @@ package struct Connection: Sendable, Equatable {
     }
   }
 
-  /// The same connection with an empty roster.
+  /// The same connection for a prompt, with an empty roster.
   package func followingMembers() -> Connection {
     var connection = self
     connection.roster = MemberRoster()
+    connection.isAtPrompt = true
     return connection
   }
 

@@ -36,6 +36,8 @@ package struct Examiner: Sendable {
   package var addedNames: [UInt64: String] = [:]
   /// True if the endpoint is just one machine's member, so that its failure says nothing about the others.
   package var knowsOnlyOneMember = false
+  /// True if a prompt examines a remote cluster, whose endpoints it may have learned instead of being given them.
+  package var isAtPrompt = false
   package var host: LocalHost?
   private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
 
@@ -152,7 +154,7 @@ package struct Examiner: Sendable {
     observation.addedNames = addedNames
     observation.knowsOnlyOneMember = knowsOnlyOneMember
     observation.host = host
-    observation.isAtPrompt = remote?.roster != nil
+    observation.isAtPrompt = isAtPrompt
     let others = observation.members.filter { member in !observation.probes.contains { $0.member?.id == member.id } }
     observation.probes += await askAll(others) { member in
       var urls = member.clientUrls

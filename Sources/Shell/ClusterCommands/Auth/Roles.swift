@@ -48,7 +48,7 @@ extension Command {
   ) { invocation in
     let response = try await invocation.etcd.roleList(AuthRoleListRequest())
     try await invocation.show(.roleList(response))
-    if response.roles.isEmpty { invocation.explainEmptyList("there are no roles") }
+    if response.roles.isEmpty { invocation.hint("there are no roles") }
   }
 
   fileprivate static let prefix = Flag.scope("prefix", "the permission covers all keys with the specified prefix")

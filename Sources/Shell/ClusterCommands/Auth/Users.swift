@@ -72,7 +72,7 @@ extension Command {
   ) { invocation in
     let response = try await invocation.etcd.userList(AuthUserListRequest())
     try await invocation.show(.userList(response))
-    if response.users.isEmpty { invocation.explainEmptyList("there are no users") }
+    if response.users.isEmpty { invocation.hint("there are no users") }
   }
 
   package static let userPassword = Command(

@@ -225,7 +225,7 @@ private struct LabControl {
         at: word)
     }
     invocation.report(
-      invocation.audience == .person && !invocation.printsFields ? action.plainText : action.text, fields)
+      invocation.sentence(action.text, plainly: action.plainText), fields)
   }
 
   /// In a script, `all` is a name like any other.

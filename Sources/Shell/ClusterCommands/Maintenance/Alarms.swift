@@ -8,7 +8,7 @@ extension Command {
   ) { invocation in
     let response = try await invocation.etcd.alarm(.with { $0.action = .get })
     try await invocation.show(.alarm(response))
-    if response.alarms.isEmpty { invocation.explainEmptyList("there are no active alarms") }
+    if response.alarms.isEmpty { invocation.hint("there are no active alarms") }
   }
 
   package static let alarmDisarm = Command(
@@ -24,7 +24,7 @@ extension Command {
   ) { invocation in
     let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
     try await invocation.show(.alarm(try await invocation.etcd.disarm(raised)))
-    if raised.isEmpty { invocation.explainEmptyList("there are no active alarms to disarm") }
+    if raised.isEmpty { invocation.hint("there are no active alarms to disarm") }
   }
 }
 

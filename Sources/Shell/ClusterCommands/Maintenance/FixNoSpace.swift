@@ -173,12 +173,7 @@ private struct SpaceFix {
     // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
     let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms.filter { $0.alarm == .nospace }
     if alarms.isEmpty { return }
-    let disarmed = try await etcd.disarm(alarms)
-    if invocation.audience == .person, invocation.format == .simple {
-      invocation.announce("disarmed the NOSPACE alarm")
-    } else {
-      try await invocation.show(.alarm(disarmed))
-    }
+    try await invocation.show(.alarm(try await etcd.disarm(alarms)), saying: "disarmed the NOSPACE alarm")
   }
 
   private func checkWritesWork(_ cluster: Observation, through etcd: any Etcd) async throws {

@@ -45,7 +45,7 @@ extension Command {
         rows: changes.prefix(limit).map { key, change in
           [.key(key), .count(Int64(change.count)), .size(Int64(change.size))]
         }))
-    if changes.isEmpty { invocation.explainEmptyList("no matching keys changed in the scanned revisions") }
+    if changes.isEmpty { invocation.hint("no matching keys changed in the scanned revisions") }
     invocation.console.writeErrorLine("scanned revisions \(history.first) to \(history.last)")
   }
 }

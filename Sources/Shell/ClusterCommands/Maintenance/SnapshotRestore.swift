@@ -68,9 +68,7 @@ enum RestoreFlags {
 }
 
 private func restoreSnapshot(on installation: Installation?, _ invocation: Invocation) throws(ShellError) {
-  if invocation.session.conventions.pointsToEtcdutl {
-    invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
-  }
+  invocation.noteMoveToEtcdutl("Deprecated: Use `etcdutl snapshot restore` instead.")
   var restoration = try restoration(from: invocation)
   let path = restoration.snapshot
   let folder = restoration.folder

@@ -18,9 +18,7 @@ extension Command {
     wordsMessage: "snapshot status requires exactly one argument"
   ) { invocation in
     let path = invocation.words[0].text
-    if invocation.session.conventions.pointsToEtcdutl {
-      invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot status` instead.\n")
-    }
+    invocation.noteMoveToEtcdutl("Deprecated: Use `etcdutl snapshot status` instead.")
     do {
       try await invocation.show(.snapshotStatus(try SnapshotFile(path: path).status()))
     } catch let error as DiskError {

@@ -49,7 +49,7 @@ extension Command {
     }
     let title = prefix.isEmpty ? "monitoring client calls" : "monitoring client calls for \(Quoting.quoted(prefix))"
     if invocation.isBackground { return invocation.session.jobs.start(title) { _ in await follow() } }
-    if invocation.audience.hasPerson { invocation.console.writeErrorLine("\(title); press Ctrl-C to stop") }
+    invocation.announceWait(title)
     try await invocation.untilInterrupted {
       await follow()
       try Task.checkCancellation()

@@ -74,10 +74,8 @@ struct Differences {
     }
   }
 
-  private func write(_ sign: String, _ text: Data, _ color: String? = nil) {
-    guard invocation.audience == .person else { return invocation.console.writeLine(text, after: sign) }
-    let line = sign + Quoting.pastable(text)
-    invocation.console.writeRaw((color.map { invocation.terminalStyle.paint(line, $0) } ?? line) + "\n")
+  private func write(_ sign: String, _ text: Data, _ style: String? = nil) {
+    invocation.writeLine(text, after: sign, style: style)
   }
 }
 

@@ -129,7 +129,7 @@ struct Plan: Sendable {
     let outcome = try await list(changes)
     // Scripts take each line of ndjson for a key.
     if invocation.format == .json { invocation.report(outcome.fields + ["dry run": .flag(true)]) {} }
-    if invocation.audience == .person { invocation.console.writeErrorLine("this would \(outcome.summary.text)") }
+    invocation.hint("this would \(outcome.summary.text)")
     return true
   }
 

@@ -178,7 +178,7 @@ private struct Editing {
 
 extension Invocation {
   fileprivate func edited(_ kv: KeyValue?) throws(ShellError) -> EditedValue {
-    try EditedValue(kv?.value ?? Data(), of: words[0], isForPerson: decodesValues)
+    try EditedValue(kv?.value ?? Data(), of: words[0], decodes: decodesValues)
   }
 }
 

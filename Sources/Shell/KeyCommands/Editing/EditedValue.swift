@@ -17,11 +17,11 @@ struct EditedValue {
   private let stored: Data
   private let form: Form
 
-  /// - Parameter isForPerson: false if a script's editor gets the value, and expects it as it is stored.
-  init(_ stored: Data, of key: Word, isForPerson: Bool) throws(ShellError) {
+  /// - Parameter decodes: false if a script's editor gets the value, and expects it as it is stored.
+  init(_ stored: Data, of key: Word, decodes: Bool) throws(ShellError) {
     self.stored = stored
     let fragile = FragileForm(of: stored)
-    if let object = KubernetesObject(stored), isForPerson || !object.isJSON {
+    if let object = KubernetesObject(stored), decodes || !object.isJSON {
       form = .kubernetes(object)
       text = Data(object.yaml())
     } else if fragile == .kubernetes {
@@ -30,12 +30,12 @@ struct EditedValue {
         ?? "holds a Kubernetes object in a form that cannot be read here"
       throw ShellError(
         "\(key.shown) \(what)", remedy: "use kubectl to change this object", status: ExitStatus.badFeature, at: key)
-    } else if fragile == .json, isForPerson {
+    } else if fragile == .json, decodes {
       let laidOut = stored.dropLast().contains(.newline) ? nil : PrettyJSON.text(of: stored, spacing: .lines)
       let spacing = Self.closestSpacing(to: stored)
       form = .json(laidOut == nil ? nil : spacing)
       text = laidOut.map { Data($0.utf8) } ?? stored
-    } else if isForPerson, case .yaml = StructuredValue(stored) {
+    } else if decodes, case .yaml = StructuredValue(stored) {
       form = .yaml
       text = stored
     } else {

@@ -60,7 +60,7 @@ private struct Transfer {
     if old == new, past == 0 {
       throw ShellError.badArguments("the source and the destination are the same key", at: invocation.words[1])
     }
-    if invocation.session.isAttended { try refuseDotSegments() }
+    try refuseDotSegments()
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
     let target = isPrefix || !invocation.asks ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
     if replaced == 0, target != nil {
@@ -156,11 +156,13 @@ private struct Transfer {
     guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),
       !invocation.isGiven(Command.replacedRevision)
     else { return }
-    throw .badArguments(
-      "the dots in \(invocation.words[1].shown) would become part of a key's name",
-      cause: ". and .. refer to directories only at the start of a name, and only after you have used `cd`",
-      remedy: "specify the destination directory with a trailing slash, or add --if-rev 0 to keep the dots in the name",
-      at: invocation.words[1])
+    try invocation.refuseIfTyped(
+      .badArguments(
+        "the dots in \(invocation.words[1].shown) would become part of a key's name",
+        cause: ". and .. refer to directories only at the start of a name, and only after you have used `cd`",
+        remedy:
+          "specify the destination directory with a trailing slash, or add --if-rev 0 to keep the dots in the name",
+        at: invocation.words[1]))
   }
 
   private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {

@@ -66,7 +66,7 @@ extension Command {
     if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
-    if invocation.audience == .person, response.count == 0, !request.rangeEnd.isEmpty {
+    if response.count == 0, !request.rangeEnd.isEmpty {
       reader.noteEmptyRange()
       await invocation.warnOfWildcard(in: request.key)
     }
@@ -241,7 +241,7 @@ private struct RangeReader {
       } else {
         "with the prefix \(keys[0])"
       }
-    invocation.console.writeErrorLine("no keys found \(scope)")
+    invocation.hint("no keys found \(scope)")
   }
 
   /// Warns that two arguments are a range. A user who means two keys gets only the first, and may not notice.

@@ -40,8 +40,8 @@ extension Command {
     let contender = Contender(invocation: invocation)
     let timeToLive = invocation[timeToLive]
     let program = invocation.words.dropFirst().map(\.text)
-    if program.isEmpty, invocation.wordsBeforeDashes == 1, invocation.session.program == .etch {
-      try invocation.session.warn(
+    if program.isEmpty, invocation.wordsBeforeDashes == 1 {
+      try invocation.session.warnUnlessEtcdctl(
         Warning("no program follows --, so etch only holds the lock", remedy: "add the program, or omit --"))
     }
     try await invocation.untilInterrupted {

@@ -10,22 +10,16 @@ extension Invocation {
     "\(start) \(operands: keys.map(argument(forKey:)))"
   }
 
-  /// Prints a note, followed by commands for pasting.
-  func note(_ text: String, run commands: [SuggestedCommand]) {
-    console.writeErrorLine(text)
-    for command in commands { console.writeErrorLine("  " + session.formatted(command)) }
-  }
-
   /// Tells a person what was not found, since an empty result prints nothing.
   func noteEmpty(_ text: String, under prefix: Data = Data()) {
-    guard audience == .person else { return }
-    console.writeErrorLine(prefix.isEmpty ? text : "\(text) under \(Quoting.quoted(prefix))")
+    hint(prefix.isEmpty ? text : "\(text) under \(Quoting.quoted(prefix))")
   }
 
   /// Tells a person that the trailing `*` of a name was taken literally.
   func warnOfWildcard(in name: Data) async {
-    guard audience == .person, let hint = await wildcardHint(for: name) else { return }
-    note(hint.text, run: hint.commands)
+    await findHints {
+      if let found = await wildcardHint(for: name) { note(found.text, run: found.commands) }
+    }
   }
 
   /// A key without a leading slash would get the current directory prepended a second time.

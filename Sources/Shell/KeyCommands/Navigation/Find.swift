@@ -44,7 +44,7 @@ extension Command {
       if isDirectory, !search.findsDirectories { directories.add(name) } else { listing.add(name) }
     }
     // A program that reads the names might delete the keys, so it gets only exact matches.
-    if listing.isEmpty, directories.count == 0, invocation.session.isAttended, invocation.audience == .person {
+    if listing.isEmpty, directories.count == 0, invocation.showsExtras {
       try await search.partial.run(by: invocation) { name, _ in
         if listing.isEmpty {
           invocation.console.writeErrorLine(

@@ -31,8 +31,8 @@ extension Command {
       let shown = revision == 0 ? try await etcd.currentRevision() : revision
       return invocation.report(["revision": .count(shown)]) { invocation.console.writeLine("\(shown)") }
     }
-    guard let typed = TypedRevision(word.bytes, withTimes: invocation.takesTimes) else {
-      throw ShellError.noRevision(word, withTimes: invocation.takesTimes)
+    guard let typed = invocation.typedRevision(word) else {
+      throw invocation.noRevision(word)
     }
     let revision = try await invocation.revision(typed, at: word)
     if revision != 0 {

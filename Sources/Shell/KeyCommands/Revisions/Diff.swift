@@ -155,7 +155,7 @@ struct Comparer {
     let key = invocation.words[0].data
     var sides: [Side] = invocation.given(Revision.start).map { [(key, $0)] } ?? []
     for word in invocation.words.dropFirst() {
-      if let typed = TypedRevision(word.bytes, withTimes: invocation.takesTimes) {
+      if let typed = invocation.typedRevision(word) {
         sides.append((key, try await invocation.revision(typed, at: word)))
       } else {
         if sides.isEmpty { sides.append((key, invocation.viewpoint.revision)) }

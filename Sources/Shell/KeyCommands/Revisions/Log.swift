@@ -74,7 +74,7 @@ private struct HistoryPrinter {
   init(_ invocation: Invocation, of range: KeyRange) async {
     self.invocation = invocation
     writerOfRevision = invocation.session.node.writerOfRevision
-    guard invocation.takesTimes, invocation.audience == .person else { return }
+    guard invocation.showsExtras else { return }
     times = [invocation.session.revisionTimes]
     if Registry.contains(range.key), let clock = await KubernetesClock(of: invocation.etcd) {
       times.append(await clock.times())

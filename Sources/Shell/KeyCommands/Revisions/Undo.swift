@@ -27,7 +27,7 @@ extension Command {
     examples: ["put /app/port 8080", "del /app/port", "undo"], effects: .undoes, place: .session
   ) { invocation in
     let log = invocation.session.withWriteLog { $0 }
-    guard let write = log.journal.last(wholeLine: invocation.session.isAttended) else {
+    guard let write = invocation.session.lastWrite else {
       let others = log.otherClusters.joined(separator: " and ")
       throw ShellError(
         "this session has no write to take back" + (others.isEmpty ? "" : " on this cluster"),
@@ -79,8 +79,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     }
   }
   let plan = Plan(invocation: invocation)
-  let skipped = invocation.session.isAttended && write.mayHaveChangedKeys ? journal.skippedCommands : []
-  for command in skipped {
+  for command in invocation.session.commandsAfterLastWrite {
     invocation.console.writeErrorLine("skipping `\(command)`, which changed no keys and cannot be undone")
   }
   if try await plan.showIfDryRun(changes) { return }
@@ -102,8 +101,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   let outcome = try await plan.write(survey.changes, as: "restored", total: planned.stepCount) {
     journal.noteRestored($0, at: $1)
   }
-  journal.removeLast(wholeLine: invocation.session.isAttended)
-  invocation.session.withWriteLog { $0.noteUndone(write) }
+  invocation.session.forget(undone: write)
   if !isAsked {
     if invocation.session.isAttended, !invocation.printsFields {
       survey.lines.forEach(invocation.announce)
@@ -117,12 +115,9 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   }
   let count = outcome.summary.stepCount
   let sentence =
-    if invocation.audience == .person {
-      write.commits.isEmpty
-        ? "skipped `\(write.title)` without undoing it" : "undid `\(write.title)`: \(keyCount(count))"
-    } else {
-      write.commits.isEmpty ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(count))"
-    }
+    write.commits.isEmpty
+    ? invocation.sentence("left \(write.title) as it is", plainly: "skipped `\(write.title)` without undoing it")
+    : invocation.sentence("took back \(write.title)", plainly: "undid `\(write.title)`") + ": \(keyCount(count))"
   invocation.report(
     sentence,
     ["command": .text(write.title), "keys": .count(count)] + outcome.fields)

@@ -78,7 +78,7 @@ extension Command {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || invocation.audience != .person {
-      let unchanged = invocation.audience == .person ? "unchanged" : "the same already"
+      let unchanged = invocation.sentence("the same already", plainly: "unchanged")
       var sentence = "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
       sentence += ", \(summary.idleCount) \(unchanged)"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }

@@ -84,16 +84,16 @@ private struct V2Writer {
 
   /// Refuses `set readonly on` from a person: it would print `on`, and protect nothing.
   func refuseSetting() throws(ShellError) {
-    guard invocation.session.isAttended else { return }
     for setting in Setting.all
     where invocation.words[0].bytes == invocation.viewpoint.key(Array(setting.name.utf8))
       && setting.values.contains(invocation.words[1].text)
     {
-      throw .badArguments(
-        "`set` writes keys, but \(setting.name) is the name of a setting",
-        remedy: "use `put` to write a key with this name, or `:set` to change the setting",
-        run: [":set \(setting.name) \(invocation.words[1].text)"],
-        at: invocation.words[0])
+      try invocation.refuseIfTyped(
+        .badArguments(
+          "`set` writes keys, but \(setting.name) is the name of a setting",
+          remedy: "use `put` to write a key with this name, or `:set` to change the setting",
+          run: [":set \(setting.name) \(invocation.words[1].text)"],
+          at: invocation.words[0]))
     }
   }
 

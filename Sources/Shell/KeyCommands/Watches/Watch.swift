@@ -76,8 +76,8 @@ extension Command {
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
     let scope = request.lacksPrefix && invocation.session.isAttended ? "only the key " : ""
     let title = "watching \(scope)\(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
-    if invocation.audience == .person, request.rangeEnd.isEmpty, program.isEmpty || !request.lacksPrefix {
-      await invocation.warnOfDirectory(request.key)
+    if request.rangeEnd.isEmpty, program.isEmpty || !request.lacksPrefix {
+      await invocation.findHints { await invocation.warnOfDirectory(request.key) }
     }
     await invocation.warnOfWildcard(in: request.key)
     if invocation.isBackground {
@@ -90,8 +90,7 @@ extension Command {
       }
       return
     }
-    // The person at the prompt waits, even if a file gets the events.
-    if invocation.audience.hasPerson { invocation.console.writeErrorLine("\(title); press Ctrl-C to stop") }
+    invocation.announceWait(title)
     try await watch.follow(stream, running: program)
   }
 }
@@ -168,9 +167,8 @@ struct Watch {
   }
 
   fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {
-    let session = invocation.session
-    guard request.lacksPrefix, session.program == .etch else { return }
-    try session.warn(
+    guard request.lacksPrefix else { return }
+    try invocation.session.warnUnlessEtcdctl(
       Warning(
         "only the key \(Quoting.quoted(request.key)) itself is watched",
         remedy: "add --prefix to watch the keys under it",

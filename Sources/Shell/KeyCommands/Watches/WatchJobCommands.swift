@@ -11,17 +11,13 @@ extension Command {
     examples: ["watch --prefix /app/ &", "watches"], output: .list, place: .session
   ) { invocation in
     let jobs = invocation.session.jobs.all
-    if jobs.isEmpty, invocation.audience == .person {
-      invocation.console.writeErrorLine("no background jobs are running")
-    }
+    if jobs.isEmpty { invocation.hint("no background jobs are running") }
     for job in jobs {
       invocation.reportRow(["job": .count(job.number), "title": .text(job.title)]) {
         invocation.console.writeLine("[\(job.number)] \(job.title)")
       }
     }
-    if let last = jobs.last, invocation.session.isAttended, invocation.audience == .person {
-      invocation.console.writeErrorLine("use `unwatch \(last.number)` to stop job \(last.number)")
-    }
+    if !jobs.isEmpty, invocation.showsExtras { invocation.note("to stop a job, use `unwatch` with its number") }
   }
 
   package static let foreground = Command(
@@ -49,7 +45,9 @@ extension Command {
 
   package static let unwatch = Command(
     "unwatch", group: .watches, summary: "Stops background jobs and releases their locks",
-    parameters: [Parameter("watch", .watch, optional: true, repeated: true)], flags: [allJobs],
+    parameters: [
+      Parameter("watch", .watch, optional: true, repeated: true, remedy: "to stop all jobs, use `unwatch --all`")
+    ], flags: [allJobs],
     details: "Takes the job numbers that `watches` lists. You can omit the number if only one job is running.",
     examples: ["watch --prefix /app/ &", "unwatch 1"],
     place: .session, checkForm: checkJobsAreNamedOnce
@@ -58,10 +56,10 @@ extension Command {
     let jobs = invocation.session.jobs
     var stopping = invocation.words.isEmpty ? jobs.all : []
     if invocation.words.isEmpty, !invocation[allJobs], stopping.count != 1 {
-      guard let last = stopping.last else { return invocation.console.writeErrorLine("no job is running") }
+      if stopping.isEmpty { return invocation.console.writeErrorLine("no job is running") }
       throw ShellError.badArguments(
         "\(stopping.count) jobs are running: \(stopping.map { String($0.number) }.joined(separator: ", "))",
-        remedy: "specify a job number, as in `unwatch \(last.number)`, or stop all jobs with `unwatch --all`")
+        remedy: "specify a job number, or stop all jobs with `unwatch --all`")
     }
     for (index, word) in invocation.words.enumerated() {
       stopping.append(try jobs.job(invocation.integer(at: index), at: word))

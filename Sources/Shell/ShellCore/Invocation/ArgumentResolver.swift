@@ -66,12 +66,12 @@ struct ArgumentResolver: Sendable {
       return found
     }
     let word = invocation.words[1]
-    if found == nil, let typed = TypedRevision(word.bytes, withTimes: invocation.takesTimes) {
+    if found == nil, let typed = invocation.typedRevision(word) {
       invocation.words.remove(at: 1)
       return (try await invocation.revision(typed, at: word), word)
     }
     guard second.isStart else { return found }
-    if found == nil { throw ShellError.noRevision(word, withTimes: invocation.takesTimes) }
+    if found == nil { throw invocation.noRevision(word) }
     throw ShellError.badArguments(
       "\(invocation.command.name) takes only one revision, but two were specified", at: word)
   }

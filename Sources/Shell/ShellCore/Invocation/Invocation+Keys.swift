@@ -68,10 +68,15 @@ extension Invocation {
 
   /// The times of revisions, for a column with the age of each key. Nil in scripts, or if no time is known.
   package var knownAges: RevisionTimes? {
-    guard takesTimes, audience == .person, format == .simple || format == .table else { return nil }
+    guard showsExtras, format == .simple || format == .table else { return nil }
     let times = session.revisionTimes
     return times.hasTimes ? times : nil
   }
+
+  /// Nil if the word is neither a revision nor, at the prompt, a time.
+  package func typedRevision(_ word: Word) -> TypedRevision? { TypedRevision(word.bytes, withTimes: takesTimes) }
+
+  package func noRevision(_ word: Word) -> ShellError { .noRevision(word, withTimes: takesTimes) }
 
   /// - Returns: the revision; 0 for the newest.
   package func revision(_ typed: TypedRevision, at word: Word) async throws -> Int64 {

@@ -16,7 +16,6 @@ package struct Conventions: Sendable {
   /// state of the members that they act on.
   package var helpsWithMembers: Bool { program == .etch }
   package var deletesBetweenTwoKeys: Bool { program == .etcdctl }
-  package var pointsToEtcdutl: Bool { program == .etcdctl }
   package var needsDataDirectory: Bool { program == .etcdutl }
   /// How long to wait for a backend file that is in use; nil for the command's own rule.
   package var lockTimeout: Duration? { program == .etcdutl ? .seconds(10) : nil }

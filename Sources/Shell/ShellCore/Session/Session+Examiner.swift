@@ -7,6 +7,7 @@ extension Session {
     let urls = metricsURLs.isEmpty ? connection.metricsURLs : metricsURLs
     var examiner = Examiner(etcd, lab: node.lab, logsIn: !node.isEmbedded && connection.user != nil, metricsURLs: urls)
     examiner.knowsOnlyOneMember = connection.usesConfiguredEndpoints && connection.endpoints.count == 1
+    examiner.isAtPrompt = connection.isAtPrompt && !node.isEmbedded
     if !node.isEmbedded { examiner.host = connection.localHost }
     return examiner
   }

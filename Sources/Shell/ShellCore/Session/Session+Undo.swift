@@ -28,6 +28,19 @@ extension Session {
     withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
   }
 
+  /// What `undo` reverses: the last command in a script, and the last line at the prompt.
+  package var lastWrite: RecordedWrite? { withWriteLog { $0.journal }.last(wholeLine: isAttended) }
+
+  /// The later commands that `undo` passes over, because they changed no keys.
+  package var commandsAfterLastWrite: [String] {
+    isAttended && lastWrite?.mayHaveChangedKeys == true ? withWriteLog { $0.journal }.skippedCommands : []
+  }
+
+  package func forget(undone write: RecordedWrite) {
+    withWriteLog { $0.journal }.removeLast(wholeLine: isAttended)
+    withWriteLog { $0.noteUndone(write) }
+  }
+
   /// Returns the warning to show before a large write, and keeps it from being repeated after the write.
   package func announceUndoLimit() -> String {
     withWriteLog { log in

@@ -57,6 +57,9 @@ extension Session {
     show(warning)
   }
 
+  /// The same for a command of etcdctl. Under that name, scripts expect only etcdctl's own output.
+  package func warnUnlessEtcdctl(_ warning: Warning) throws(ShellError) { if program == .etch { try warn(warning) } }
+
   /// Prints a warning about something that has already happened. With `--warnings-as-errors`, the running or the
   /// next command fails, or else the session does.
   package func warnAfterwards(_ warning: Warning) {

@@ -15,7 +15,7 @@ struct EditedValueTests {
       #"{ "a": 1.10, "b": [ 1, 2 ] }"#, "{\"a\":1.10}\n", "[1.10]",
     ])
   func spacing(stored: String) throws {
-    let value = try EditedValue(stored.data, of: Word("k"), isForPerson: true)
+    let value = try EditedValue(stored.data, of: Word("k"), decodes: true)
     let text = String(decoding: value.text, as: UTF8.self)
     #expect(text.contains("\n  ") && value.suffix == ".json")
     #expect(
@@ -23,7 +23,7 @@ struct EditedValueTests {
         == stored.replacing("1.10", with: "2.20").data)
     #expect(try value.value(afterEdit: text.replacing("\n", with: "\n\n").data) == stored.data)
     #expect(throws: Document.Flaw.self) { try value.value(afterEdit: text.replacing("1.10", with: "1.10,,").data) }
-    #expect(try EditedValue(stored.data, of: Word("k"), isForPerson: false).text == stored.data)
+    #expect(try EditedValue(stored.data, of: Word("k"), decodes: false).text == stored.data)
   }
 
   @Test(

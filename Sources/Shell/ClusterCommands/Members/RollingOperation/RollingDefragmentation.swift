@@ -134,11 +134,10 @@ struct RollingDefragmentation {
   }
 
   private static func report(_ member: Member, before: Probe, size: Int64, on operation: RollingOperation) {
-    var sentence = "Finished defragmenting etcd member[\(before.endpoint)]"
-    if operation.invocation.audience == .person {
-      sentence = "defragmented \(member.title)"
-      if let oldSize = before.size { sentence += " from \(sizeText(oldSize)) to \(sizeText(size))" }
-    }
+    var plain = "defragmented \(member.title)"
+    if let oldSize = before.size { plain += " from \(sizeText(oldSize)) to \(sizeText(size))" }
+    let sentence = operation.invocation.sentence(
+      "Finished defragmenting etcd member[\(before.endpoint)]", plainly: plain)
     operation.report(
       sentence,
       [

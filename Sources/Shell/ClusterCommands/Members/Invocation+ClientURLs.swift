@@ -1,0 +1,12 @@
+import ShellCore
+import ShellOutput
+import ShellTerminal
+
+extension Invocation {
+  /// Tells a person where other clients can reach an embedded node.
+  func showClientURLs() {
+    let urls = session.node.urls
+    guard audience == .person, !urls.isEmpty else { return }
+    console.writeLine(console.fitted("other clients can connect at \(urls.joined(separator: ", "))"))
+  }
+}

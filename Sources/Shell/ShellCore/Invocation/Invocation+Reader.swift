@@ -1,0 +1,55 @@
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+// A command passes on all that it has to say, and these methods decide what its reader gets.
+extension Invocation {
+  /// Prints a note on standard error, followed by commands for pasting.
+  package func note(_ text: String, run commands: [SuggestedCommand] = []) {
+    console.writeErrorLine(text)
+    for command in commands { console.writeErrorLine("  " + session.formatted(command)) }
+  }
+
+  /// Prints a note only if a person reads the results, such as the reason why there are none.
+  package func hint(_ text: String, run commands: [SuggestedCommand] = []) {
+    if audience == .person { note(text, run: commands) }
+  }
+
+  /// Runs the requests that only such a note needs.
+  package func findHints(_ body: () async throws -> Void) async rethrows {
+    if audience == .person { try await body() }
+  }
+
+  /// Says what a command is waiting for. The person at the prompt waits, even if a file gets the results.
+  package func announceWait(_ title: String) {
+    if audience.hasPerson { note("\(title); press Ctrl-C to stop") }
+  }
+
+  /// Prints the notice with which etcdctl points to etcdutl.
+  package func noteMoveToEtcdutl(_ text: String) { if audience == .etcdctl { note("\(text)\n") } }
+
+  /// Chooses between a result that scripts depend on and a clearer version for a terminal.
+  package func sentence(_ stable: String, plainly plain: String) -> String {
+    audience == .person && !printsFields ? plain : stable
+  }
+
+  /// Prints a response, or for a person a sentence about it.
+  package func show(_ output: CommandOutput, saying sentence: String) async throws {
+    guard audience == .person, format == .simple else { return try await show(output) }
+    console.writeLine(sentence)
+  }
+
+  /// Prints stored bytes as they are for a program. A person gets them escaped, and in this style.
+  package func writeLine(_ bytes: Data, after sign: String, style: String?) {
+    guard audience == .person else { return console.writeLine(bytes, after: sign) }
+    let line = sign + Quoting.pastable(bytes)
+    console.writeRaw((style.map { terminalStyle.paint(line, $0) } ?? line) + "\n")
+  }
+
+  /// Throws only if the line was typed. The same words in a script may be deliberate, and have always worked there.
+  package func refuseIfTyped(_ error: ShellError) throws(ShellError) { if session.isAttended { throw error } }
+
+  /// True if a person has typed the line and reads its result, which may then have more in it than a script expects.
+  package var showsExtras: Bool { audience == .person && session.isAttended }
+}
