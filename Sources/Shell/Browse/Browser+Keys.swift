@@ -39,6 +39,7 @@ extension Browser {
     case .scalar("q"): if case .writing = progress { progress = .writing(thenQuits: true) } else { isFinished = true }
     case _ where key.isReturn || key == .right || key == .scalar("\t"):
       guard let name = selection else { return }
+      openedKey = name
       if isDirectory(name) { open(name) } else { mode = .value }
     case .escapeKey where !filter.text.isEmpty: setFilter(TextEntry(text: ""))
     case .left, .backspaceKey, .controlH, .escapeKey:
@@ -86,6 +87,7 @@ extension Browser {
     case .end, .scalar("G"): scroll = document?.count ?? 0
     case .scalar("q"), .escapeKey, .left, .scalar("\t"), .backspaceKey, .controlH: mode = .list
     case .scalar("x"), .scalar("h"), .scalar("e"): pressOnEntry(key)
+    case _ where key.isReturn: openedKey = selection
     default: break
     }
   }

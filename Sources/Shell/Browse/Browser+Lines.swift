@@ -164,7 +164,7 @@ extension Browser {
     for kv in facts.first {
       var line = ScreenLine(Quoting.quoted(kv.key.dropFirst(name.count)).shortened(to: sideWidth), TerminalStyle.key)
       let start = Quoting.pastable(kv.value.prefix { $0 != UInt8(ascii: "\n") })
-      line.add("  " + start)
+      line.add("  " + (facts.secretKeys.contains(kv.key) ? ValuePreview.hidden : start))
       lines.append(line)
     }
     if facts.count > facts.first.count {
@@ -180,6 +180,9 @@ extension Browser {
     let lease = kv.lease == 0 ? "" : "lease \(leaseText(kv.lease))" + (rest.map { ", \($0) s left" } ?? "")
     let heading = title(kv.key, width: width) + [ScreenLine(facts, Style.dim), ScreenLine(lease, Style.dim)]
     guard let document else { return heading }
+    if document.mayBeSecret, mode != .value || openedKey != kv.key {
+      return heading + [ScreenLine(ValuePreview.hidden, Style.dim), ScreenLine("press Enter to show it", Style.dim)]
+    }
     return heading + (scroll..<min(document.count, scroll + valueHeight)).map { document[$0] }
   }
 

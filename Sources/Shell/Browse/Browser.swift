@@ -104,6 +104,8 @@ struct Browser: ScreenView {
   var marks: [Data: Mark] = [:]
   /// The value of the selected key, laid out.
   private(set) var document: Document?
+  /// The key whose value the user has asked to see. Another one takes its place on the screen if it is deleted.
+  var openedKey: Data?
   var scroll = 0
   var leaseOfKey: (id: Int64, facts: LeaseFacts)?
 

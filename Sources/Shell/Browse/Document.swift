@@ -14,12 +14,14 @@ struct Document: Sendable, Equatable {
 
   /// The value and the width that this was made for.
   let source: Source
+  let mayBeSecret: Bool
   private let text: [ScreenLine]
   /// The bytes, whose lines are only written when they are shown. Nil for text.
   private let bytes: Data?
 
   init(_ value: Data, _ source: Source) {
     self.source = source
+    mayBeSecret = Secrets.mayBeSecret(value, named: source.key)
     bytes = source.isHex ? value : nil
     text = (source.isHex ? [] : ColoredValue(value).lines).flatMap { pieces in
       var line = ScreenLine()

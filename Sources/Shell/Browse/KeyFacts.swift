@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import ShellOutput
 
 /// The details of an entry: the key-value pair of a key, or the key count and first keys of a directory.
 struct KeyFacts: Sendable, Equatable {
@@ -17,6 +18,8 @@ struct KeyFacts: Sendable, Equatable {
   var isEstimate = false
   /// The key itself, or the first ones of a directory, whose values are cut.
   var first: [KeyValue]
+  /// Those of the first keys whose whole values may be secret.
+  var secretKeys: Set<Data> = []
   /// True if something has changed since.
   var isStale = false
 
@@ -35,6 +38,7 @@ struct KeyFacts: Sendable, Equatable {
     let measured = response.kvs.reduce(0) { $0 + $1.value.count }
     isEstimate = count > response.kvs.count
     size = isEstimate ? measured / max(1, response.kvs.count) * count : measured
+    secretKeys = Set(response.kvs.filter { Secrets.mayBeSecret($0.value, named: $0.key) }.map(\.key))
     first = response.kvs.map { kv in
       var kv = kv
       kv.value = Data(kv.value.prefix(Self.previewSize))

@@ -242,8 +242,10 @@ final class EditLoop {
       var entered = scalars(text!, count: Int(length))
       if entered.last == "\n" { entered.removeLast() }
       let entry = String(String.UnicodeScalarView(entered))
-      if !prompt().isQuestion, !configuration.isSecret(entry) {
-        do { try history.enter(entry) } catch { SystemCalls.write(history.errorMessage(error), to: output) }
+      if !prompt().isQuestion {
+        do { try history.enter(entry, isSaved: !configuration.isSecret(entry)) } catch {
+          SystemCalls.write(history.errorMessage(error), to: output)
+        }
       }
       return .line(entry)
     default:

@@ -27,10 +27,10 @@ final class History {
   }
 
   /// Adds an entry unless it is blank, begins with a space, or is equal to the last one.
-  func enter(_ entry: String) throws(HistoryFile.Failure) {
+  func enter(_ entry: String, isSaved: Bool = true) throws(HistoryFile.Failure) {
     guard entry.contains(where: { !$0.isWhitespace }), entry.first != " ", entry != entries.last else { return }
     remember(entry)
-    try file?.append(entry)
+    if isSaved { try file?.append(entry) }
   }
 
   /// The newest entry that starts with `prefix`, is longer, and satisfies the condition.

@@ -7,7 +7,7 @@ extension LineEditor {
     /// The history file, in libedit's format and shared with other sessions; nil keeps the history in memory.
     public var historyFile: String?
     public var historyLimit = 10_000
-    /// Whether to keep an entry out of the history.
+    /// Whether to keep an entry out of the history file and the suggestions. The Up arrow still recalls it.
     public var isSecret: @Sendable (String) -> Bool = { _ in false }
     /// Whether to suggest an entry of the history to a user who types its beginning. It must be fast.
     public var isSuggested: @Sendable (String) -> Bool = { _ in true }

@@ -13,7 +13,7 @@ extension Command {
       sessions added after this session started.
 
       The history is saved in ~/.etch_history. Set the environment variable ETCH_HISTORY to use another file, or set it
-      to an empty string to save nothing. Lines that contain a password or start with a space are never saved.
+      to an empty string to save nothing. Lines that may contain a secret or start with a space are never saved.
       """,
     examples: ["history 20"], output: .list, place: .session
   ) { invocation in

@@ -1,4 +1,5 @@
 import ShellCore
+import ShellOutput
 
 /// Finds the passwords on the program's command line.
 ///
@@ -36,7 +37,7 @@ public enum SecretArguments {
       case let name? where lines.contains(name):
         if detector.holdsSecret(text) { starts.append((index, value.startIndex)) }
       case let name? where variables.contains(name):
-        if SecretDetector.isSecretName(text), let equals = value.firstIndex(of: UInt8(ascii: "=")) {
+        if let equals = value.firstIndex(of: UInt8(ascii: "=")), Secrets.isSecretName(value[..<equals]) {
           starts.append((index, equals + 1))
         }
       case nil where !takesAccount: takesAccount = detector.accountCommands.contains(text)

@@ -9,12 +9,12 @@ import ShellOutput
 /// Reports changes of keys, for `diff` and for dry runs.
 struct Differences {
   private let invocation: Invocation
-  /// A dry run's output goes into the log of a CI job, like that of `--echo`.
+  /// Nobody has asked for the values in a dry run. In a script, which may compare them, only the key's name decides.
   private let hidesSecrets: Bool
 
   init(_ invocation: Invocation, isDryRun: Bool = false) {
     self.invocation = invocation
-    hidesSecrets = (isDryRun || invocation.flags[DryRun.flag]) && !invocation.session.isAttended
+    hidesSecrets = isDryRun || invocation.flags[DryRun.flag]
   }
 
   /// At the prompt, a person also reads the output of `diff … | head`.
@@ -44,8 +44,9 @@ struct Differences {
   }
 
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
-    let isSecret = hidesSecrets && SecretDetector.isSecretName(String(decoding: change.key, as: UTF8.self))
-    let mask = Data(PasswordMask.mask.utf8)
+    let isSecret =
+      hidesSecrets && (Secrets.isSecretName(change.key) || invocation.showsExtras && invocation.mayBeSecret(change))
+    let mask = Data(Secrets.mask.utf8)
     func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key(isSecret ? mask : $0.value) } ?? .nothing }
     func lease(_ kv: KeyValue?) -> Records.Field {
       kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing

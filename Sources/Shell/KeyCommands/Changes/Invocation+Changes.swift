@@ -23,15 +23,16 @@ extension Invocation {
       .lines(after: head, before: tail)
   }
 
-  /// A planned change with its values, unless the key or a value suggests a secret.
-  func maskedLines(of change: KeyChange) -> [String] {
-    let head = change.kind.sign + Quoting.quoted(change.key)
-    let isSecret = [change.key, change.old?.value, change.new?.value].compactMap(\.self).contains { bytes in
-      let text = String(decoding: bytes, as: UTF8.self)
-      return text.split(separator: "=").contains { SecretDetector.isSecretName(String($0)) }
-        || SecretDetector.isAddressWithPassword(text)
-    }
-    if isSecret { return ["\(head) \(PasswordMask.mask)"] }
+  func mayBeSecret(_ change: KeyChange) -> Bool {
+    [change.old, change.new].contains { $0.map { Secrets.mayBeSecret($0.value, named: change.key) } ?? false }
+  }
+
+  /// A change with its values, which nobody has asked to see, unless they may be secret.
+  func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
+    let head = head ?? change.kind.sign + Quoting.quoted(change.key)
+    let values = [change.old, change.new].compactMap { $0?.value }
+    let shown = lines(of: change, after: "").joined(separator: " ").withoutColors
+    if Secrets.mayBeSecret(values, named: change.key, shownAs: shown) { return ["\(head) \(Secrets.mask)"] }
     guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
     return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
   }

@@ -37,12 +37,12 @@ struct KeyRows {
           kv.lease == 0 ? .nothing : .text(leaseText(kv.lease)),
         ]
         if let ages { row.append(ages.age(of: kv.modRevision).map { .text($0) } ?? .nothing) }
-        return row + [showsValues ? .text(ValuePreview(of: kv.value).cut(to: width)) : .nothing]
+        return row + [showsValues ? .text(Beginning(of: kv.value).cut(to: width)) : .nothing]
       })
   }
 
   /// The first line of a value.
-  private struct ValuePreview {
+  private struct Beginning {
     var text: String
     var isCut: Bool
 

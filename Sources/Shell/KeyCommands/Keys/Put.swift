@@ -59,7 +59,7 @@ extension Command {
       }
     case .refused(let current, let revision):
       let failure =
-        expected.map { V2Error.compareFailed(expected: "\($0)", actual: "\(current?.modRevision ?? 0)") }
+        expected.map { V2Error.revisionDiffers(request.key, expected: $0, actual: current?.modRevision ?? 0) }
         ?? .keyAlreadyExists(request.key)
       throw failure.error(at: revision, word: invocation.words[0])
     }

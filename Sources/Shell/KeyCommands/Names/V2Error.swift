@@ -1,5 +1,6 @@
 import Essentials
 import ShellLanguage
+import ShellOutput
 
 /// The numbered errors of etcdctl v2: `Error:  100: Key not found (/two) [4]`, exit status 4.
 ///
@@ -7,7 +8,8 @@ import ShellLanguage
 /// which every v2 key had.
 package enum V2Error {
   case keyNotFound(Data)
-  case compareFailed(expected: String, actual: String)
+  case revisionDiffers(Data, expected: Int64, actual: Int64)
+  case valueDiffers(Data, expected: Data, actual: Data)
   case notAFile(Data)
   case notADirectory(Data)
   case keyAlreadyExists(Data)
@@ -24,7 +26,13 @@ package enum V2Error {
     func shown(_ key: Data) -> String { Quoting.quoted(key) }
     return switch self {
     case .keyNotFound(let key): "key \(shown(key)) not found"
-    case .compareFailed(let expected, let actual): "expected \(expected), but found \(actual)"
+    case .revisionDiffers(let key, let expected, 0): "\(shown(key)) does not exist: expected \(expected), but found 0"
+    case .revisionDiffers(let key, let expected, let actual):
+      "\(shown(key)) was last modified at revision \(actual): expected \(expected), but found \(actual)"
+    case .valueDiffers(let key, _, let actual) where Secrets.mayBeSecret(actual, named: key):
+      "\(shown(key)) has another value than expected"
+    case .valueDiffers(_, let expected, let actual):
+      "expected \(Quoting.shown(Array(expected))), but found \(Quoting.shown(Array(actual)))"
     case .notAFile(let key): "\(shown(key)) is a directory"
     case .notADirectory(let key): "\(shown(key)) is a key, not a directory"
     case .keyAlreadyExists(let key): "\(shown(key)) already exists"
@@ -35,7 +43,9 @@ package enum V2Error {
   private var text: String {
     switch self {
     case .keyNotFound(let key): "100: Key not found (\(path(key)))"
-    case .compareFailed(let expected, let actual): "101: Compare failed ([\(expected) != \(actual)])"
+    case .revisionDiffers(_, let expected, let actual): "101: Compare failed ([\(expected) != \(actual)])"
+    case .valueDiffers(_, let expected, let actual):
+      "101: Compare failed ([\(Quoting.shown(Array(expected))) != \(Quoting.shown(Array(actual)))])"
     case .notAFile(let key): "102: Not a file (\(path(key)))"
     case .notADirectory(let key): "104: Not a directory (\(path(key)))"
     case .keyAlreadyExists(let key): "105: Key already exists (\(path(key)))"

@@ -90,7 +90,7 @@ extension Plan {
     var found: KeyChange?
     let survey = try await survey(changes) { found = $0.changes.first }
     guard let change = found else { return try await write(survey.changes, as: done) }
-    let lines = invocation.lines(of: change, after: change.kind.sign + Quoting.quoted(change.key))
+    let lines = invocation.maskedLines(of: change)
     let journal = invocation.session.withWriteLog { $0.journal }
     if let old = change.old, !journal.hasWritten(old) {
       let text = "another client wrote the current value (revision \(old.modRevision)); \(survey.summary.text)?"

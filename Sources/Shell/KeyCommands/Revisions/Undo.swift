@@ -95,7 +95,9 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     let line = "`\(write.text ?? write.title)`"
     let command = isExpected ? line : "the earlier command \(line)"
     var question = await survey.question("undo \(command) (this will \(planned.text))?", by: invocation)
-    if firstChanges.count == planned.stepCount { question.facts = firstChanges.flatMap(invocation.maskedLines) }
+    if firstChanges.count == planned.stepCount {
+      question.facts = firstChanges.flatMap { invocation.maskedLines(of: $0) }
+    }
     try await invocation.confirm(question)
   }
   let outcome = try await plan.write(survey.changes, as: "restored", total: planned.stepCount) {

@@ -85,7 +85,7 @@ package struct Comparison {
   private func field(of kv: KeyValue) -> (subject: String, value: String) {
     let key = Quoting.quoted(compare.key)
     return switch compare.target {
-    case .value where SecretDetector.isSecretName(key): ("\(isNumeric ? "number" : "value")(\(key))", PasswordMask.mask)
+    case .value where Secrets.isSecretName(compare.key): ("\(isNumeric ? "number" : "value")(\(key))", Secrets.mask)
     case .value:
       (
         "\(isNumeric ? "number" : "value")(\(key))",

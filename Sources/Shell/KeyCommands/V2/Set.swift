@@ -142,8 +142,11 @@ private struct V2Writer {
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
       try await invocation.show(.deleteRange(response)) {
-        let isForPerson = invocation.audience == .person
-        invocation.console.write(isForPerson ? "deleted \(Quoting.quoted(key)); its value was: " : "PrevNode.Value: ")
+        if invocation.showsExtras, response.prevKvs.contains(where: { Secrets.mayBeSecret($0.value, named: key) }) {
+          return invocation.console.writeLine("deleted \(Quoting.quoted(key))")
+        }
+        invocation.console.write(
+          invocation.sentence("PrevNode.Value: ", plainly: "deleted \(Quoting.quoted(key)); its value was: "))
         try await invocation.show(.range(.with { $0.kvs = response.prevKvs }, valueOnly: true))
       }
     case .refused(let current, let revision):
@@ -184,10 +187,10 @@ extension WriteCondition {
     case .modified(0): .keyAlreadyExists(key)
     case .exists: .keyNotFound(key)
     case .modified(let revision):
-      current.map { .compareFailed(expected: "\(revision)", actual: "\($0.modRevision)") } ?? .keyNotFound(key)
+      current.map { .revisionDiffers(key, expected: revision, actual: $0.modRevision) } ?? .keyNotFound(key)
     case .value(let value):
       current.map {
-        .compareFailed(expected: Quoting.shown(Array(value)), actual: Quoting.shown(Array($0.value)))
+        .valueDiffers(key, expected: value, actual: $0.value)
       } ?? .keyNotFound(key)
     }
   }

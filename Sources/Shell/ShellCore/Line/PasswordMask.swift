@@ -1,11 +1,11 @@
 import EtcdAPI
 import ShellLanguage
+import ShellOutput
 
 /// Hides the passwords of a line in the errors that quote it. Those of a script often end up in a log.
 ///
 ///     unknown command "user joe:***"     login does not take "***"     'http://joe:***@host' is not a valid endpoint
 package struct PasswordMask {
-  package static let mask = "***"
   /// No error quotes a large value in full, and searching all of it would be slow.
   private static let searchedLength = 4096
 
@@ -20,7 +20,7 @@ package struct PasswordMask {
     for (word, next) in zip(words, words.dropFirst() + [""]) {
       for address in word.split(separator: "://").dropFirst() {
         guard let colon = address.firstIndex(of: ":"), let at = address[colon...].lastIndex(of: "@") else { continue }
-        replacements.append((String(address[colon...at]), ":\(Self.mask)@"))
+        replacements.append((String(address[colon...at]), ":\(Secrets.mask)@"))
       }
       hideValue(of: word, next: next)
     }
@@ -35,7 +35,7 @@ package struct PasswordMask {
     guard isAssignment || Self.isDash(word.first!) else { return }
     let value = parts.count == 2 ? parts[1] : next
     if detector.users.contains(name) { hide(account: value) }
-    if SecretDetector.isSecretName(name), !name.hasPrefix("no-") { hide(password: value) }
+    if SecretDetector.namesPassword(name), !name.hasPrefix("no-") { hide(password: value) }
   }
 
   /// `login joe:x`, `login joe x`, `user add joe x`, `let password = x`
@@ -57,7 +57,9 @@ package struct PasswordMask {
   private mutating func hide(account: String) {
     let name = account.prefix { $0 != ":" }
     let isAddress = name.contains(".") && name.allSatisfy { $0.isNumber || $0 == "." }
-    if SecretDetector.isAccount(account), !name.isEmpty, !isAddress { replace(account, with: "\(name):\(Self.mask)") }
+    if SecretDetector.isAccount(account), !name.isEmpty, !isAddress {
+      replace(account, with: "\(name):\(Secrets.mask)")
+    }
   }
 
   private mutating func hide(password: String) {
@@ -66,7 +68,7 @@ package struct PasswordMask {
     // An ordinary word may also be one of the error's own, and hiding it there would give it away.
     let isOrdinary = password.count < 4 || password.allSatisfy(Self.isAlphanumeric)
     for (before, after) in isOrdinary ? [("\"", "\""), ("=", ""), ("echo ", ""), ("-password ", "")] : [("", "")] {
-      replace(password, with: Self.mask, between: before, after)
+      replace(password, with: Secrets.mask, between: before, after)
     }
   }
 

@@ -1,4 +1,5 @@
 import ShellLanguage
+import ShellOutput
 
 // A value is a secret if its key says so: `put /db/password x`.
 extension SecretDetector {
@@ -11,7 +12,8 @@ extension SecretDetector {
       !words[index - 1].looksLikeFlag, table.family(words[index - 2].text).isEmpty
     else { return false }
     let key = words[index - 1].text
-    return Self.isSecretName(key.hasPrefix("/") ? key : directory + key)
+    if table["\(key) \(word.text)"] != nil { return false }
+    return Secrets.isSecretName((key.hasPrefix("/") ? key : directory + key).utf8)
   }
 
   /// True if a line has such a value, also after flags or in a comparison, or a value with a secret field.
@@ -26,6 +28,13 @@ extension SecretDetector {
       var words = (line.first?.text.contains("(") == true ? [Word("txn")] : []) + line
       words = Array(words.prefix { $0.sign == nil || command?.syntax != .usual })
       if Self.assignsSecretField(words.flatMap { $0.bytes + " ".utf8 }) { return true }
+      if command?.parameters.last?.kind == .value,
+        words.dropFirst(2).contains(where: {
+          !$0.isVariable && !$0.looksLikeFlag && Secrets.mayBeSecret($0.data, named: [])
+        })
+      {
+        return true
+      }
       let dashes = words.firstIndex { $0.text == "--" } ?? words.endIndex
       words =
         words[..<dashes].filter { !$0.looksLikeFlag && !["=", "!=", "=="].contains($0.text) }
@@ -39,7 +48,7 @@ extension SecretDetector {
     let pieces = text.split(omittingEmptySubsequences: false) { ":=>".utf8.contains($0) }
     return pieces.dropLast().contains { piece in
       let name = piece.reversed().drop { " \t\"'\\".utf8.contains($0) }.prefix { !" \t\n\"'/,{<".utf8.contains($0) }
-      return isSecretName(String(decoding: name.reversed(), as: UTF8.self))
+      return Secrets.isSecretName(name.reversed())
     }
   }
 }

@@ -1,5 +1,6 @@
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 
 /// Finds lines with a password, which must not go into the history. That includes mistyped commands, which fail but
 /// still contain the password.
@@ -67,7 +68,7 @@ package struct SecretDetector: Sendable {
       // After the last of these, the password is on the next line.
       if word.contains("PASSWORD=") || word == "--interactive=false" { return true }
       if word.hasPrefix("-u"), Self.isAccount(word) { return true }
-      if word.hasPrefix("ETCDCTL_"), word.contains("="), Self.isSecretName(word) { return true }
+      if word.hasPrefix("ETCDCTL_"), word.contains("="), Self.namesPassword(word) { return true }
       guard word.hasPrefix("-") || word.hasPrefix("ETCDCTL_") else { return false }
       let name = word.drop { $0 == "-" }.prefix { $0 != "=" }
       let value = word.contains("=") ? word : next
@@ -95,9 +96,12 @@ package struct SecretDetector: Sendable {
       let second = rest.first?.lowercased() ?? ""
       let takesPassword = table["\(first) \(second)"]?.takesAccount ?? true
       return rest.contains(where: Self.isAccount) || takesPassword && rest.count > 2
+    // redis-cli logs in with `auth USER PASSWORD`.
+    case "auth": return rest.first.map { table["auth \($0.lowercased())"] == nil } ?? false
     case _ where table[first]?.syntax == .assignment:
       let isAssignment = rest.count > 1 || rest.contains { $0.contains("=") }
-      return isAssignment && Self.isSecretName(rest.first!) || commandTakesSecret(rest.dropFirst(2), depth: depth + 1)
+      return isAssignment && Secrets.isSecretName(rest.first!.prefix { $0 != "=" }.utf8)
+        || commandTakesSecret(rest.dropFirst(2), depth: depth + 1)
     case _ where runsPrograms(first): return passesSecretToClient(rest, depth: depth)
     case _ where table[first]?.parameters.contains { $0.kind == .command } == true:
       // `repeat 2 1s login joe:x`
@@ -105,7 +109,7 @@ package struct SecretDetector: Sendable {
     case _ where isCommand(first): return false
     default:
       return names.contains(where: Self.isAccount) || Self.isNear(first[...], accountCommands) && rest.count > 1
-        || first.contains("=") && Self.isSecretName(first) || depth == 0 && passesSecretToClient(names, depth: depth)
+        || first.contains("=") && Self.namesPassword(first) || depth == 0 && passesSecretToClient(names, depth: depth)
     }
   }
 
@@ -117,8 +121,8 @@ package struct SecretDetector: Sendable {
     }
   }
 
-  /// True for the name of a variable that probably holds a password: `dbPassword`, `api_token`.
-  package static func isSecretName(_ word: String) -> Bool {
+  /// True for a flag or an environment variable that probably takes a password. `--key` only takes a file name.
+  static func namesPassword(_ word: String) -> Bool {
     let name = word.prefix { $0 != "=" }.lowercased()
     return ["pass", "secret", "token"].contains(where: name.contains)
   }

@@ -23,7 +23,7 @@ extension Session {
     if detector.holdsSecret(text, settings: settings)
       || detector.holdsSecretValue(text, settings: settings, in: viewpoint.directory)
     {
-      text = "\(name) \(PasswordMask.mask)"
+      text = "\(name) \(Secrets.mask)"
     }
     withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
   }

@@ -1,6 +1,7 @@
 import EtcdAPI
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 import Vocabulary
 
 extension CommandTable {
@@ -47,7 +48,7 @@ extension CommandTable {
     var error = ShellError("unknown command \"\(word.shown)\"", at: word)
     if !word.isArgument, GlobalFlags.remote.contains(where: { $0.variable == name }) {
       error.remedy = "a variable does not change the cluster; use `connect ENDPOINTS` or `use CONTEXT`"
-    } else if word.isArgument || SecretDetector.isSecretName(name) {
+    } else if word.isArgument || Secrets.isSecretName(name.utf8) {
       // A single command cannot run `let`, and a password must not be repeated.
       error.remedy = "to set a variable at the prompt or in a script, use `let NAME = echo VALUE`"
     } else {

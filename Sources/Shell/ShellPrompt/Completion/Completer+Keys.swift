@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellOutput
 
 /// Completes keys and directories.
 extension Completer {
@@ -76,7 +77,7 @@ extension Completer {
 
   /// Nil if the key can't be read.
   private func preview(of key: [UInt8]) async -> String? {
-    if CredentialPatterns.matches(name: key) { return ValuePreview.hidden }
+    if Secrets.isSecretName(key) { return ValuePreview.hidden }
     let request = RangeRequest(KeyRange(key: Data(key)), at: session.viewpoint.revision) {
       $0.serializable = !hasQuorum
     }

@@ -2,6 +2,7 @@ import Essentials
 import Keyspace
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 
 extension Completer {
   /// Suggests the revisions at which the previous word's key changed, or another key at a revision.

@@ -6,8 +6,9 @@ import Testing
 
 @testable import EtcdShell
 @testable import LineEditing
-@testable import ShellPrompt
 @testable import ShellCore
+@testable import ShellOutput
+@testable import ShellPrompt
 
 @Suite("Previews and descriptions in the completion menu", .timeLimit(.minutes(2)))
 struct CompletionPreviewTests {

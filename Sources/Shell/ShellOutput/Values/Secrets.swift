@@ -1,10 +1,17 @@
-import ShellCore
+import Essentials
+import StoredValues
 
-/// Recognises names and values that may be credentials.
+/// Decides which stored values to hide from a user who has not asked to see them, and who may be sharing the screen.
 ///
-/// It matches more than ``SecretDetector``, because hiding a preview by mistake costs less than losing a history entry.
-enum CredentialPatterns {
-  private static let fragments = ["credential", "private", "bearer", "authorization", "pwd", "cookie", "webhook"]
+/// Anything doubtful is hidden, since `get` always shows the value.
+package enum Secrets {
+  package static let mask = "***"
+  /// Larger values would take too long to check.
+  static let sizeLimit = 32 * 1024
+
+  private static let fragments = [
+    "pass", "secret", "token", "credential", "private", "bearer", "authorization", "pwd", "cookie", "webhook",
+  ]
   /// These count only as whole words, because they also occur in harmless ones such as `author` and `ping`.
   private static let shortWords: Set<Substring> = [
     "auth", "cred", "creds", "dsn", "hmac", "jwt", "otp", "pem", "pin", "psk", "pw", "salt", "totp",
@@ -17,9 +24,32 @@ enum CredentialPatterns {
   /// More characters than a preview shows, so that a token is recognised even if only its start would be visible.
   private static let headLength = 256
 
-  static func matches(name: [UInt8]) -> Bool { mentionsCredential(String(decoding: name, as: UTF8.self)) }
+  /// True if the name of a key or variable suggests a secret.
+  package static func isSecretName(_ name: some Collection<UInt8>) -> Bool {
+    mentionsCredential(String(decoding: name, as: UTF8.self))
+  }
 
-  static func matches(value: String) -> Bool {
+  package static func mayBeSecret(_ value: Data, named name: some Collection<UInt8>) -> Bool {
+    if isSecretName(name) || EncryptedValue(value) != nil { return true }
+    // Every object has a generated ID, and most mention tokens.
+    if let object = KubernetesObject(value) { return object.kind == "Secret" }
+    return value.count > sizeLimit || mayBeSecret(String(decoding: value, as: UTF8.self))
+  }
+
+  /// True unless it is safe to show the difference between two values. Of two JSON documents, only the members that
+  /// differ count.
+  ///
+  /// - Parameter shown: the text that describes the difference.
+  package static func mayBeSecret(_ values: [Data], named name: Data, shownAs shown: String) -> Bool {
+    guard values.contains(where: { mayBeSecret($0, named: name) }) else { return false }
+    let layouts = values.compactMap { PrettyJSON.text(of: $0, spacing: .lines) }.map { Set($0.split(separator: "\n")) }
+    guard layouts.count == 2, !isSecretName(name), values.allSatisfy({ KubernetesObject($0) == nil }) else {
+      return true
+    }
+    return mayBeSecret(shown) || layouts[0].symmetricDifference(layouts[1]).contains { mayBeSecret(String($0)) }
+  }
+
+  private static func mayBeSecret(_ value: String) -> Bool {
     let pieces = value.split { $0.isWhitespace || $0 == "\"" }
     return mentionsCredential(value) || pieces.contains(where: hasAccount)
       || hasGeneratedToken(pieces.joined(separator: " ").prefix(headLength))
@@ -36,7 +66,6 @@ enum CredentialPatterns {
     return Set(words).contains { word in
       if let key = word.firstRange(of: "key"), isKindOfKey(word[..<key.lowerBound]) { return true }
       return shortWords.contains(word) || fragments.contains { word.contains($0) }
-        || SecretDetector.isSecretName(String(word))
     }
   }
 

@@ -1,0 +1,24 @@
+import Essentials
+import GoText
+import ShellLanguage
+import StoredValues
+
+/// Describes a value in one line, for a user who has not asked to see it.
+package enum ValuePreview {
+  package static let hidden = "(hidden: may be a secret)"
+
+  /// - Parameter name: the full key, or the name of a variable.
+  package static func text(of value: Data, named name: some Collection<UInt8>) -> String {
+    if Secrets.isSecretName(name) || EncryptedValue(value) != nil { return hidden }
+    if value.isEmpty { return "(empty)" }
+    let size = sizeText(Int64(value.count))
+    if value.count > Secrets.sizeLimit { return "(\(size))" }
+    if let object = KubernetesObject(value) {
+      return Secrets.mayBeSecret(value, named: name)
+        ? hidden : "(Kubernetes \(Quoting.shown(Array(object.kind.utf8))), \(size))"
+    }
+    guard !value.contains(0), let text = String(validating: value, as: UTF8.self) else { return "(binary, \(size))" }
+    if Secrets.mayBeSecret(value, named: name) { return hidden }
+    return Quoting.shown(Array(text.split(whereSeparator: \.isWhitespace).joined(separator: " ").utf8))
+  }
+}
