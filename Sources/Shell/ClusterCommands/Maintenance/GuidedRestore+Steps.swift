@@ -190,7 +190,8 @@ extension GuidedRestore {
     return steps + [
       Step(
         text:
-          "With your connection flags, check that the restored cluster is running: `etch \(check.text)`.\(afterCheckText)"
+          "Check that the restored cluster is running, adding your connection flags to this command.\(afterCheckText)",
+        commands: [.system("etch \(check)")]
       )
     ]
   }

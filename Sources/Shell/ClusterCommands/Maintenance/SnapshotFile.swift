@@ -168,7 +168,8 @@ extension SnapshotFile {
       guard (try? disk.open(database, .read))?.close() != nil else { throw error }
       throw ShellError(
         "\(path) is a data folder, and not a snapshot", plainly: "\(path) is a data directory, not a snapshot file",
-        remedy: "to create a snapshot from it, use `etch --from-snapshot \(shellQuoted(path.utf8)) snapshot save FILE`")
+        remedy: "create a snapshot from it first",
+        run: [.system("etch --from-snapshot \(path) snapshot save snapshot.db")])
     }
     if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a new snapshot") }
     if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }

@@ -35,14 +35,15 @@ extension Command {
     let revision = invocation.viewpoint.revision
     if revision != 0, try await revision != invocation.etcd.currentRevision() {
       // Reverting every key is for a copy, not for a cluster in use.
+      let isCopy = invocation.session.node.isInMemory
       let remedy =
-        invocation.session.node.isInMemory
-        ? "to save the keys as of that revision, first run `at now` and then `revert --prefix '' --rev \(revision)`"
+        isCopy
+        ? "to save the keys as of that revision, first revert to it"
         : "run `at now` first, or use `export '' keys.ndjson` to save the keys as of the earlier revision"
       throw ShellError(
         "a snapshot has the newest revision, and this session reads revision \(revision)",
         plainly: "cannot save a snapshot while the session is viewing the earlier revision \(revision)", remedy: remedy,
-        status: ExitStatus.badFeature)
+        run: isCopy ? ["at now", "revert --prefix '' --rev \(revision)"] : [], status: ExitStatus.badFeature)
     }
     var endpoints = invocation.etcd.endpoints
     // An embedded cluster has one set of data, so any node will do.

@@ -21,6 +21,14 @@ struct MemberRemoval {
       return try await invocation.etcd.memberRemove(request)
     }
     let cluster = await invocation.examiner(through: invocation.etcd).examine()
+    if let member = cluster.members.first(where: { $0.id == id }),
+      let hazard = Diagnosis(cluster).hazard(before: .remove(member))
+    {
+      try invocation.warn(hazard.finding.text)
+    }
+    if let impact = cluster.removalImpact(ofMember: id) {
+      try await invocation.confirm("\(impact). Remove the member?")
+    }
     if !invocation.asks, !invocation[Confirmation.yes], let loss = cluster.lossOfQuorum(byRemoving: id) {
       throw ShellError(
         "removing \(cluster.name(of: id)) would cost the quorum",

@@ -68,19 +68,14 @@ extension Command {
 
   package static let memberRemove = Command(
     "member remove", group: .members, summary: "Permanently removes a member from the cluster",
-    parameters: [Parameter("member", .member)],
+    parameters: [Parameter("member", .member)], flags: [Confirmation.yes],
     details: """
       Specify the member by name or ID. At the interactive prompt, etch shows how the removal affects quorum and asks
       for confirmation. In a script or a single command, etch refuses a removal that would lose quorum, unless you
       pass --yes.
       """,
     examples: ["member remove node-b"], effects: .administers, output: .memberChange,
-    wordsMessage: "member ID is not provided",
-    asking: { invocation in
-      let id = try await invocation.member(at: 0)
-      let cluster = await invocation.session.examiner(through: invocation.etcd).observe()
-      return cluster.removalImpact(ofMember: id).map { "\($0). Remove the member?" }
-    }
+    wordsMessage: "member ID is not provided"
   ) { invocation in
     let id = try await invocation.member(at: 0)
     try await invocation.show(.memberRemove(id: id, try await MemberRemoval(of: id, for: invocation).run()))

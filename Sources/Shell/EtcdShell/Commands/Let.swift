@@ -42,7 +42,7 @@ extension Command {
     guard invocation.inner != nil else {
       guard let value = session.variables.values[name.text] else {
         throw ShellError(
-          "there is no variable \(name.shown)", remedy: "define it with `let \(name.shown) = COMMAND`", at: name)
+          "there is no variable \(name.shown)", remedy: "define it with `let NAME = COMMAND`", at: name)
       }
       return invocation.report(record(name.text, value)) { invocation.console.write(value + [UInt8(ascii: "\n")]) }
     }

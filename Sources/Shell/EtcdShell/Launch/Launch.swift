@@ -291,7 +291,7 @@ struct Launch: Sendable {
       "--replay and \(name) cannot be combined", cause: "this command works on files, so it would ignore the replay",
       remedy: """
         first save the replay by running `snapshot save NEW-FILE` with the same replay flags. Then run \
-        `etch \(nextStep) NEW-FILE` without them; see `help replay`
+        `\(nextStep)` on NEW-FILE without them; see `help replay`
         """)
   }
 

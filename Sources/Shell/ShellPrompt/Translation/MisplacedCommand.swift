@@ -39,7 +39,7 @@ struct MisplacedCommand {
   }
 
   private var remedy: String {
-    let systemProgram = "for a system program of that name, write `env \(name)`"
+    let systemProgram = "for a system program of that name, put `env` before it"
     guard readsPipe else { return "enter `\(name)` on its own line; \(systemProgram)" }
     switch name {
     case "put", "set": return "use `edit KEY`, or end the pipeline with `> FILE` and then run `put KEY < FILE`"

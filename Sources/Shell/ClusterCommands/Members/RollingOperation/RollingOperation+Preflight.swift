@@ -66,11 +66,11 @@ extension RollingOperation {
     guard cluster.members.count(where: { !$0.isLearner }) == 2,
       let learner = cluster.members.first(where: { $0.isLearner && $0.name.isEmpty })
     else { return }
-    let urls = shellQuoted(learner.peerUrls.joined(separator: ",").utf8)
+    let urls = learner.peerUrls.joined(separator: ",")
     throw ShellError(
       "cannot \(action) now",
       cause: "a new member has not started yet, and stopping either of the two voting members would lose quorum",
-      remedy: "finish adding the new member first, with `member add NAME \(urls) --wait`")
+      remedy: "finish adding the member at \(urls) first, with `member add NAME URL --wait`")
   }
 
   static func stopped(before member: Member?, cause: String) -> ShellError {
