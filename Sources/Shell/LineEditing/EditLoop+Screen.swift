@@ -23,8 +23,9 @@ extension EditLoop {
       content.hint = Cell.cells(plain: nextSuggestion.unicodeScalars, style: configuration.dim)
     } else if isAtEnd && content.status == nil && !content.line.isEmpty && menu?.selection == nil {
       let text = String(String.UnicodeScalarView(content.line))
-      if let entry = history.entry(
-        beginningWith: text, where: { configuration.isSuggested($0) && !configuration.isSecret($0) })
+      if text != offeredText,
+        let entry = history.entry(
+          beginningWith: text, where: { configuration.isSuggested($0) && !configuration.isSecret($0) })
       {
         let rest = String(decoding: entry.utf8.dropFirst(text.utf8.count), as: UTF8.self)
         suggestion = (content.line, rest)

@@ -42,6 +42,8 @@ final class EditLoop {
   var pasted = ""
   /// The text that the current line begins with, until it is inserted.
   private var start: LineStart?
+  /// The text that the current line was offered with. No suggestion may extend it, since Enter runs only this text.
+  private(set) var offeredText: String?
   var undoStack = UndoStack()
   var historyWalk: HistoryWalk?
   var historySearch: HistorySearch?
@@ -256,6 +258,7 @@ final class EditLoop {
 
   /// Leaves the entered line on the screen, without hints and candidates.
   private func finish(mark: String) {
+    offeredText = nil
     var content = content()
     if content.line.last == "\n" { content.line.removeLast() }
     content.line += mark.unicodeScalars
@@ -352,6 +355,7 @@ final class EditLoop {
   private func insertStart() -> Bool {
     guard let start else { return false }
     self.start = nil
+    if start.isOffer { offeredText = start.text }
     insert(pasted: start.text)
     return start.isEntered
   }

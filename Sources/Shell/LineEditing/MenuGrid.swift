@@ -42,7 +42,7 @@ struct MenuGrid {
   func row(_ row: Int, selection: Int?, typed: Substring, dim: Cell.Style) -> [Cell] {
     var cells: [Cell] = []
     for (column, index) in stride(from: row, to: candidates.count, by: rowCount).enumerated() {
-      var entry = entry(for: candidates[index], typed: typed, dim: dim)
+      var entry = entry(at: index, typed: typed, dim: dim)
       if index == selection {
         entry = entry.padded(to: columnWidth).map { Cell(text: $0.text, width: $0.width, style: Self.selected) }
       }
@@ -51,8 +51,22 @@ struct MenuGrid {
     return cells
   }
 
-  private func entry(for candidate: Completion.Candidate, typed: Substring, dim: Cell.Style) -> [Cell] {
-    var cells = Cell.cells(plain: candidate.display.unicodeScalars).truncated(to: labelWidth)
+  /// A label that is too long loses its middle instead of its end, if only the end tells it from a neighbour.
+  private func label(at index: Int) -> [Cell] {
+    let display = candidates[index].display
+    let cells = Cell.cells(plain: display.unicodeScalars)
+    let cut = cells.truncated(to: labelWidth)
+    let neighbours = [index - 1, index + 1].filter(candidates.indices.contains).map { candidates[$0].display }
+    guard cells.width > labelWidth, neighbours.contains(where: { $0.hasPrefix(display.prefix(cut.count - 1)) }) else {
+      return cut
+    }
+    let start = cells.truncated(to: labelWidth / 3)
+    return start + Array(cells.reversed()).truncated(to: labelWidth - start.width + 1).dropLast().reversed()
+  }
+
+  private func entry(at index: Int, typed: Substring, dim: Cell.Style) -> [Cell] {
+    let candidate = candidates[index]
+    var cells = label(at: index)
     let wanted = Cell.cells(plain: typed.unicodeScalars).map { $0.text.lowercased() }
     if let match = cells.map({ $0.text.lowercased() }).firstRange(of: wanted) {
       for index in match { cells[index].style = Self.matched }

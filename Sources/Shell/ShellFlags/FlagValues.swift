@@ -1,5 +1,6 @@
 import GoText
 import ShellLanguage
+import ShellOutput
 
 /// The flags given to one command, each checked against its kind.
 package struct FlagValues: Sendable {
@@ -187,6 +188,8 @@ extension ShellError {
   package static func badLease(_ what: String, _ word: Word, _ shown: String) -> ShellError {
     .badArguments(
       "\(what) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(shown) is not a valid lease ID; use `lease list` to see the IDs", at: word)
+      plainly: "\(shown) is not a valid lease ID; use `lease list` to see the IDs",
+      remedy: Int64(shown).map { "JSON shows lease IDs in decimal; in hexadecimal, this one is \(leaseText($0))" },
+      at: word)
   }
 }

@@ -42,7 +42,7 @@ package struct LineDifference {
     guard decodes else { return (old, new) }
     let values = [old, new].map { ($0, $0.flatMap(KubernetesObject.init)) }
     if values.allSatisfy({ $0.1 == nil }), let one = old.flatMap(PrettyJSON.layOut),
-      let other = new.flatMap(PrettyJSON.layOut)
+      let other = new.flatMap(PrettyJSON.layOut), one != other
     {
       return (Data(one.utf8), Data(other.utf8))
     }

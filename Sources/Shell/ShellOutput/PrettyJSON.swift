@@ -23,12 +23,12 @@ public struct PrettyJSON {
 
   private init(spacing: Spacing) { self.spacing = spacing }
 
-  /// Lays out an object or array that is written on one long line; nil for anything else.
+  /// Lays out an object or array that is written on one long line, with or without a final newline; nil for anything else.
   public static func layOut(_ data: Data) -> String? { layOut(data, longerThan: shortEnough) }
 
   public static func layOut(_ data: Data, longerThan columns: Int) -> String? {
     guard data.count > columns, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "["),
-      !data.contains(UInt8(ascii: "\n"))
+      !data.dropLast().contains(UInt8(ascii: "\n"))
     else { return nil }
     return text(of: data, spacing: .lines)
   }

@@ -220,9 +220,16 @@ private struct LabControl {
     do throws(EtcdError) {
       try await lab.perform(action)
     } catch {
-      throw ShellError(
+      var failure = ShellError(
         error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
         at: word)
+      // Nobody wants to add a member named 2 or all.
+      let names = lab.members.map(\.name).filter { !$0.isEmpty }
+      if error.code == .notFound, let name = word?.text, name == "all" || Int(name) != nil {
+        failure.remedy = "specify the nodes by name: \(names.joined(separator: ", "))"
+        failure.commands = []
+      }
+      throw failure
     }
     invocation.report(
       invocation.sentence(action.text, plainly: action.plainText), fields)

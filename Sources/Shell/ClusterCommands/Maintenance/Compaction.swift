@@ -34,7 +34,11 @@ extension Command {
         })
     } catch {
       // A ``ShellError`` isn't explained further. An `EtcdError` would get a remedy that only makes sense for reads.
-      throw ShellError(error)
+      guard error.is(.futureRevision), let current = try? await invocation.etcd.currentRevision() else {
+        throw ShellError(error)
+      }
+      throw ShellError(
+        error.explained(cause: "the current revision is \(current)", remedy: "use that revision or an earlier one"))
     }
     invocation.report("compacted revision \(revision)", ["compacted": .count(revision)])
   }

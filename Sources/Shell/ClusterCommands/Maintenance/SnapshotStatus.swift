@@ -25,6 +25,11 @@ extension Command {
       // etcdctl exits with status 1 here, unlike for other file errors.
       throw ShellError(error.description, remedy: error.remedy)
     } catch let error as BoltError {
+      if case .notBackendFile = error {
+        throw ShellError(
+          "\(error)", cause: "the file is not a snapshot, or its beginning is damaged",
+          remedy: "check the path; to read a file of keys, use `import` or `diff --with`")
+      }
       throw ShellError("\(error)", remedy: "save a new snapshot under another name")
     }
     if invocation.audience == .person, invocation.format == .simple { try showMembers(in: path, invocation) }

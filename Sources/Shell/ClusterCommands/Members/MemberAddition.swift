@@ -16,11 +16,16 @@ struct MemberAddition {
     let name = invocation.words[0].text
     let isLearner = invocation[Command.isLearner]
     let members = try await currentMembers()
-    if !session.node.isEmbedded { try await checkPeerURLs(urls, among: members) }
+    // A cluster that loses quorum through the addition can't update a peer URL afterwards.
+    let urlWarnings = session.node.isEmbedded ? [] : PeerURLWarning.all(forAdding: urls, to: members)
+    try invocation.warn(of: urlWarnings)
     // With its default settings, etcd refuses every other addition that would cause quorum loss.
     let isSecondVoter = !isLearner && members.count { !$0.isLearner } == 1
     if isSecondVoter {
       try invocation.warn("quorum will be 2 of 2 members, so writes will fail until you start \(name)")
+      try await invocation.confirm("With --learner or --wait, writes continue. Add the member anyway?")
+    } else if !urlWarnings.isEmpty {
+      try await invocation.confirm("Add the member anyway?")
     }
     let response = try await addWhenHealthy(
       .with {
@@ -44,14 +49,6 @@ struct MemberAddition {
       if error.connectionProblem != nil { throw error }
       return []
     }
-  }
-
-  /// Warns beforehand, because a cluster that loses quorum through the addition can't update a peer URL afterwards.
-  private func checkPeerURLs(_ urls: [String], among members: [Member]) async throws {
-    let warnings = PeerURLWarning.all(forAdding: urls, to: members)
-    if warnings.isEmpty { return }
-    try invocation.warn(of: warnings)
-    try await invocation.confirm("Add the member anyway?")
   }
 
   private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {

@@ -1,5 +1,6 @@
 import Diagnosis
 import EtcdAPI
+import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
@@ -205,7 +206,8 @@ extension Invocation {
   package func member(at index: Int) async throws -> UInt64 {
     let text = words[index].text
     // Without quorum the list may be unavailable; an ID works without it.
-    let members = try? await etcd.memberList(MemberListRequest()).members
+    let list = await outcome { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()).members }
+    let members = try? list.get()
     let id = UInt64(text, radix: 16)
     if let id, members?.contains(where: { $0.id == id }) ?? true { return id }
     let added = session.addedMembers
@@ -218,15 +220,21 @@ extension Invocation {
       )
     }
     if let id { return id }
-    throw ShellError.badArguments(
+    var error = ShellError.badArguments(
       "bad member ID arg (strconv.ParseUint: parsing \"\(words[index].shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(words[index].shown) is not a valid member ID",
-      cause: members == nil
-        ? "the member list is unavailable, so etch cannot look up members by name"
-        : "the argument does not match any member's name",
-      remedy: members.map { members in
-        "specify one of these members: \(members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", "))"
-      }, at: words[index])
+      plainly: "\(words[index].shown) is not a valid member ID", at: words[index])
+    switch list {
+    case .success(let members):
+      let choices = members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", ")
+      error.cause = "the argument does not match any member's name"
+      error.remedy = "specify one of these members: \(choices)"
+    case .failure(let failure):
+      error.otherWordings = error.wordings
+      error.plainMessage = "cannot look up the member \(words[index].shown)"
+      error.cause = "the member list is unavailable: \(failure.cause ?? failure.message)"
+      error.remedy = failure.remedy
+    }
+    throw error
   }
 
   /// The addresses from `--peer-urls`, or from the second word.

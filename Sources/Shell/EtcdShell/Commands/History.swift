@@ -2,6 +2,7 @@ import LineEditing
 import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   static let history = Command(
@@ -23,13 +24,16 @@ extension Command {
           ? "command history is disabled: ETCH_HISTORY is empty, HOME is not set, or line editing is unavailable"
           : "there is no history: lines are kept only when they are typed at the prompt")
     }
-    let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))
+    // A pager would open at the oldest entry.
+    let fitting = invocation.showsExtras ? Terminal.size.map { max(1, $0.rows - 4) } : nil
+    let count = invocation.words.isEmpty ? fitting ?? .max : max(0, Int(invocation.integer(at: 0)))
     let entries: [String]
     do throws(LineEditor.Failure) {
       entries = try LineEditor.entries(inHistory: file)
     } catch {
       throw ShellError("cannot read the history: \(error.message)", status: ExitStatus.io)
     }
+    if invocation.words.isEmpty, entries.count > count { invocation.hint("use `history COUNT` to see older commands") }
     for (index, entry) in entries.enumerated().suffix(count) {
       let lines = entry.split(separator: "\n", omittingEmptySubsequences: false)
       invocation.reportRow(

@@ -74,7 +74,7 @@ extension Command {
       return try invocation.show(
         KeyRows(kvs: response.kvs, showsValues: !invocation[GetFlags.keysOnly]).records(for: invocation))
     }
-    if try JSONPipe(invocation, request)?.write(response.kvs) == true { return }
+    if try ObjectPipe(invocation, request)?.write(response.kvs) == true { return }
     // A program or a file gets the value alone, so that it can be read as JSON, or put back as it was.
     let isPlain = invocation.format == .simple && !invocation.isHex && !request.keysOnly
     if invocation.audience.isPipe, isPlain, isOneKey, !invocation[GetFlags.valueOnly] {
@@ -199,7 +199,7 @@ private struct RangeReader {
       response.header = scan.header ?? ResponseHeader()
       response.kvs += page
       guard printsPages else { continue }
-      if try JSONPipe(invocation, request)?.write(response.kvs) != true {
+      if try ObjectPipe(invocation, request)?.write(response.kvs) != true {
         try await invocation.show(
           .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
           part: RangePart(isFirst: isFirst, isLast: false))

@@ -23,6 +23,9 @@ extension Command {
 
       Write an empty value as ''. If a value begins with a dash, type -- before it so that it is not read as a flag.
       The prompt asks for confirmation before it writes JSON that has a syntax error.
+
+      At the prompt, put can end a pipeline, as in `get /app | jq .port=81 | put /app`. It writes only if every program
+      succeeds and the key has not changed meanwhile. As with `edit`, the key keeps its lease and its JSON spacing.
       """,
     examples: [
       "put /app/port 8080", "put /app/lock me --ttl 30s", "put /app/once 1 --if-absent",
@@ -32,7 +35,9 @@ extension Command {
     output: .plain, wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments",
     plainWrite: plainPut
   ) { invocation in
-    let request = try await invocation.putRequest()
+    let typed = invocation.session.isAttended ? TypedPut(invocation: invocation) : nil
+    let piped = invocation.inner == nil ? nil : try await typed?.requestFromPipeline()
+    var request = if let piped { piped.request } else { try await invocation.putRequest() }
     let timeToLive = invocation.given(PutFlags.timeToLive)
     if timeToLive != nil, request.lease != 0 {
       throw ShellError.badArguments(
@@ -43,21 +48,20 @@ extension Command {
       throw ShellError.badArguments(
         "--if-absent and --if-rev cannot be combined", at: invocation.word(of: PutFlags.ifRevision))
     }
-    let revision = invocation[PutFlags.ifAbsent] ? 0 : expected
-    let lost = timeToLive == nil && invocation.session.isAttended ? await invocation.leaseLost(by: request) : nil
+    let revision = invocation[PutFlags.ifAbsent] ? 0 : expected ?? piped?.revision
+    let showsChange = await typed?.mayRead(request.key) == true
+    if showsChange { request.prevKv = true }
     switch try await invocation.put(request, when: revision.map { .modified($0) }, leasedFor: timeToLive) {
     case nil: break
     case .done(let response):
+      if let typed, showsChange { return try await typed.show(response, to: request) }
       try await invocation.show(.put(response))
-      if let lost {
-        invocation.console.writeErrorLine(
-          """
-          the key will no longer expire, because it was detached from lease \(leaseText(lost)); use --ignore-lease to \
-          keep a key's lease
-          """
-        )
-      }
     case .refused(let current, let revision):
+      if let piped, piped.revision != current?.modRevision ?? 0 {
+        throw ShellError(
+          "\(invocation.words[0].shown) was changed while the pipeline ran, so nothing was written",
+          remedy: "run the line again", status: ExitStatus.badFeature)
+      }
       let failure =
         expected.map { V2Error.revisionDiffers(request.key, expected: $0, actual: current?.modRevision ?? 0) }
         ?? .keyAlreadyExists(request.key)
@@ -90,12 +94,6 @@ enum PutFlags {
 }
 
 extension Invocation {
-  /// The lease from which a put takes its key, for a note at the prompt. Such a key would stay for ever.
-  fileprivate func leaseLost(by request: PutRequest) async -> Int64? {
-    guard request.lease == 0, !request.ignoreLease else { return nil }
-    return await localCopy(of: request.key).flatMap { $0.lease == 0 ? nil : $0.lease }
-  }
-
   /// The member's own copy of a key, which is enough for a warning and is available without a quorum.
   func localCopy(of key: Data) async -> KeyValue? {
     let read = RangeRequest.with {
@@ -106,14 +104,19 @@ extension Invocation {
     return found?.kvs.first
   }
 
-  /// The request of a `put`, on its own or in a transaction.
-  func putRequest() async throws -> PutRequest {
+  func putRequestWithoutValue() -> PutRequest {
     var request = PutRequest()
     request.key = words[0].data
     request.ignoreValue = self[PutFlags.ignoresValue]
     request.ignoreLease = self[PutFlags.ignoresLease]
     request.prevKv = self[PutFlags.previous]
     request.lease = self[PutFlags.lease]
+    return request
+  }
+
+  /// The request of a `put`, on its own or in a transaction.
+  func putRequest() async throws -> PutRequest {
+    var request = putRequestWithoutValue()
     if request.ignoreValue {
       if words.count > 1 {
         throw ShellError.badArguments("put command needs only 1 argument when 'ignore-value' is set", at: words[1])

@@ -19,7 +19,7 @@ extension Command {
       slow ls down: its running time depends only on the number of entries that it lists. With -l, the values are read
       too, because etcd does not report sizes.
 
-      At the prompt, you can specify several names.
+      At the prompt, you can specify several names, and -l also previews each value.
 
       If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
       a script, that key is reported on standard error instead.

@@ -26,6 +26,8 @@ struct Listing {
     records = Records(names)
   }
 
+  private var showsValues: Bool { isLong && invocation.showsExtras && invocation.format == .simple }
+
   mutating func add(_ key: Data) { add([.key(key)]) { $0.reportRow(key: $0.nameHere(key)) } }
 
   mutating func add(_ record: [Records.Field], _ look: (Invocation) -> Void) {
@@ -56,6 +58,7 @@ struct Listing {
     let details: [Records.Field]
     let rank: Int64
     let isDirectory: Bool
+    let preview: Records.Field
   }
 
   private func readEntries(ages: RevisionTimes?) async throws -> [Entry] {
@@ -76,15 +79,23 @@ struct Listing {
           kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing,
         ]
         if let ages { row.append(kv.flatMap { ages.age(of: $0.modRevision) }.map { .text($0) } ?? .nothing) }
-        entries.append(Entry(key: key, details: row, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil))
+        let preview = showsValues ? kv.map { Records.Field.text(ValuePreview.text(of: $0.value, named: key)) } : nil
+        entries.append(
+          Entry(
+            key: key, details: row, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil, preview: preview ?? .nothing
+          ))
       }
     }
     return entries
   }
 
   private func longRecords(of entries: [Entry], hasAges: Bool) -> Records {
-    var long = Records(["size", "revision", "lease"] + (hasAges ? ["age"] : []) + records.names)
-    long.rows = entries.map { $0.details + [.key(invocation.format == .simple ? invocation.nameHere($0.key) : $0.key)] }
+    var long = Records(
+      ["size", "revision", "lease"] + (hasAges ? ["age"] : []) + records.names + (showsValues ? ["value"] : []))
+    long.rows = entries.map {
+      $0.details + [.key(invocation.format == .simple ? invocation.nameHere($0.key) : $0.key)]
+        + (showsValues ? [$0.preview] : [])
+    }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
     if invocation.words.count == 1, !invocation.isPattern(at: 0) {
       let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))

@@ -97,12 +97,19 @@ private struct HistoryPrinter {
       let writer = writerOfRevision(entry.revision).map { " by \(Quoting.quoted(Data($0.utf8)))" } ?? ""
       if invocation.audience == .person {
         let style = invocation.terminalStyle
-        let head =
+        var head =
           style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key) + " " + style.paint(entry.type) + writer
         let time = times.lazy.compactMap { $0.text(of: entry.kv.modRevision) }.first
         let tail = time.map { style.paint("  \($0)", TerminalStyle.dim) } ?? ""
+        // The oldest state that a compaction has left is not a write.
+        if entry.revision != entry.kv.modRevision {
+          let label = style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key)
+          head = "\(label) unchanged since revision \(entry.kv.modRevision)"
+        }
         if invocation.showsChanges {
-          let change = KeyChange(key: entry.kv.key, old: old, new: entry.type == .put ? entry.kv : nil)
+          var change = KeyChange(key: entry.kv.key, old: old, new: entry.type == .put ? entry.kv : nil)
+          // Its first version would be described as new.
+          if entry.revision != entry.kv.modRevision { change.new?.version = 0 }
           return invocation.show(change, after: head, before: tail)
         }
         invocation.console.writeRaw(head + tail + "\n")

@@ -49,7 +49,7 @@ struct ImportScope {
   func targets(on etcd: any Etcd, at revision: Int64, isConfined: Bool) -> StoredKeys {
     let isNamed = renaming.isNone || namesTargets && !names.isEmpty
     if renaming.isNone || isNamed && !isConfined {
-      return StoredKeys(selection, on: etcd, at: revision, where: filter.isEmpty ? nil : filter.contains)
+      return StoredKeys(selection, on: etcd, at: revision) { [filter] in filter.contains($0) }
     }
     return StoredKeys(KeySelection(prefix: renaming.into), on: etcd, at: revision) { key in
       guard filter.contains(key) else { return false }

@@ -26,6 +26,17 @@ extension Session {
     try await run(line(statement), on: other)
   }
 
+  /// Runs a typed `put` that takes its value from another command and its pipeline.
+  package func run(_ put: Statement, readingFrom source: Statement) async throws {
+    let line = line(put)
+    beginUndoGroup(for: line)
+    var parsed = try review(line)
+    parsed.inner = try review(self.line(source))
+    change { $0.isPipelineStored = true }
+    defer { change { $0.isPipelineStored = false } }
+    try await run(parsed)
+  }
+
   func run(_ line: Line, on other: Console?) async throws {
     if isAttended { beginUndoGroup(for: line) }
     do {
@@ -113,7 +124,9 @@ extension Session {
       failure = error
     }
     let took = start?.duration(to: .now)
-    if let write = recorder?.write {
+    if var write = recorder?.write {
+      // The key of a lock ends with its lease, so `undo` can pass over the command.
+      if parsed.command.group == .locks { write.mayHaveChangedKeys = false }
       record(write)
       // Locks, leases and upkeep leave nothing to back up.
       let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: [.keepsRunning, .runsPrograms])

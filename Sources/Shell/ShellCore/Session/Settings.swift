@@ -44,6 +44,8 @@ package struct Settings: Sendable {
   package var decodesValues = true
   /// Shows output in a pager if it doesn't fit on the screen.
   var isPaging = true
+  /// True while the output of a pipeline is to become a value.
+  var isPipelineStored = false
   /// The names defined by `alias`. The first word of each value is a command.
   package var aliases: [String: [Word]] = [:]
   /// The names defined by `context`.
@@ -52,7 +54,7 @@ package struct Settings: Sendable {
   package init() {}
 
   /// True if a pipeline fails when any of its programs does.
-  var checksPipelines: Bool { isStrict || treatsWarningsAsErrors }
+  var checksPipelines: Bool { isStrict || treatsWarningsAsErrors || isPipelineStored }
 
   /// Replaces an alias at the beginning of the words by its command.
   ///

@@ -79,13 +79,15 @@ struct PromptInterpreter: Sendable {
     }
     if command.needsApproval {
       // In the edit buffer, a pasted line's keys would become relative to the current directory.
-      if command.pasted != nil, !session.viewpoint.directory.isEmpty { return try await runbook.run(command.original) }
+      if command.pasted != nil, !session.viewpoint.directory.isEmpty {
+        return try await runbook.atTopLevel { try await session.run(command.original) }
+      }
       throw Correction([command.statement], because: command.reasons)
     }
     if command.isChanged { showTranslation(command.statement) }
     try await restoreTunnel(for: command)
     do {
-      try await command.pasted == nil ? session.run(command.statement) : runbook.run(command.statement)
+      try await command.pasted == nil ? execute(command) : runbook.atTopLevel { try await execute(command) }
     } catch let error as ShellError where error.insertion != nil {
       guard let corrected = command.typed.corrected(for: error) else { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
@@ -94,6 +96,11 @@ struct PromptInterpreter: Sendable {
       showTranslation(listing)
       try await session.run(listing)
     }
+  }
+
+  private func execute(_ command: Translation) async throws {
+    guard let (source, put) = command.pipedPut else { return try await session.run(command.statement) }
+    try await session.run(put, readingFrom: source)
   }
 
   /// What a kubectl user means by `get pods` or `get members`, once it is known that there is no such key.
@@ -130,7 +137,12 @@ struct PromptInterpreter: Sendable {
   /// Refuses a line that would pass one of etch's commands, or a second client, to the system shell.
   private func checkSystemText(of command: Translation) throws(ShellError) {
     if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
-    for text in command.layers.compactMap({ $0.redirection?.systemText }) {
+    var layers = command.layers
+    // A `put` with a value would ignore its input.
+    if let (source, put) = command.pipedPut, try session.line(put).command.get().words.count == 1 {
+      layers = try session.line(source).command.get().layers
+    }
+    for text in layers.compactMap({ $0.redirection?.systemText }) {
       if let misplaced = MisplacedCommand(in: text, session.table, session.settings) { throw misplaced.error }
     }
   }

@@ -48,7 +48,7 @@ struct PromptLoop {
     let statements = (try? Tokenizer.statements(in: text, rule: session.systemLineRule)) ?? []
     let commands = statements.flatMap(session.translator.translate)
     // The effects of a command are unknown until the earlier commands have set their variables.
-    return LineStart(text, isEntered: commands.count == 1 && !commands[0].makesChanges)
+    return LineStart(text, isEntered: commands.count == 1 && !commands[0].makesChanges && commands[0].pipedPut == nil)
   }
 
   /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
@@ -79,7 +79,7 @@ struct PromptLoop {
   ///
   /// - Returns: a corrected command for the user to accept.
   private func run(_ text: String) async throws(ExitRequest) -> LineStart? {
-    let reader = ScriptReader(name: "prompt", text: Array(text.utf8), isTyped: true)
+    let reader = ScriptReader(name: "prompt", text: Array(PastedCommand.withoutRootPrompts(text).utf8), isTyped: true)
     reader.use(session.systemLineRule)
     session.push(EntryInput(entry: reader, typed: input))
     defer { session.pop() }

@@ -42,7 +42,7 @@ struct MisplacedCommand {
     let systemProgram = "for a system program of that name, put `env` before it"
     guard readsPipe else { return "enter `\(name)` on its own line; \(systemProgram)" }
     switch name {
-    case "put", "set": return "use `edit KEY`, or end the pipeline with `> FILE` and then run `put KEY < FILE`"
+    case "put", "set": return "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
     case "import": return "end the pipeline with `> FILE`, and then run `import FILE`"
     case "rm", "del": return "delete keys with a pattern, as in `rm /tmp/lock*`; \(systemProgram)"
     default: return "store the output with `let NAME = COMMAND`, and pass $NAME to `\(name)`; \(systemProgram)"

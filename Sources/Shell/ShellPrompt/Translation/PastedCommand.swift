@@ -33,6 +33,12 @@ struct PastedCommand {
     _ = removingConnectionFlags(from: afterCommand, of: .etcdctl, table)
   }
 
+  /// Removes BusyBox's prompt from `/ # etcdctl get a`, in which etch would see only a key and a comment.
+  static func withoutRootPrompts(_ text: String) -> String {
+    guard text.contains(" # ") else { return text }
+    return text.replacing(/^[\/~]\S* # (?=(\S+=\S* )*\S*(etcdctl|etcdutl|etch) )/.anchorsMatchLineEndings(), with: "")
+  }
+
   private mutating func readProgram(_ words: inout ArraySlice<Word>) -> ProgramName? {
     while let word = words.popFirst() {
       if let (name, value) = word.assignment {

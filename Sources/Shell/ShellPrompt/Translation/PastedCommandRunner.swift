@@ -71,12 +71,12 @@ final class PastedCommandRunner: Sendable {
       .verify(needsSameEndpoints: needsSameEndpoints)
   }
 
-  /// Runs a statement at the top level, because a runbook's keys are not relative to the session's directory.
-  func run(_ statement: Statement) async throws {
+  /// A runbook's keys are not relative to the session's directory.
+  func atTopLevel(_ body: () async throws -> Void) async throws {
     let directory = session.viewpoint.directory
     session.viewpoint.directory = []
     defer { if session.viewpoint.directory.isEmpty { session.viewpoint.directory = directory } }
-    try await session.run(statement)
+    try await body()
   }
 
   /// A variable such as `$OPTIONS` could hide the endpoints.

@@ -22,6 +22,22 @@ struct Translation {
   /// True if the typed words leave no doubt about what they change, so the user need not approve the translation.
   var isCertain = false
 
+  /// The parts of `get K | jq … | put K`, in which only the middle is for the system shell.
+  var pipedPut: (source: Statement, put: Statement)? {
+    guard layers.count == 1, layers[0].command.effects == .readsKeys, var tail = statement.tail, tail.kind == .pipe,
+      let last = statement.words.lastIndex(where: { $0.sign != nil }), statement.words[last].sign == .pipe
+    else { return nil }
+    let put = Array(statement.words[(last + 1)...])
+    let bar = UInt8(ascii: "|")
+    guard put.first?.isKeyword("put") == true, !put.contains(where: { $0.bytes.contains(bar) }) else { return nil }
+    var source = Statement(words: Array(statement.words[..<last]))
+    if last > tail.index, let end = tail.text.lastIndex(of: bar) {
+      tail.text.removeSubrange(end...)
+      source.tail = tail
+    }
+    return (source, Statement(words: put))
+  }
+
   var statement: Statement { line.statement }
   /// The typed command without a pasted program name and connection flags.
   var original: Statement { pasted?.statement ?? typed }

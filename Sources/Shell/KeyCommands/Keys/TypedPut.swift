@@ -1,0 +1,86 @@
+import Documents
+import Essentials
+import EtcdAPI
+import GoText
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+import ShellTerminal
+
+/// A `put` that was typed at the prompt. It says what it has changed, and may take its value from a pipeline.
+struct TypedPut {
+  let invocation: Invocation
+
+  /// Returns the write for `get K | jq … | put K`, which holds only if the key is as it was before the pipeline ran.
+  func requestFromPipeline() async throws -> (request: PutRequest, revision: Int64) {
+    var request = invocation.putRequestWithoutValue()
+    let old = try await invocation.etcd.pair(request.key).0
+    let result = KeptResult(errors: invocation.session.console)
+    let output = Console(sink: result, isRedirected: true)
+    do {
+      try await invocation.runInner(on: output)
+    } catch let failure as ExitAfterReport {
+      throw ShellError(
+        "the pipeline failed with status \(failure.status), so nothing was written", status: failure.status)
+    }
+    output.flush()
+    request.value = Data(result.value)
+    guard !request.value.isEmpty, !result.isFull else {
+      throw ShellError("the pipeline's output is \(result.isFull ? "too large" : "empty"), so nothing was written")
+    }
+    guard let old else { return (request, 0) }
+    if invocation.inner?.redirection != nil { request.value = try inStoredForm(request.value, of: old) }
+    if old.lease != 0, request.lease == 0, !invocation.isGiven(PutFlags.timeToLive) { request.ignoreLease = true }
+    return (request, old.modRevision)
+  }
+
+  /// As with `edit`, JSON keeps its spacing, a Kubernetes object its encoding, and any text its final newline.
+  private func inStoredForm(_ text: Data, of old: KeyValue) throws(ShellError) -> Data {
+    let newline = UInt8(ascii: "\n")
+    let value = try EditedValue(old.value, of: invocation.words[0], decodes: true)
+    do throws(Document.Flaw) {
+      return try value.value(afterEdit: old.value.last == newline ? text + [newline] : text)
+    } catch {
+      throw ShellError(
+        "the pipeline's output cannot replace the value, so nothing was written", cause: error.text.escapingControls,
+        remedy: "to store it without validation, end the pipeline with `> FILE`, and then run `put KEY < FILE`")
+    }
+  }
+
+  /// False if asking for the previous value would make etcd refuse the write.
+  func mayRead(_ key: Data) async -> Bool {
+    let request = RangeRequest(KeyRange(key: key)) {
+      $0.countOnly = true
+      $0.serializable = true
+    }
+    return await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await invocation.etcd.range(request) }
+      != nil
+  }
+
+  /// - Parameter request: has asked for the previous value.
+  func show(_ response: PutResponse, to request: PutRequest) async throws {
+    let old = response.hasPrevKv ? response.prevKv : nil
+    if invocation.showsChanges, !invocation[PutFlags.previous] {
+      let name = Quoting.quoted(request.key)
+      let new = KeyValue(request.key, request.ignoreValue ? old?.value ?? Data() : request.value)
+      var lines = ["OK, created \(name)"]
+      if let old {
+        let head = "OK, \(old.value == new.value ? "rewrote" : "changed") \(name)"
+        lines = invocation.maskedLines(of: KeyChange(key: request.key, old: old, new: new), after: head)
+      }
+      for line in lines { invocation.console.writeRaw(line + "\n") }
+    } else {
+      var response = response
+      if !invocation[PutFlags.previous] { response.clearPrevKv() }
+      try await invocation.show(.put(response))
+    }
+    guard let old, old.lease != 0, request.lease == 0, !request.ignoreLease, !invocation.isGiven(PutFlags.timeToLive)
+    else { return }
+    invocation.note(
+      """
+      the key will no longer expire, because it was detached from lease \(leaseText(old.lease)); use --ignore-lease to \
+      keep a key's lease
+      """)
+  }
+}
