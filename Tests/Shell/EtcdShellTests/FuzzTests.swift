@@ -28,8 +28,8 @@ struct FuzzTests {
   func mangled() throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let end = ContinuousClock.now + Self.duration
-    let hinter = Hinter(table: .standard)
-    let highlighter = Highlighter(table: .standard)
+    let hinter = Hinter(translator: Translator(table: .standard))
+    let highlighter = Highlighter(translator: Translator(table: .standard))
     var count = 0
     while ContinuousClock.now < end {
       let line = Self.mangle(&random)
@@ -45,12 +45,12 @@ struct FuzzTests {
       }
       let text = String(decoding: line, as: UTF8.self)
       _ = hinter.hint(text)
-      #expect(highlighter.highlights(text, Settings()).allSatisfy { $0.range.upperBound <= text.utf8.count })
+      #expect(highlighter.highlights(text).allSatisfy { $0.range.upperBound <= text.utf8.count })
       _ = Tokenizer.isIncomplete(text)
       _ = SecretDetector(table: .standard).holdsSecret(text)
       if let typed = TypedLine(text) {
         #expect((0...text.utf8.count).contains(typed.start))
-        _ = CommandTable.standard.expectation(at: typed)
+        _ = Translator(table: .standard).expectation(at: typed)
       }
       count += 1
     }

@@ -14,7 +14,7 @@ import Testing
 extension Command {
   static let newest = Command(
     "newest", group: .navigation, summary: "Names the key that was changed last",
-    parameters: [Parameter("directory", .directory, optional: true)], flags: [Scope.prefix],
+    parameters: [Parameter("directory", .directory, .reads, optional: true)], flags: [Scope.prefix],
     examples: ["put /app/port 8080", "newest /app"], effects: .readsKeys
   ) { invocation in
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 0)), keysOnly: true)

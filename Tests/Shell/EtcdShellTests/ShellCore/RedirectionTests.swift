@@ -207,6 +207,6 @@ struct RedirectionTests {
       ("get /app | cat", true), ("echo a | b", true), ("get --nope /a | cat", false), ("export | cat", false),
     ])
   func suggestions(line: String, isAllowed: Bool) {
-    #expect(SuggestionFilter(table: .standard).allows(line, Settings()) == isAllowed)
+    #expect(SuggestionFilter().allows(line, Translator(table: .standard)) == isAllowed)
   }
 }

@@ -60,7 +60,7 @@ struct WrapperTests {
 
   @Test("A wrapper and its ! are highlighted, and the program's line is not")
   func highlighting() {
-    let ranges = Highlighter(table: .standard).highlights("time !ls 'a", Settings()).map(\.range)
+    let ranges = Highlighter(translator: Translator(table: .standard)).highlights("time !ls 'a").map(\.range)
     #expect(ranges == [0..<4, 5..<6])
   }
 

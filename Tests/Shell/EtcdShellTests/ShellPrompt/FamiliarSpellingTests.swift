@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Commands and flags from other tools")
 struct FamiliarSpellingTests {
-  private let spellings = FamiliarSpellings(table: .standard, settings: Settings())
+  private let translator = Translator(table: .standard)
 
   private func statement(_ line: String) throws -> Statement { try #require(try Tokenizer.firstStatement(in: line)) }
 
@@ -57,7 +57,6 @@ struct FamiliarSpellingTests {
       echo -5 | put /a => put -- /a -5
       put /a two words --ttl 5 => put /a 'two words' --ttl 5
       put /a=b=c => put /a b=c
-      del -r /t/* => rm -r /t/*
       del a b c => rm a b c
       get a b c => txn get a ; get b ; get c
       mset a 1 b 2 => txn put a 1 ; put b 2
@@ -81,27 +80,31 @@ struct FamiliarSpellingTests {
       """#.split(separator: "\n"))
   func translates(_ example: Substring) throws {
     let parts = example.split(separator: " => ").map(String.init)
-    var spellings = spellings
-    for name in ["a", "y"] { spellings.variables.give(Array("value".utf8), as: name) }
-    #expect(spellings.translation(of: try statement(parts[0]))?.text == parts[1])
+    var translator = translator
+    for name in ["a", "y"] { translator.variables.give(Array("value".utf8), as: name) }
+    #expect(translator.translate(command: try statement(parts[0])).statement.text == parts[1])
   }
 
   @Test(arguments: [
     "history 5", "get pods", "set a b", "ls -h", "put a 'b;'", "put a -f", "nope", "less a b", "get a b",
-    "del a b", "get a|b", "get 'a|wc'", "put a b|wc", "del '/t/*'", "del --prefix /t/*", "put a=b c", "put a=b < file",
+    "del a b", "get a|b", "get 'a|wc'", "put a b|wc", "del '/t/*'", "del --prefix /t/*", "del -r /t/*", "put a=b c",
+    "put a=b < file",
     "echo a '>' b",
   ])
-  func leavesOtherLinesAlone(_ line: String) throws { #expect(spellings.meaning(of: try statement(line)) == nil) }
+  func leavesOtherLinesAlone(_ line: String) throws {
+    #expect(!translator.translate(command: try statement(line)).isChanged)
+  }
 
   @Test(arguments: ["cat", "etcdctl"])
   func aliasWins(_ name: String) throws {
     var settings = Settings()
     settings.aliases[name] = [Word("pwd")]
-    #expect(FamiliarSpellings(table: .standard, settings: settings).translation(of: try statement("\(name) ls")) == nil)
+    let translator = Translator(table: .standard, settings: settings)
+    #expect(!translator.translate(command: try statement("\(name) ls")).isChanged)
   }
 
   @Test func everyTemplateNamesACommand() {
-    for case .command(let template, _) in CommandSpelling.all.map(\.result) {
+    for case .command(let template, _) in CommandSpelling.all.map(\.meaning) {
       let words = template.split(separator: " ").map { Word(String($0)) }
       #expect((try? CommandTable.standard.head(of: words[...])) != nil, "\(template)")
     }
@@ -109,7 +112,7 @@ struct FamiliarSpellingTests {
 
   @Test(arguments: [("cat", "get"), ("ll", "ls -l"), ("sudo etcdctl lease", "lease"), ("nope", "nope")])
   func completion(_ typed: String, _ expected: String) throws {
-    #expect(spellings.wordsForCompletion(try statement(typed).words).map(\.text).joined(separator: " ") == expected)
+    #expect(translator.wordsForCompletion(try statement(typed).words).map(\.text).joined(separator: " ") == expected)
   }
 
   @Test(arguments: [("ls -R", "recursive"), ("get a -o yaml", "write-out"), ("get a -keys-only", "keys-only")])

@@ -19,7 +19,9 @@ struct FamiliarTypingTests {
   @Test(
     "The hint shows what is missing",
     arguments: [("cat ", "<key>"), ("cat /a", nil), ("rm -r users", nil), ("etcdctl lease grant ", "<ttl>")])
-  func hints(line: String, expected: String?) { #expect(Hinter(table: .standard).hint(line) == expected) }
+  func hints(line: String, expected: String?) {
+    #expect(Hinter(translator: Translator(table: .standard)).hint(line) == expected)
+  }
 
   @Test(
     "Only real mistakes are marked",
@@ -30,7 +32,9 @@ struct FamiliarTypingTests {
       ("pwd; gte /a", ["gte"]),
     ])
   func mistakes(line: String, expected: [String]) {
-    let marked = Highlighter(table: .standard).highlights(line, Settings()).filter { $0.style == TerminalStyle.bad }
+    let marked = Highlighter(translator: Translator(table: .standard)).highlights(line).filter {
+      $0.style == TerminalStyle.bad
+    }
     #expect(marked.map { String(decoding: Array(line.utf8)[$0.range], as: UTF8.self) } == expected)
   }
 }

@@ -53,9 +53,9 @@ struct FirstGuessTests {
     "pwd; useradd joe:x",
   ])
   func secretsStayOutOfTheHistory(line: String) {
-    let detector = SecretDetector(table: .standard)
-    #expect(detector.holdsSecret(atPrompt: line, settings: Settings(), in: []))
-    #expect(!detector.holdsSecret(atPrompt: "cd /app && put db x", settings: Settings(), in: []))
+    let translator = Translator(table: .standard)
+    #expect(translator.holdsSecret(line, in: []))
+    #expect(!translator.holdsSecret("cd /app && put db x", in: []))
   }
 
   @Test("Reads and cd add a missing slash, unless the name exists or is quoted")

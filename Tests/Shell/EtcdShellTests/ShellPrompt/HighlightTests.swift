@@ -16,7 +16,8 @@ struct HighlightTests {
   private func marks(_ line: String, _ variables: Variables = Variables()) -> String {
     var settings = Settings()
     settings.aliases["ll"] = [Word("lease"), Word("list")]
-    let highlights = Highlighter(table: .standard).highlights(line, settings, variables)
+    let translator = Translator(table: .standard, settings: settings, variables: variables)
+    let highlights = Highlighter(translator: translator).highlights(line)
     var offset = 0
     let marks = line.unicodeScalars.map { scalar in
       defer { offset += UTF8.width(scalar) }
@@ -54,7 +55,8 @@ struct HighlightTests {
   @Test("The time for a line doesn't grow with the square of its words")
   func quick() async throws {
     let factor = try await growth(from: 200) { count in
-      _ = Highlighter(table: .standard).highlights("watches " + String(repeating: "a ", count: count), Settings())
+      _ = Highlighter(translator: Translator(table: .standard)).highlights(
+        "watches " + String(repeating: "a ", count: count))
     }
     #expect(factor < 30)
   }

@@ -9,7 +9,7 @@ struct HintTests {
   @Test("Each line of Hints.txt shows its hint")
   func table() throws {
     let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Hints.txt")
-    let hinter = Hinter(table: .standard)
+    let hinter = Hinter(translator: Translator(table: .standard))
     for line in try String(contentsOf: file, encoding: .utf8).split(separator: "\n").dropFirst() {
       let bar = line.firstIndex(of: "|")!
       let typed = String(line[..<bar])

@@ -1,0 +1,46 @@
+import EtcdAPI
+import EtcdServer
+import Foundation
+import TestSupport
+import Testing
+
+@testable import ShellCore
+
+@Suite("Stored secrets in every command", .timeLimit(.minutes(5)))
+struct EverySecretTests {
+  private static let secrets = [
+    ("/app/password", "hunter2"), ("/app/db", "postgres://ann:hunter2@db"), ("/app/config", #"{"token":"hunter2"}"#),
+  ]
+  /// Showing values is the purpose of these commands.
+  private static let readers = ["get", "log", "diff", "grep", "export", "watch", "await"]
+
+  @Test(
+    "A command that was not asked for a value does not show a secret",
+    arguments: Command.names { $0.keyParameter != nil && !(readers + ["browse", "edit"]).contains($0.name) })
+  func hides(name: String) async throws {
+    let command = Command.named(name)
+    for (key, value) in Self.secrets {
+      for flags in ["", "--dry-run", "--long"] where flags.isEmpty || command.hasSwitch(String(flags.dropFirst(2))) {
+        let node = try EtcdNode.boot()
+        _ = try await node.txn(TxnRequest([.put(key, value)]))
+        let stage = try Stage(on: node, mode: .prompt, isTerminal: true)
+        let line = command.line(flags, key: command.keyParameter?.kind == .directory ? "/app" : key)
+        for step in [line, "undo --dry-run", "undo"] {
+          let outcome = await stage.run(step)
+          #expect(!(outcome.output + outcome.errors).contains("hunter2"), "\(step) after \(line): \(outcome.output)")
+        }
+        await stage.session.end()
+      }
+    }
+  }
+
+  @Test("get shows a secret, and ls -l shows other values")
+  func shows() async throws {
+    let node = try EtcdNode.boot()
+    _ = try await node.txn(TxnRequest([.put("/app/password", "hunter2"), .put("/app/host", "example.org")]))
+    let stage = try Stage(on: node, mode: .prompt, isTerminal: true)
+    #expect(await stage.run("get /app/password").output.contains("hunter2"))
+    #expect(await stage.run("ls -l /app").output.contains("example.org"))
+    await stage.session.end()
+  }
+}
