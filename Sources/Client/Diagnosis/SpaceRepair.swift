@@ -73,7 +73,7 @@ package struct SpaceRepair: Sendable {
       throw EtcdError(
         .failedPrecondition, "the alarm CORRUPT is raised, too, and must be resolved first",
         plainly: "the CORRUPT alarm is also raised and must be resolved first; no alarm was disarmed",
-        remedy: Remedy.differingData())
+        remedy: SharedAdvice.differingData())
     }
     let obstacle = diagnosis.findings.first { finding in
       switch finding.code {

@@ -175,7 +175,7 @@ extension EtcdError {
     leaderChanged.message: ("another member became leader during the request", "try again"),
     corrupt.message: (
       "a member detected that the members' data is inconsistent, and raised the CORRUPT alarm",
-      Remedy.differingData()
+      SharedAdvice.differingData()
     ),
     compacted.message: (
       "the requested revision was compacted", "use a later revision, or omit the revision to read the latest data"

@@ -63,7 +63,7 @@ extension Rules {
     var finding = Finding(
       .corruptAlarm, .unhealthy, of: names.only, "etcd detected inconsistent data between members (\(alarm))")
     if !isMismatchReported {
-      finding.remedy = Remedy.differingData(at: observation.reached.compactMap(\.revision).min())
+      finding.remedy = SharedAdvice.differingData(at: observation.reached.compactMap(\.revision).min())
       finding.commands = observation.healthCommands
     }
     return [finding]

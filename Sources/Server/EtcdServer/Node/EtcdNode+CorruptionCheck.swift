@@ -27,7 +27,8 @@ extension EtcdNode {
       throw EtcdError(
         .dataLoss, "\(id) found data inconsistency with peers",
         cause: "at revision \(own.header.revision), this member's keys differ from those of \(names)",
-        remedy: "either this member or its peers may be corrupt, so " + Remedy.differingData(at: own.header.revision))
+        remedy: "either this member or its peers may be corrupt, so "
+          + SharedAdvice.differingData(at: own.header.revision))
     }
     logger.info("initial corruption checking passed; no corruption", metadata: ["local-member-id": "\(id)"])
   }

@@ -245,6 +245,6 @@ extension EtcdError {
     EtcdError(
       .dataLoss, "the member has lost a part of its log", plainly: "entries are missing from this member's Raft log",
       cause: "the member had acknowledged entries up to \(index), but its log ends at \(last)",
-      remedy: Remedy.replaceMember)
+      remedy: SharedAdvice.replaceMember)
   }
 }

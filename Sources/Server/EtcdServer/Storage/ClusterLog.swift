@@ -35,7 +35,7 @@ struct ClusterLog {
       throw EtcdError(message, error)
     } catch {
       throw EtcdError(
-        .dataLoss, message, cause: "an entry in \(folder) cannot be read", remedy: Remedy.damagedDataDirectory)
+        .dataLoss, message, cause: "an entry in \(folder) cannot be read", remedy: SharedAdvice.damagedDataDirectory)
     }
   }
 

@@ -20,7 +20,7 @@ extension EtcdError {
     switch error {
     case .disk(let error): self.init(message, error)
     case .damaged, .missingSegment:
-      self.init(.dataLoss, message, cause: "\(error)", remedy: Remedy.damagedDataDirectory)
+      self.init(.dataLoss, message, cause: "\(error)", remedy: SharedAdvice.damagedDataDirectory)
     }
     self.plainMessage = plainMessage
   }

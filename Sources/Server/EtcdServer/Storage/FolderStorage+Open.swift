@@ -56,7 +56,7 @@ extension FolderStorage {
         cause: "the database \(checkpointPath(folder)) exists, but there is no WAL in \(walDirectory)",
         remedy: """
           if the WAL is stored elsewhere, pass its directory to `etch serve` with --wal-dir. Otherwise: \
-          \(Remedy.damagedDataDirectory)
+          \(SharedAdvice.damagedDataDirectory)
           """
       )
     }
@@ -99,7 +99,8 @@ extension FolderStorage {
         if members != stored { isMisleading = true }
       } catch {
         throw EtcdError(
-          .dataLoss, message, cause: "the WAL in \(walDirectory) \(error.what)", remedy: Remedy.damagedDataDirectory)
+          .dataLoss, message, cause: "the WAL in \(walDirectory) \(error.what)",
+          remedy: SharedAdvice.damagedDataDirectory)
       }
     }
     let checkpoints = CheckpointWriter(
@@ -171,7 +172,7 @@ extension FolderStorage {
       let (checkpoint, reader) = try Checkpoint.read(file)
       return (checkpoint.state, checkpoint.position, reader.size, BackendConfState(in: reader)?.voters)
     } catch {
-      throw error.code == .dataLoss ? error.explained(remedy: Remedy.damagedDataDirectory) : error
+      throw error.code == .dataLoss ? error.explained(remedy: SharedAdvice.damagedDataDirectory) : error
     }
   }
 

@@ -160,6 +160,7 @@ struct LogHistory {
   }
 
   private func damaged(_ what: String) -> EtcdError {
-    EtcdError(.dataLoss, "cannot recover from the log in \(folder)", cause: what, remedy: Remedy.damagedDataDirectory)
+    EtcdError(
+      .dataLoss, "cannot recover from the log in \(folder)", cause: what, remedy: SharedAdvice.damagedDataDirectory)
   }
 }

@@ -1,6 +1,6 @@
 /// Advice that several errors share. Someone will follow it to the letter, so each text names the condition under which
 /// it is safe, and none deletes data.
-public enum Remedy {
+public enum SharedAdvice {
   public static let replaceMember = """
     if the other members have a quorum, replace this member with etch's `member replace` and start it with an \
     empty data directory. Keep the old directory
