@@ -100,6 +100,11 @@ let package = Package(
           "WAL", "BoltFile", "DiskIO", "ProtobufWire", "Metrics", asn1, crypto, cryptoExtras, logging, protobuf,
         ]),
       .target(
+        name: "Recovery",
+        dependencies: [
+          "Essentials", "Platform", "GoText", "EtcdServer", "EtcdState", "MVCC", "EtcdAPI", "WAL", "BoltFile", "DiskIO",
+        ]),
+      .target(
         name: "PeerTransport",
         dependencies: [
           "Essentials", "Platform", "EtcdServer", "EtcdState", "TransportSecurity", "GRPCWire", "EtcdAPI", "DiskIO",
@@ -226,7 +231,7 @@ let package = Package(
         name: "etch",
         dependencies: [
           "Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices",
-          "EtcdServer", "EtcdAPI", "DiskIO", "ShellFlags",
+          "EtcdServer", "EtcdAPI", "DiskIO", "ShellFlags", "Recovery",
         ],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
         linkerSettings: [
@@ -294,7 +299,8 @@ let package = Package(
     tests(
       "Server",
       .testTarget(
-        name: "EtcdServerTests", dependencies: ["EtcdServer", "EtcdClient", "TestSupport", crypto, cryptoExtras]),
+        name: "EtcdServerTests",
+        dependencies: ["EtcdServer", "Recovery", "EtcdClient", "TestSupport", crypto, cryptoExtras]),
       .testTarget(
         name: "PeerTransportTests",
         dependencies: [
@@ -339,7 +345,8 @@ let package = Package(
         dependencies: [
           "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
           "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
-          "LineEditing", "GoText", "Documents", "Platform", "TestSupport", "ShellInput", "ShellFlags", "Connections",
+          "LineEditing", "GoText", "Documents", "Platform", "TestSupport", "ShellInput", "ShellFlags", "Recovery",
+          "Connections",
           "KeyFileFormats", "ShellHelp", "ShellPrompt", "Vocabulary", protobuf,
         ],
         exclude: [

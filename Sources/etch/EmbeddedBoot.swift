@@ -2,6 +2,7 @@ import DiskIO
 import EmbeddedCluster
 import EtcdAPI
 import EtcdServer
+import Recovery
 import ServerProcess
 import ShellCore
 

@@ -1,6 +1,7 @@
 import DiskIO
 import EtcdAPI
 import EtcdServer
+import Recovery
 import ShellCore
 
 extension LocalNodes {

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import Recovery
 
 /// Damages one file of a backup, and reads it with and without salvaging. ETCH_SALVAGE_CASES sets the number of cases.
 @Suite(.timeLimit(.minutes(60))) struct BackupDamageTests {

@@ -7,6 +7,7 @@ import Testing
 import WAL
 
 @testable import EtcdServer
+@testable import Recovery
 
 @Suite(.timeLimit(.minutes(5))) struct BackupTests {
   private let disk = MemoryDisk()

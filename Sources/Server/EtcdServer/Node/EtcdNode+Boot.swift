@@ -24,11 +24,10 @@ extension EtcdNode {
 
   /// Starts a node in memory with the data of a backup, as the only member of a new cluster. The backup's leases stand
   /// still until someone renews them, because their holders aren't there.
-  public static func boot(
-    _ configuration: NodeConfiguration = .inMemory, copying backup: Backup,
-    in environment: NodeEnvironment = NodeEnvironment()
+  package static func boot(
+    _ configuration: NodeConfiguration, copying backup: ClusterState, in environment: NodeEnvironment
   ) throws(EtcdError) -> EtcdNode {
-    var state = backup.state
+    var state = backup
     var configuration = configuration
     configuration.originalMembers = state.membership.members
     state.leaveCluster()

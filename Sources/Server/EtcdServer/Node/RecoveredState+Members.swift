@@ -45,7 +45,7 @@ extension RecoveredState {
 
 extension RaftEntry {
   /// The log entry of a membership change.
-  init(_ change: RaftConfChange, index: UInt64, term: UInt64) {
+  package init(_ change: RaftConfChange, index: UInt64, term: UInt64) {
     self.init()
     type = .entryConfChange
     self.index = index

@@ -3,12 +3,12 @@ import EtcdState
 import SwiftProtobuf
 
 /// An entry of the log as the state machine applies it.
-struct AppliedEntry: Sendable {
+package struct AppliedEntry: Sendable {
   /// Nil in memory, where there is no log: the next position.
   var position: LogPosition?
   /// Nil for an entry that changes nothing, such as a new leader's first.
-  var command: LogCommand?
-  var caller = Caller.anonymous
+  package var command: LogCommand?
+  package var caller = Caller.anonymous
   /// Identifies the request that the entry was proposed for.
   var requestID: UInt64?
   /// True if the entry only announces a downgrade of the cluster. It changes no data.
@@ -23,7 +23,7 @@ struct AppliedEntry: Sendable {
 extension AppliedEntry {
   /// Decodes an entry of the log.
   /// - Parameter hash: hashes a password.
-  init(_ entry: RaftEntry, hashingPasswordsWith hash: (String) throws(EtcdError) -> [UInt8]) throws(EtcdError) {
+  package init(_ entry: RaftEntry, hashingPasswordsWith hash: (String) throws(EtcdError) -> [UInt8]) throws(EtcdError) {
     self.init(position: LogPosition(index: entry.index, term: entry.term))
     switch entry.type {
     case .entryNormal:

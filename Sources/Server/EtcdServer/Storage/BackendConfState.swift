@@ -3,7 +3,7 @@ import Essentials
 import EtcdAPI
 
 /// The voters and learners, which etcd keeps as JSON in the `meta` bucket of the backend file.
-struct BackendConfState: Codable {
+package struct BackendConfState: Codable {
   var voters: [UInt64]
   var learners: [UInt64]?
   var autoLeave: Bool?
@@ -13,13 +13,13 @@ struct BackendConfState: Codable {
     case autoLeave = "auto_leave"
   }
 
-  init(_ confState: RaftConfState) {
+  package init(_ confState: RaftConfState) {
     voters = confState.voters
     learners = confState.learners.isEmpty ? nil : confState.learners
     autoLeave = confState.autoLeave
   }
 
-  var raftConfState: RaftConfState {
+  package var raftConfState: RaftConfState {
     .with {
       $0.voters = voters
       $0.learners = learners ?? []
@@ -27,7 +27,7 @@ struct BackendConfState: Codable {
   }
 
   /// Nil if the file has none, as those of etcd 3.4.
-  init?(in reader: BoltReader) {
+  package init?(in reader: BoltReader) {
     var stored = Data()
     try? reader.forEach(in: Checkpoint.Bucket.meta.rawValue) { key, value in
       if key.elementsEqual(Checkpoint.MetaKey.confState.utf8) { stored = Data(value) }
@@ -38,7 +38,7 @@ struct BackendConfState: Codable {
 }
 
 /// Encodes a value as JSON. Equal values have equal bytes.
-func json(_ value: some Encodable) -> [UInt8] {
+package func json(_ value: some Encodable) -> [UInt8] {
   let encoder = JSONEncoder()
   encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
   guard let data = try? encoder.encode(value) else { preconditionFailure("\(value) has no JSON") }

@@ -9,7 +9,7 @@ import MVCC
 import Synchronization
 
 /// The pairs of a backend file, or those that are left of a damaged one.
-protocol BucketReader {
+package protocol BucketReader {
   func forEach(
     in bucket: String, _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> Void) throws
 }
@@ -20,7 +20,7 @@ extension Checkpoint {
   /// Reads a backend file written by etch or etcd.
   init(_ file: any DiskFile) throws(EtcdError) { self = try Self.read(file).checkpoint }
 
-  static func read(_ file: any DiskFile) throws(EtcdError) -> (checkpoint: Checkpoint, reader: BoltReader) {
+  package static func read(_ file: any DiskFile) throws(EtcdError) -> (checkpoint: Checkpoint, reader: BoltReader) {
     let message = "cannot read the checkpoint \(file.path)"
     let reader: BoltReader
     do throws(BoltError) { reader = try BoltReader(file) } catch { throw EtcdError(message, error) }
@@ -70,7 +70,7 @@ extension Checkpoint {
     return records
   }
 
-  static func records(in part: BoltReader.Part, of reader: BoltReader) throws -> ContiguousArray<Record> {
+  package static func records(in part: BoltReader.Part, of reader: BoltReader) throws -> ContiguousArray<Record> {
     var records: ContiguousArray<Record> = []
     var last = Revision(main: 0, sub: 0)
     try reader.forEach(in: part) { key, value in
@@ -84,7 +84,7 @@ extension Checkpoint {
   }
 
   /// - Parameter records: those of the bucket of keys, ascending by revision.
-  init(_ reader: some BucketReader, records: ContiguousArray<Record>) throws {
+  package init(_ reader: some BucketReader, records: ContiguousArray<Record>) throws {
     var position = LogPosition()
     var compacted: Int64 = -1
     var swept: Int64 = -1
@@ -119,7 +119,7 @@ extension Checkpoint {
       position: position)
   }
 
-  static func membership(_ reader: some BucketReader) throws -> Membership {
+  package static func membership(_ reader: some BucketReader) throws -> Membership {
     var members: [Member] = []
     try reader.forEach(in: Bucket.members.rawValue) { key, value in
       guard let member = try? StoredMember(json: Data(value)) else {

@@ -33,18 +33,18 @@ public struct Checkpoint: Sendable {
   /// The bytes of a file without keys, as in etcd: small buckets are stored in the list of buckets.
   static let emptySize = 4096 * 5
 
-  enum Bucket: String, CaseIterable {
+  package enum Bucket: String, CaseIterable {
     case alarm, auth, authRoles, authUsers, cluster, key, lease, members
     case removedMembers = "members_removed"
     case meta
   }
 
   /// Keys of the `meta` bucket.
-  enum MetaKey {
-    static let consistentIndex = "consistent_index"
-    static let term = "term"
-    static let confState = "confState"
-    static let scheduledCompaction = "scheduledCompactRev"
+  package enum MetaKey {
+    package static let consistentIndex = "consistent_index"
+    package static let term = "term"
+    package static let confState = "confState"
+    package static let scheduledCompaction = "scheduledCompactRev"
     static let finishedCompaction = "finishedCompactRev"
   }
 
@@ -59,7 +59,7 @@ public struct Checkpoint: Sendable {
   /// Writes and syncs the backend file.
   /// - Parameter file: empty.
   /// - Returns: the file's size.
-  func write(to file: any DiskFile) throws(BoltError) -> Int {
+  package func write(to file: any DiskFile) throws(BoltError) -> Int {
     var writer = BoltWriter(file)
     var pairs = Pairs(of: self)
     while !pairs.isAtEnd { try writer.encode { pairs.addSome(to: &$0) } }
@@ -157,7 +157,7 @@ public struct Checkpoint: Sendable {
     return meta
   }
 
-  static func encoded(compactionAt revision: Int64) -> [UInt8] {
+  package static func encoded(compactionAt revision: Int64) -> [UInt8] {
     bigEndian(UInt64(revision)) + [UInt8(ascii: "_")] + bigEndian(0)
   }
 
@@ -166,8 +166,8 @@ public struct Checkpoint: Sendable {
   }
 }
 
-func serialized(_ message: some Message) -> [UInt8] { message.withEncodedBytes { Array($0) } }
+package func serialized(_ message: some Message) -> [UInt8] { message.withEncodedBytes { Array($0) } }
 
-func bigEndian(_ number: UInt64) -> [UInt8] {
+package func bigEndian(_ number: UInt64) -> [UInt8] {
   withUnsafeBytes(of: number.bigEndian) { Array($0) }
 }

@@ -191,7 +191,7 @@ extension RaftEntry {
 
   fileprivate var v2Request: V2Request? { type == .entryNormal ? V2Request(data) : nil }
 
-  var isClientWriteToV2Store: Bool { v2Request?.isClientWrite == true }
+  package var isClientWriteToV2Store: Bool { v2Request?.isClientWrite == true }
 
   /// Whether the entry calls for a checkpoint, so that etcd doesn't replay it. etcd 3.7 can't start with a request of v2,
   /// and up to 3.5.30, a change of a learner's URLs clears its flag.

@@ -16,7 +16,7 @@ extension EtcdError {
     self.init(code, message, plainly: plainMessage, cause: "\(error)", remedy: error.remedy)
   }
 
-  init(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) {
+  package init(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) {
     switch error {
     case .disk(let error): self.init(message, error)
     case .damaged, .missingSegment:
@@ -25,7 +25,7 @@ extension EtcdError {
     self.plainMessage = plainMessage
   }
 
-  init(_ message: String, _ error: BoltError) {
+  package init(_ message: String, _ error: BoltError) {
     switch error {
     case .disk(let error): self.init(message, error)
     case .notBackendFile, .damaged: self.init(.dataLoss, message, cause: "\(error)", remedy: error.remedy)
@@ -33,7 +33,7 @@ extension EtcdError {
   }
 }
 
-func diskCall<Result>(
+package func diskCall<Result>(
   _ message: String, _ body: () throws(DiskError) -> Result
 ) throws(EtcdError) -> Result {
   do throws(DiskError) { return try body() } catch { throw EtcdError(message, error) }

@@ -11,7 +11,7 @@ extension FolderStorage {
 
   /// The first record of every log, which etcd expects if there is no checkpoint. Its index and term of 0 are written
   /// out.
-  static let emptySnapshotRecord = LogRecord(.snapshot, [0x08, 0, 0x10, 0])
+  package static let emptySnapshotRecord = LogRecord(.snapshot, [0x08, 0, 0x10, 0])
 
   /// Opens or creates a data directory, and recovers its content.
   ///

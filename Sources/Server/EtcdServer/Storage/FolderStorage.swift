@@ -85,8 +85,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// The directory of the checkpoint. Files whose names end in `.tmp` are unfinished, and are removed at the next
   /// start.
   public static func snapshotDirectory(_ folder: String) -> String { "\(folder)/member/snap" }
-  static func checkpointPath(_ folder: String) -> String { "\(snapshotDirectory(folder))/db" }
-  static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
+  package static func checkpointPath(_ folder: String) -> String { "\(snapshotDirectory(folder))/db" }
+  package static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
 
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
     _ = try writer()
@@ -260,7 +260,7 @@ extension EtcdError {
 
 extension RaftEntry {
   /// The entry in etcd's encoding, which always includes all four fields.
-  var logRecord: LogRecord {
+  package var logRecord: LogRecord {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(data.count + 32)
     bytes.append(0x08)

@@ -8,14 +8,14 @@ import WAL
 /// In etcd's format, the checksum doesn't cover a record's kind. An entry could thus be read as a state, or the
 /// reverse. Such a mistake shows in unknown fields, gaps, and terms or commits that decrease, so all of these are
 /// checked.
-struct LogHistory {
+package struct LogHistory {
   /// The position of the checkpoint. If it has no term, the log provides it.
   private(set) var position: LogPosition
-  private(set) var entries: [RaftEntry] = []
+  package private(set) var entries: [RaftEntry] = []
   /// The last entries up to the checkpoint that are still in the log, without a gap. After a restart, other members
   /// that lag behind would need a snapshot without them.
   private(set) var earlierEntries: [RaftEntry] = []
-  private(set) var hardState = RaftHardState()
+  package private(set) var hardState = RaftHardState()
   private(set) var identity: LogMetadata?
   /// The bytes of the entries.
   private(set) var byteCount = 0
@@ -27,14 +27,14 @@ struct LogHistory {
   /// The last snapshot that the log has a record of.
   private var snapshot = LogSnapshot()
 
-  init(after position: LogPosition, folder: String) {
+  package init(after position: LogPosition, folder: String) {
     self.position = position
     self.folder = folder
   }
 
   /// - Returns: the record's entry, if it is one.
   @discardableResult
-  mutating func add(_ record: LogRecord) throws(InvalidRecord) -> RaftEntry? {
+  package mutating func add(_ record: LogRecord) throws(InvalidRecord) -> RaftEntry? {
     switch record.kind {
     case .metadata:
       guard let metadata = record.decodedMetadata else { throw InvalidRecord("the member's metadata is invalid") }
@@ -64,7 +64,7 @@ struct LogHistory {
   }
 
   /// Checks everything that requires the whole log.
-  mutating func finish() throws(EtcdError) {
+  package mutating func finish() throws(EtcdError) {
     let end = max(lastIndex ?? 0, snapshot.index)
     guard position.index <= end else {
       throw damaged("the WAL ends at entry \(end), but the database contains entries up to \(position.index)")

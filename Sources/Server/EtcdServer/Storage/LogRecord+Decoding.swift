@@ -3,20 +3,20 @@ import WAL
 
 /// The checksum doesn't cover a record's kind, so each property is nil unless the payload has exactly that form.
 extension LogRecord {
-  var decodedMetadata: LogMetadata? {
+  package var decodedMetadata: LogMetadata? {
     guard let metadata = try? LogMetadata(serializedBytes: Array(payload)), metadata.unknownFields.data.isEmpty
     else { return nil }
     return metadata
   }
 
-  var decodedEntry: RaftEntry? {
+  package var decodedEntry: RaftEntry? {
     guard let entry = try? RaftEntry(serializedBytes: Array(payload)), entry.unknownFields.data.isEmpty,
       entry.index > 0, entry.term > 0
     else { return nil }
     return entry
   }
 
-  var decodedHardState: RaftHardState? {
+  package var decodedHardState: RaftHardState? {
     guard let state = try? RaftHardState(serializedBytes: Array(payload)), state.unknownFields.data.isEmpty
     else { return nil }
     return state

@@ -2,9 +2,9 @@ import EtcdAPI
 import EtcdState
 
 /// The sources of a cluster's members contradict each other. A guess could let a minority commit.
-struct MembershipConflict: Error {
+package struct MembershipConflict: Error {
   /// The end of a sentence about the log or the snapshot.
-  var what: String
+  package var what: String
 
   init(_ what: String) { self.what = what }
 }
@@ -12,7 +12,7 @@ struct MembershipConflict: Error {
 extension Membership {
   /// The members as Raft counts them. Its configuration decides who belongs to the cluster and who votes; only names
   /// and URLs are taken from here.
-  func following(_ confState: RaftConfState) throws(MembershipConflict) -> Membership {
+  package func following(_ confState: RaftConfState) throws(MembershipConflict) -> Membership {
     var counted: [Member] = []
     for id in confState.voters + confState.learners {
       guard var member = self[id] else {
@@ -27,5 +27,5 @@ extension Membership {
   }
 
   /// Whether the ID is or was a member's.
-  func knows(_ id: UInt64) -> Bool { self[id] != nil || removed.contains(id) }
+  package func knows(_ id: UInt64) -> Bool { self[id] != nil || removed.contains(id) }
 }

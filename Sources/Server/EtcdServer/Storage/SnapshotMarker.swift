@@ -10,20 +10,25 @@ import WAL
 ///
 /// etcd reads the members from the newest of these files that the log has a record of, and so does ``ClusterLog``. They
 /// have the form of its v2 store (server/etcdserver/api/snap, api/v2store).
-struct SnapshotMarker {
+package struct SnapshotMarker {
   static let suffix = ".snap"
 
   var position: LogPosition
   var membership: Membership
 
-  var fileName: String { Self.fileName(of: position) }
+  package init(position: LogPosition, membership: Membership) {
+    self.position = position
+    self.membership = membership
+  }
+
+  package var fileName: String { Self.fileName(of: position) }
 
   static func fileName(of position: LogPosition) -> String {
     "\(position.term.inFileName)-\(position.index.inFileName)\(suffix)"
   }
 
   /// The file's content: a `snappb.Snapshot`, which wraps a `raftpb.Snapshot` and its CRC-32C.
-  var bytes: [UInt8] {
+  package var bytes: [UInt8] {
     var snapshot = RaftSnapshot()
     snapshot.data = data
     snapshot.metadata.confState = membership.confState
@@ -46,7 +51,7 @@ struct SnapshotMarker {
   var data: Data { Data(json(V2Store(membership))) }
 
   /// The record in the log that makes the file valid.
-  var logRecord: LogSnapshot {
+  package var logRecord: LogSnapshot {
     var record = LogSnapshot()
     record.index = position.index
     record.term = position.term

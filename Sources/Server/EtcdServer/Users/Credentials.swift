@@ -4,7 +4,7 @@ import EtcdAPI
 import Logging
 
 /// Hashes passwords and issues tokens: the part of authentication that isn't replicated.
-struct Credentials: Sendable {
+package struct Credentials: Sendable {
   enum Tokens: Sendable {
     /// See ``SimpleTokens``.
     case simple
@@ -16,7 +16,7 @@ struct Credentials: Sendable {
   private let logger: Logger
 
   /// - Throws: if the configuration's `--auth-token` is invalid.
-  init(_ configuration: NodeConfiguration) throws(EtcdError) {
+  package init(_ configuration: NodeConfiguration) throws(EtcdError) {
     logger = configuration.logger
     if BCrypt.costs.contains(configuration.bcryptCost) {
       bcryptCost = configuration.bcryptCost
@@ -63,7 +63,7 @@ struct Credentials: Sendable {
   }
 
   /// Hashes a password, which is slow.
-  func hash(_ password: String) throws(EtcdError) -> [UInt8] {
+  package func hash(_ password: String) throws(EtcdError) -> [UInt8] {
     do throws(BCrypt.Refusal) {
       return try BCrypt.hash(password, cost: bcryptCost)
     } catch {

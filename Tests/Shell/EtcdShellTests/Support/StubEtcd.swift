@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdServer
 import Foundation
+import Recovery
 import SwiftProtobuf
 import Synchronization
 

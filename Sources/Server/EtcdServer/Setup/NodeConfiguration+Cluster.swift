@@ -88,7 +88,7 @@ extension NodeConfiguration {
 
 extension Member {
   /// An initial member. It publishes its client URLs later.
-  init(_ initialMember: InitialMember, clusterToken: String) {
+  package init(_ initialMember: InitialMember, clusterToken: String) {
     self.init()
     id = MemberIdentity.memberID(peerURLs: initialMember.peerURLs, clusterToken: clusterToken)
     name = initialMember.name

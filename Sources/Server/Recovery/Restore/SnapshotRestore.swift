@@ -2,6 +2,7 @@ import BoltFile
 import DiskIO
 import Essentials
 import EtcdAPI
+import EtcdServer
 import EtcdState
 import MVCC
 import WAL

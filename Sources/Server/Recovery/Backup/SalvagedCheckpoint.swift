@@ -1,6 +1,7 @@
 import BoltFile
 import DiskIO
 import EtcdAPI
+import EtcdServer
 import MVCC
 
 /// The contents of the intact pages of a damaged backend file.

@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import EtcdServer
 import EtcdState
 
 /// Applies a member's log to its checkpoint, without a node.

@@ -1,5 +1,6 @@
 import DiskIO
 import EtcdAPI
+import EtcdServer
 import EtcdState
 
 extension Backup {

@@ -1,6 +1,7 @@
 import BoltFile
 import DiskIO
 import EtcdAPI
+import EtcdServer
 import EtcdState
 
 /// The members of the cluster that a snapshot was taken from.

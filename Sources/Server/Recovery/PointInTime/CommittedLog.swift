@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdServer
 import WAL
 
 /// Streams the committed entries of a WAL. An entry stays in memory only until a later record marks it as committed.

@@ -1,5 +1,6 @@
 import DiskIO
 import EtcdAPI
+import EtcdServer
 import WAL
 
 /// The files of a member, for reading only.

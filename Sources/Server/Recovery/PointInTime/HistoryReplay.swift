@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdServer
 import EtcdState
 import MVCC
 

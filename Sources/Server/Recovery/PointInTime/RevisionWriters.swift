@@ -1,3 +1,5 @@
+import EtcdServer
+
 /// The users who wrote the revisions of a replayed WAL. Consecutive revisions of one user are stored once.
 public struct RevisionWriters: Sendable {
   private var runs: [(first: Int64, last: Int64, user: String)] = []

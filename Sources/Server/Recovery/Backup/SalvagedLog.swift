@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdServer
 import WAL
 
 /// The entries that can be verified in a damaged log.

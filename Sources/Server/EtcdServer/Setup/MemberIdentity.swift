@@ -9,7 +9,7 @@ public enum MemberIdentity {
   }
 
   /// The first 8 bytes of SHA-1 over the sorted member IDs, 8 bytes each.
-  static func clusterID(memberIDs: [UInt64]) -> UInt64 {
+  package static func clusterID(memberIDs: [UInt64]) -> UInt64 {
     prefix(of: memberIDs.sorted().flatMap { id in withUnsafeBytes(of: id.bigEndian) { Array($0) } })
   }
 

@@ -1,6 +1,7 @@
 import BoltFile
 import DiskIO
 import EtcdAPI
+import EtcdServer
 import MVCC
 
 /// A backend file that is open for reading. It may be damaged, or in use by etcd.

@@ -1,6 +1,7 @@
 import BoltFile
 import DiskIO
 import EtcdAPI
+import EtcdServer
 import EtcdState
 
 /// The data in a snapshot, a backend file or a member's directory. Reading it takes no lock, and writes nothing.
@@ -92,6 +93,15 @@ public struct Backup: Sendable {
     notes.append("read \(folder.path): \(file == nil ? "" : "its database, and ")\(entries) from its WAL")
     if isTorn { notes.append("skipped an incomplete write at the end of the WAL") }
     notes += replay.notes
+  }
+}
+
+extension EtcdNode {
+  /// Starts a node in memory with the data of a backup, as the only member of a new cluster.
+  public static func boot(
+    _ configuration: NodeConfiguration = .inMemory, copying backup: Backup
+  ) throws(EtcdError) -> EtcdNode {
+    try boot(configuration, copying: backup.state, in: NodeEnvironment())
   }
 }
 

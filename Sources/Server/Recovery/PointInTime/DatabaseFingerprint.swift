@@ -1,5 +1,6 @@
 import BoltFile
 import EtcdAPI
+import EtcdServer
 import EtcdState
 import MVCC
 import Platform
