@@ -52,10 +52,10 @@ extension ClusterState {
   // MARK: Reading
 
   /// Performs a range read if the caller may read the range.
-  public func find(_ request: RangeRequest, by caller: Caller) throws(EtcdError) -> FoundKeys {
+  public func find(_ request: RangeRequest, by caller: Caller, countsRest: Bool = true) throws(EtcdError) -> FoundKeys {
     try check(.read, request.key, request.rangeEnd, of: caller)
     try checkRevision(of: caller)
-    return try find(request)
+    return try find(request, countsRest: countsRest)
   }
 
   /// Performs a read-only transaction without changing the state.

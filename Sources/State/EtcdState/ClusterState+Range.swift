@@ -8,7 +8,7 @@ extension ClusterState {
   /// after filtering.
   public func range(_ request: RangeRequest) throws(EtcdError) -> RangeResponse { try find(request).response }
 
-  func find(_ request: RangeRequest) throws(EtcdError) -> FoundKeys {
+  func find(_ request: RangeRequest, countsRest: Bool = true) throws(EtcdError) -> FoundKeys {
     let needsAll =
       request.sortOrder != .none || request.minModRevision != 0 || request.maxModRevision != 0
       || request.minCreateRevision != 0 || request.maxCreateRevision != 0
@@ -20,7 +20,7 @@ extension ClusterState {
     do throws(RevisionError) {
       found = try store.range(
         KeyRange(key: request.key, rangeEnd: request.rangeEnd), at: request.revision, limit: fetched,
-        countOnly: request.countOnly)
+        countOnly: request.countOnly, countsRest: countsRest)
     } catch {
       throw EtcdError(error, wanted: request.revision)
     }

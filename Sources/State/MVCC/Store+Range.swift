@@ -15,8 +15,9 @@ extension Store {
   ///   - revision: 0 or less means the current one.
   ///   - limit: 0 or less means no limit. Does not bound `count`.
   ///   - countOnly: returns no records. At the current revision this is fast for ranges of any size.
+  ///   - countsRest: false to leave the keys after the limit out of `count`.
   public func range(
-    _ range: KeyRange, at revision: Int64 = 0, limit: Int = 0, countOnly: Bool = false
+    _ range: KeyRange, at revision: Int64 = 0, limit: Int = 0, countOnly: Bool = false, countsRest: Bool = true
   ) throws(RevisionError) -> RangeResult {
     let revision = try resolve(revision)
     if range.end == .single {
@@ -24,31 +25,15 @@ extension Store {
       return RangeResult(
         records: record.map { countOnly ? [] : [$0] } ?? [], count: record == nil ? 0 : 1, revision: readRevision)
     }
-    if revision == readRevision { return currentRange(range, limit: limit, countOnly: countOnly) }
-
+    if countOnly { return RangeResult(records: [], count: count(range, at: revision), revision: readRevision) }
     var records: [Record] = []
-    var count = 0
-    visit(range, onlyLive: false) { head in
-      let record: Record? = head.modRevision <= revision ? head : head.withKey { old(of: $0, at: revision) }
-      guard let record, !record.isTombstone else { return true }
-      if !countOnly, limit <= 0 || records.count < limit { records.append(record) }
-      count += 1
-      return true
+    visit(range, at: revision) { record in
+      records.append(record)
+      return records.count != limit
     }
-    return RangeResult(records: records, count: count, revision: readRevision)
-  }
-
-  private func currentRange(_ range: KeyRange, limit: Int, countOnly: Bool) -> RangeResult {
-    var records: [Record] = []
-    if !countOnly {
-      visit(range, onlyLive: true) { record in
-        records.append(record)
-        return limit <= 0 || records.count < limit
-      }
-    }
-    let isComplete = !countOnly && (limit <= 0 || records.count < limit)
+    let needsCount = countsRest && limit > 0 && records.count == limit
     return RangeResult(
-      records: records, count: isComplete ? records.count : currentCount(range), revision: readRevision)
+      records: records, count: needsCount ? count(range, at: revision) : records.count, revision: readRevision)
   }
 
   /// The record of a key as of a revision; nil if the key didn't exist then.
@@ -139,6 +124,35 @@ extension Store {
     return record.withKey { compareBytes($0, key) } == 0 ? record : nil
   }
 
+  private func count(_ range: KeyRange, at revision: Int64) -> Int {
+    if revision == readRevision { return currentCount(range) }
+    if let count = countFromLaterWrites(range, at: revision) { return count }
+    var count = 0
+    visit(range, at: revision) { _ in
+      count += 1
+      return true
+    }
+    return count
+  }
+
+  /// Corrects the current count for the keys that were written after the revision. Nil if there were more writes than
+  /// the range has keys: visiting the keys is then faster.
+  func countFromLaterWrites(_ range: KeyRange, at revision: Int64) -> Int? {
+    var count = currentCount(range)
+    var allowedWrites = count
+    forEachRecord(since: revision + 1) { record in
+      record.withKey { key in
+        // Only a key's last write counts.
+        guard range.contains(key), heads.find(key)?.revision == record.revision else { return }
+        if !record.isTombstone { count -= 1 }
+        if old(of: key, at: revision)?.isTombstone == false { count += 1 }
+      }
+      allowedWrites -= 1
+      return allowedWrites >= 0
+    }
+    return allowedWrites >= 0 ? count : nil
+  }
+
   private func currentCount(_ range: KeyRange) -> Int {
     let start = range.start.withUnsafeBytes { heads.liveCount(before: $0) }
     let end =
@@ -148,6 +162,16 @@ extension Store {
       case .below(let end): end.withUnsafeBytes { heads.liveCount(before: $0) }
       }
     return max(end - start, 0)
+  }
+
+  /// Visits the keys that existed at a revision, in a range of more than one key.
+  private func visit(_ range: KeyRange, at revision: Int64, _ body: (Record) -> Bool) {
+    if revision == readRevision { return visit(range, onlyLive: true, body) }
+    visit(range, onlyLive: false) { head in
+      let record: Record? = head.modRevision <= revision ? head : head.withKey { old(of: $0, at: revision) }
+      guard let record, !record.isTombstone else { return true }
+      return body(record)
+    }
   }
 
   /// Visits the newest record of each key in a range of more than one key.

@@ -1,6 +1,7 @@
-import MVCC
 import TestSupport
 import Testing
+
+@testable import MVCC
 
 @Suite struct StoreTests {
   /// key \ revision   2     3     4     5     6
@@ -221,5 +222,22 @@ import Testing
   @Test("The hash of an empty store equals etcd 3.5's")
   func emptyHash() throws {
     #expect(try Store().hash() == 1_084_519_789)
+  }
+
+  @Test("A page of a past revision needn't visit the keys after it")
+  func pastCount() throws {
+    var store = Store()
+    for number in 10..<30 { store.put("k\(number)", "1") }
+    store.delete("k29")
+    _ = store.commit()
+    for key in ["k10", "k11", "k12"] { store.delete(key) }
+    for key in ["k10", "k13", "k13", "k29", "k30", "k31", "other"] { store.put(key, "2") }
+    store.delete("k31")
+    _ = store.commit()
+    let range = KeyRange(key: Array("k".utf8), rangeEnd: Array("l".utf8))
+    #expect(store.countFromLaterWrites(range, at: 2) == 19)
+    #expect(try store.range(range, at: 2, limit: 3).count == 19)
+    #expect(try store.range(range, at: 2, limit: 3, countsRest: false).count == 3)
+    #expect(store.countFromLaterWrites(range, at: 1) == nil)
   }
 }

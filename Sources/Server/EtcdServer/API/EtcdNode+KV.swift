@@ -7,7 +7,11 @@ extension EtcdNode {
   }
 
   /// A range read whose keys aren't copied into a response yet.
-  public func find(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<FoundKeys>) {
+  ///
+  /// - Parameter countsRest: false if the caller ignores the count of a response that has `more` set.
+  public func find(
+    _ request: RangeRequest, by caller: Caller, countsRest: Bool = true, then: @escaping Completion<FoundKeys>
+  ) {
     do throws(EtcdError) { try request.validate() } catch { return then(.failure(error)) }
     metrics.countRange()
     let then: Completion<FoundKeys> = { [self, begun = now] result in
@@ -24,7 +28,9 @@ extension EtcdNode {
       if request.isShort {
         answer(then) { () throws(EtcdError) in try stateMachine.find(request, by: caller) }
       } else {
-        answerInBackground(then) { state throws(EtcdError) in try state.find(request, by: caller) }
+        answerInBackground(then) { state throws(EtcdError) in
+          try state.find(request, by: caller, countsRest: countsRest)
+        }
       }
     }
   }

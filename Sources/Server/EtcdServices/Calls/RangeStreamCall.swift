@@ -107,7 +107,9 @@ final class RangeStreamCall: OneRequestCall {
     guard let rest, !isReading, call.isWritable, !call.hasEnded else { return }
     isReading = true
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    router.node.range(rest, by: caller) { result in
+    // Only the last part has a count. Counting the rest for each part could make the stream quadratic.
+    router.node.find(rest, by: caller, countsRest: rest.limit == remaining) { found in
+      let result = found.map(\.response)
       bound.run { $0.send(result) }
     }
   }
