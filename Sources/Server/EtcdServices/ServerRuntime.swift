@@ -12,6 +12,7 @@ import Synchronization
 ///                           commit thread         write, sync, apply
 ///
 /// An event loop that waits for the disk can't accept connections, so the commit thread takes over if the disk is slow.
+/// It also applies every long write.
 public final class ServerRuntime: NodeRuntime {
   private let threads: any NodeRuntime
   private let connections: OpenConnections

@@ -55,6 +55,13 @@ extension Store {
     return keys
   }
 
+  /// The number of keys attached to a lease. This is fast for any number.
+  public func keyCount(of lease: Int64) -> Int {
+    let noKey = UnsafeRawBufferPointer(start: nil, count: 0)
+    let end = lease == .max ? leased.liveCount : leased.liveCount(before: (lease + 1, noKey))
+    return end - leased.liveCount(before: (lease, noKey))
+  }
+
   /// Visits the records from a main revision on, in order of revision, until the body returns false.
   ///
   /// From revision 0 on, these are the contents of the backend file's key bucket.

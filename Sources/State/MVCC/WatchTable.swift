@@ -194,6 +194,8 @@ public struct WatchTable: Sendable {
   private var freeIDs: [ID] = []
   /// The synced watchers.
   private var synced = WatchIndex()
+  /// How often a watcher has become synced.
+  private var syncCount = 0
 
   public init() {}
 
@@ -234,21 +236,35 @@ public struct WatchTable: Sendable {
 
   /// Queues the writes of a revision for the synced watches.
   ///
+  /// - Parameter prepared: the matches of these writes in an earlier copy of the table.
   /// - Returns: the watches that have a message now, ascending.
-  public mutating func publish(_ changes: [Change], at revision: Int64) -> [ID] {
+  public mutating func publish(_ changes: [Change], at revision: Int64, prepared: Matches? = nil) -> [ID] {
     if synced.isEmpty { return [] }
     if changes.count == 1 { return publish(changes[0], at: revision) }
-    var batches: [ID: [WatchEvent]] = [:]
-    for change in changes {
+    let matches =
+      if let prepared, prepared.syncCount == syncCount { prepared } else { matches(of: changes, at: revision) }
+    let batches = matches.batches.filter { watchers[$0.key]?.isSynced == true }
+    for (id, batch) in batches where !watchers[id]!.enqueue(batch, at: revision) { markUnsynced(id) }
+    return batches.keys.sorted()
+  }
+
+  /// The events of a revision for each synced watch. They are complete until another watch becomes synced.
+  public struct Matches: Sendable {
+    fileprivate let batches: [ID: EventBatch]
+    fileprivate let syncCount: Int
+  }
+
+  public func matches(of changes: [Change], at revision: Int64) -> Matches {
+    var events: [ID: [WatchEvent]] = [:]
+    for change in changes where !synced.isEmpty {
       for id in synced.watches(matching: change.record) {
         let watcher = watchers[id]!
         guard watcher.wants(change.record, at: revision) else { continue }
-        batches[id, default: []].append(
+        events[id, default: []].append(
           WatchEvent(change, at: revision, withPrevious: watcher.interest.wantsPrevious))
       }
     }
-    for (id, events) in batches where !watchers[id]!.enqueue(EventBatch(events), at: revision) { markUnsynced(id) }
-    return batches.keys.sorted()
+    return Matches(batches: events.mapValues { EventBatch($0) }, syncCount: syncCount)
   }
 
   /// Queues the only write of a revision.
@@ -372,6 +388,7 @@ public struct WatchTable: Sendable {
 
   private mutating func markSynced(_ id: ID) {
     watchers[id]!.isSynced = true
+    syncCount += 1
     synced.insert(id, watchers[id]!.interest.range)
   }
 

@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdState
+import MVCC
 import TestSupport
 import Testing
 
@@ -78,6 +79,34 @@ import Testing
     #expect(decisions() == [.admit, .admit], "every member checks them")
     _ = state.apply(.alarm(AlarmRequest(raisingNoSpaceOf: 2)), by: .root)
     #expect(decisions() == [.refuse(.permissionDenied), .refuse(.permissionDenied)])
+  }
+
+  @Test("A batch with long writes has the effect of its commands, each applied once")
+  func longWrites() throws {
+    let fill = LogCommand.txn(TxnRequest((0..<1100).map { .put("k\($0)", lease: .max) }))
+    let commands: [LogCommand] = [
+      .leaseGrant(.with { ($0.id, $0.ttl) = (.max, 1000) }), fill, .put(PutRequest("a", "1")),
+      .deleteRange(DeleteRangeRequest("k", "l")), fill, .leaseRevoke(.with { $0.id = .max }), fill,
+      .put(PutRequest("k", "1")),
+    ]
+    let entries = zip(1..., commands).map {
+      AppliedEntry(position: LogPosition(index: $0, term: 1), command: $1, caller: .root)
+    }
+    let stateMachine = try stateMachine()
+    let watch = try stateMachine.openWatch(WatchTable.Interest(range: KeyRange(key: [0], rangeEnd: [0]))).id
+    _ = stateMachine.apply(entries[..<5])
+    #expect(stateMachine.takesLong([commands[5]]) && !stateMachine.takesLong([commands[7]]))
+    let failures = stateMachine.apply(entries[1...]).results.map { (try? $0.get()) == nil }
+    #expect(failures == [false, false, false, false, false, true, false])
+
+    var expected = ClusterState()
+    for command in commands { _ = expected.apply(command, by: .root) }
+    #expect(try stateMachine.snapshot().store.hash(at: 0) == expected.store.hash(at: 0))
+    var eventCounts: [Int] = []
+    while case .delivery(.events(let batch, _)) = stateMachine.pollWatch(watch) {
+      eventCounts.append(batch.events.count)
+    }
+    #expect(eventCounts == [1100, 1, 1100, 1100, 1100, 1])
   }
 }
 

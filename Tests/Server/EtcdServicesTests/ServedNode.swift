@@ -14,11 +14,12 @@ struct ServedNode {
   private let group: MultiThreadedEventLoopGroup
 
   static func start(
-    _ configuration: NodeConfiguration = .inMemory, tls: ServerTLS? = nil, http: ClientHTTP.Configuration = .init(),
+    _ configuration: NodeConfiguration = .inMemory, in environment: NodeEnvironment = NodeEnvironment(),
+    tls: ServerTLS? = nil, http: ClientHTTP.Configuration = .init(),
     measuresTime: Bool = false, openConnections: OpenConnections = OpenConnections(),
     report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in }
   ) async throws -> ServedNode {
-    let node = try EtcdNode.boot(configuration)
+    let node = try EtcdNode.boot(configuration, in: environment)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
     ProcessMetrics.register(in: node.metrics.registry)
     let calls = AdmissionRouter(

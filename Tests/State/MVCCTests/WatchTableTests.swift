@@ -98,4 +98,17 @@ import Testing
     while case .events(let batch, _)? = table.take(id, from: store) { received += batch.events.map(\.record.valueText) }
     #expect(received == values)
   }
+
+  @Test("Watches may open and close between matching a revision and publishing it", arguments: [false, true])
+  func preparedMatches(opensAnother: Bool) {
+    var store = Store()
+    var table = WatchTable()
+    var ids = (0..<2).map { _ in table.open(WatchTable.Interest(range: .all), at: 1) }
+    for key in ["a", "b"] { store.put(key, "1") }
+    let changes = store.commit()
+    let matches = table.matches(of: changes, at: 2)
+    if opensAnother { ids.append(table.open(WatchTable.Interest(range: .all), at: 1)) }
+    table.close(ids.removeFirst())
+    #expect(table.publish(changes, at: 2, prepared: matches) == ids)
+  }
 }

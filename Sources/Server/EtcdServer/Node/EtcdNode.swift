@@ -32,6 +32,8 @@ public final class EtcdNode: Sendable {
   let configuration: NodeConfiguration
   let logger: Logger
   private let requestIDs: Atomic<UInt64>
+  /// The writes of a node in memory that are on the commit lane.
+  private let queuedWrites = Atomic(0)
   /// The term for the headers of responses. It saves them the replicator's lock.
   let term: Atomic<UInt64>
   let ended: @Sendable (EtcdError) -> Void
@@ -90,9 +92,22 @@ public final class EtcdNode: Sendable {
       metrics.count(request: operation, result, took: runtime.now - begun)
       then(result)
     }
-    guard let replicator else { return then(carryOutInMemory(command, by: caller)) }
+    guard let replicator else { return proposeInMemory(command, by: caller, then: then) }
     if let missingDataDirectory { return then(.failure(missingDataDirectory)) }
     replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
+  }
+
+  /// The caller may be an event loop. So a long write goes to another thread, as do the writes that must wait for it.
+  private func proposeInMemory(_ command: LogCommand, by caller: Caller, then: @escaping Completion<ApplyResult>) {
+    if queuedWrites.load(ordering: .relaxed) == 0, !stateMachine.takesLong(CollectionOfOne(command)) {
+      return then(carryOutInMemory(command, by: caller))
+    }
+    queuedWrites.add(1, ordering: .relaxed)
+    runtime.run(on: .commit) { [self] in
+      let result = carryOutInMemory(command, by: caller)
+      queuedWrites.subtract(1, ordering: .relaxed)
+      then(result)
+    }
   }
 
   func carryOutInMemory(_ command: LogCommand, by caller: Caller) -> Result<ApplyResult, EtcdError> {

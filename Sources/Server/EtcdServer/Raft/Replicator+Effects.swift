@@ -9,10 +9,11 @@ extension Replicator.Deciding {
   private var metrics: NodeMetrics { stateMachine.metrics }
   private var logger: Logger { stateMachine.logger }
 
-  /// - Parameter mayWait: false to postpone the first effect that may wait for the disk, with all after it.
+  /// - Parameter mayWait: false to postpone the first effect that may wait for the disk, with all after it. An event
+  ///   loop that may wait still postpones a long write.
   mutating func perform(mayWait: Bool) {
     while failure == nil, let effect = postponed.take() ?? replica.next() {
-      if !mayWait, effect.mayNeedDisk { return postponed = effect }
+      if !mayWait && effect.mayNeedDisk || isTooLongForLoop(effect) { return postponed = effect }
       do throws(EtcdError) {
         switch effect {
         case .install(let snapshot): try install(snapshot)
@@ -36,6 +37,13 @@ extension Replicator.Deciding {
     if failure == nil, let index = replica.raft.lostIndex {
       halt(.logLost(last: replica.raft.lastIndex, acknowledged: index))
     }
+  }
+
+  private func isTooLongForLoop(_ effect: Replica<Proposal, Replicator.Reader>.Effect) -> Bool {
+    guard stateMachine.runtime.commitMustYield, case .apply(let committed) = effect else { return false }
+    // An entry without a proposal isn't decoded yet, and could be anything.
+    return committed.contains { $0.request == nil }
+      || stateMachine.takesLong(committed.lazy.map { $0.request?.command })
   }
 
   /// Stops deciding. The other members can elect a leader among themselves, and clients can still read this one's data.

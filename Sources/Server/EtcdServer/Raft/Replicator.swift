@@ -218,17 +218,22 @@ final class Replicator: Sendable {
   private func beginWithoutDisk() {
     let batch = inbox.withLock { $0.mayNeedNoDisk ? $0.takeBatch() : nil }
     let isDone = batch.map { batch in work(mayWait: false) { take(batch, &$0) } } ?? true
-    if isDone, inbox.withLock({ $0.rests() }) { return }
+    guard isDone else { return resume() }
+    if !inbox.withLock({ $0.rests() }) { runtime.run(on: .commit) { self.drain() } }
+  }
+
+  /// Has the deciding thread continue with the postponed effect, and then with the inbox.
+  private func resume() {
     runtime.run(on: .commit) { [self] in
-      if !isDone { work { _ in } }
-      drain()
+      if work({ _ in }) { drain() } else { resume() }
     }
   }
 
   private func drain() {
     while let batch = inbox.withLock({ $0.rests() ? nil : $0.takeBatch() }) {
-      work { deciding in take(batch, &deciding) }
+      let isDone = work { deciding in take(batch, &deciding) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
+      guard isDone else { return resume() }
       // Under load there is always another batch. `isDraining` stays set, so that no other thread begins one.
       if runtime.commitMustYield, inbox.withLock({ !$0.isEmpty }) {
         return runtime.run(on: .commit) { self.drain() }
@@ -281,7 +286,7 @@ final class Replicator: Sendable {
   /// Changes the replica, then carries out all effects. Called on the deciding thread, or in its place.
   ///
   /// - Parameter mayWait: false to stop at an effect that may wait for the disk.
-  /// - Returns: false if it has stopped there.
+  /// - Returns: false if an effect was postponed.
   @discardableResult
   private func work(mayWait: Bool = true, _ body: (inout Deciding) -> Void) -> Bool {
     let change = deciding.withLock { deciding -> (Notice, @Sendable (Notice) -> Void)? in

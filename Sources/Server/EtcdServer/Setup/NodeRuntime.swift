@@ -15,7 +15,8 @@ public protocol NodeRuntime: AnyObject, Sendable {
   /// - Returns: false if the caller is no event loop. The work is not run then.
   func runOnCallersLoop(_ work: @escaping @Sendable () -> Void) -> Bool
 
-  /// True while work on the `commit` lane holds up a thread that has other work. It must return after one batch.
+  /// True while work on the `commit` lane holds up a thread that has other work. It must return after one batch,
+  /// and before a long write.
   var commitMustYield: Bool { get }
 }
 

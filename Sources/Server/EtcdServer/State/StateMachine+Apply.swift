@@ -2,13 +2,39 @@ import EtcdAPI
 import EtcdState
 import MVCC
 
+/// A command that was applied to a copy of the state, while reads continued with the original.
+struct LongWrite {
+  let before: ClusterState
+  let after: ClusterState
+  let outcome: ClusterState.Outcome
+  let matches: WatchTable.Matches
+  let begun: Duration
+}
+
 extension StateMachine.Core {
-  /// - Parameter awoken: receives the wakers to call once the lock is released.
+  /// The number of keys or records that may be visited under the lock, or on an event loop.
+  static let effortLimit = 1000
+
+  /// How many of the first commands may be applied without releasing the lock; 0 if the first alone takes long.
+  func shortCount(of commands: some Sequence<LogCommand?>) -> Int {
+    var (count, effort) = (0, 0)
+    for command in commands {
+      if let command { effort += state.effort(of: command) }
+      if effort > Self.effortLimit { break }
+      count += 1
+    }
+    return count
+  }
+
+  /// - Parameters:
+  ///   - prepared: the effect of the only entry, if that is known.
+  ///   - awoken: receives the wakers to call once the lock is released.
   mutating func apply(
-    _ entries: ArraySlice<AppliedEntry>, in machine: StateMachine, awoken: inout [Waker]
-  ) -> [Result<ApplyResult, EtcdError>] {
-    var begun = machine.now
-    return entries.map { entry -> Result<ApplyResult, EtcdError> in
+    _ entries: ArraySlice<AppliedEntry>, prepared: LongWrite?, in machine: StateMachine,
+    results: inout [Result<ApplyResult, EtcdError>], awoken: inout [Waker]
+  ) {
+    var begun = prepared?.begun ?? machine.now
+    func result(of entry: AppliedEntry) -> Result<ApplyResult, EtcdError> {
       if entry.excludesEtcd34 { excludesEtcd34 = true }
       if let next = entry.position {
         // A snapshot from etcd can be ahead of the position that it names.
@@ -21,7 +47,7 @@ extension StateMachine.Core {
       guard let command = entry.command else { return .success(.none) }
       let keyCount = state.store.keyCount
       let uncompacted = if case .compaction = command { state.store } else { Store?.none }
-      let result = apply(command, by: entry.caller, now: begun, awoken: &awoken)
+      let result = apply(command, by: entry.caller, prepared: prepared, now: begun, awoken: &awoken)
       if let uncompacted, case .success = result {
         let revision = state.store.compactedRevision
         awoken.append(Waker { machine.keepHash(of: uncompacted, compactedAt: revision) })
@@ -34,6 +60,7 @@ extension StateMachine.Core {
       begun = end
       return result
     }
+    for entry in entries { results.append(result(of: entry)) }
   }
 
   /// - Returns: the wakers of all watches, which continue with the history of the new state.
@@ -50,11 +77,12 @@ extension StateMachine.Core {
 
   /// Applies the command of the entry at `position`, and updates watches, leases and tokens.
   private mutating func apply(
-    _ command: LogCommand, by caller: Caller, now: Duration, awoken: inout [Waker]
+    _ command: LogCommand, by caller: Caller, prepared: LongWrite?, now: Duration, awoken: inout [Waker]
   ) -> Result<ApplyResult, EtcdError> {
-    let outcome = state.apply(command, by: caller)
+    if let prepared { state = prepared.after }
+    let outcome = prepared?.outcome ?? state.apply(command, by: caller)
     if !outcome.changes.isEmpty {
-      for id in watches.publish(outcome.changes, at: state.store.revision) {
+      for id in watches.publish(outcome.changes, at: state.store.revision, prepared: prepared?.matches) {
         if let wake = wakers[id].take() { awoken.append(wake) }
       }
     }

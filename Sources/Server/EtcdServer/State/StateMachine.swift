@@ -7,9 +7,9 @@ import Synchronization
 
 /// Holds a member's state: applies committed entries to it, and answers reads from it. Knows neither Raft nor clients.
 ///
-/// Every write needs its lock. So the lock is private, and this file lists all that runs under it; the longer steps are
-/// methods of ``Core``. None of them waits for the disk or calls back: wakers are called after the lock is released.
-/// A read that takes more than a few microseconds works on a ``snapshot()``.
+/// Every request needs the lock `core`. So the lock is private, and this file lists all that runs under it; the longer
+/// steps are methods of ``Core``. None of them waits for the disk or calls back: wakers are called after the lock is
+/// released. A long read works on a ``snapshot()``, and a long write on a copy that then replaces the state.
 final class StateMachine: Sendable {
   let memberID: UInt64
   let configuration: NodeConfiguration
@@ -19,6 +19,8 @@ final class StateMachine: Sendable {
   let metrics: NodeMetrics
   let logger: Logger
   private let core: Mutex<Core>
+  /// Held, before `core`, for every change of ``Core/state``. So a long write's copy can't become outdated.
+  private let writing = Mutex(())
 
   /// - Parameters:
   ///   - position: the last entry that `state` has applied.
@@ -83,18 +85,51 @@ extension StateMachine {
     _ entries: ArraySlice<AppliedEntry>
   ) -> (results: [Result<ApplyResult, EtcdError>], leaseExpiry: Duration?) {
     var awoken: [Waker] = []
-    let (results, leaseExpiry, beginsSweep) = core.withLock { core in
-      (core.apply(entries, in: self, awoken: &awoken), core.expiryToSchedule(), core.beginSweep())
+    var results: [Result<ApplyResult, EtcdError>] = []
+    results.reserveCapacity(entries.count)
+    var leaseExpiry: Duration?
+    writing.withLock { _ in
+      while results.count < entries.count {
+        let rest = entries.dropFirst(results.count)
+        let shortCount = core.withLock { $0.shortCount(of: rest.lazy.map(\.command)) }
+        let run = rest.prefix(max(shortCount, 1))
+        let long = shortCount == 0 ? applyToCopy(run[run.startIndex]) : nil
+        core.withLock { core in
+          core.apply(run, prepared: long, in: self, results: &results, awoken: &awoken)
+          if let next = core.expiryToSchedule() { leaseExpiry = next }
+          if core.beginSweep() { awoken.append(Waker { self.sweep() }) }
+        }
+        // Frees the replaced state here, outside the lock.
+        withExtendedLifetime(long) {}
+      }
     }
     for wake in awoken { wake() }
-    if beginsSweep { sweep() }
     return (results, leaseExpiry)
+  }
+
+  /// Whether applying the commands would hold up an event loop for too long.
+  func takesLong(_ commands: some Collection<LogCommand?>) -> Bool {
+    core.withLock { $0.shortCount(of: commands) } < commands.count
+  }
+
+  private func applyToCopy(_ entry: AppliedEntry) -> LongWrite? {
+    guard let command = entry.command else { return nil }
+    let (before, begun) = (core.withLock { $0.state }, now)
+    var after = before
+    let outcome = after.apply(command, by: entry.caller)
+    let matches = core.withLock { $0.watches }.matches(of: outcome.changes, at: after.store.revision)
+    return LongWrite(before: before, after: after, outcome: outcome, matches: matches, begun: begun)
   }
 
   /// Replaces the state with a received one.
   func install(_ checkpoint: Checkpoint) {
     let now = now
-    for wake in core.withLock({ $0.install(checkpoint, configuration, now: now) }) { wake() }
+    let (replaced, wakers) = writing.withLock { _ in
+      core.withLock { ($0.state, $0.install(checkpoint, configuration, now: now)) }
+    }
+    for wake in wakers { wake() }
+    // Freed here, outside the locks.
+    withExtendedLifetime(replaced) {}
   }
 }
 
@@ -392,7 +427,7 @@ extension StateMachine {
   /// Resumes removing compacted revisions, after a restart.
   func resumeSweep() { if core.withLock({ $0.beginSweep() }) { sweep() } }
 
-  func sweepStep() -> SweepStep { core.withLock { $0.sweepStep() } }
+  func sweepStep() -> SweepStep { writing.withLock { _ in core.withLock { $0.sweepStep() } } }
 
   /// The revision up to which compacted ones have been removed; nil once closed.
   var sweptRevision: Int64? { core.withLock { $0.isClosed ? nil : $0.state.store.sweptRevision } }
