@@ -140,4 +140,26 @@ import Testing
     }
     await node.close()
   }
+
+  @Test("A large revision is left to another thread, and comes before later events and progress", arguments: [0, 2])
+  func largeRevision(startRevision: Int64) async throws {
+    var configuration = NodeConfiguration.inMemory
+    configuration.maxTxnOps = 1100
+    let node = try EtcdNode.boot(configuration)
+    func open() throws -> NodeWatch {
+      try node.openWatch(WatchCreateRequest(prefix: "k", from: startRevision), id: 0, by: .root)
+    }
+    let early = startRevision == 0 ? try open() : nil
+    _ = try await node.txn(TxnRequest((0..<1100).map { .put("k\($0)") }))
+    let watch = try early ?? open()
+    #expect(try await watch.next()?.created == true)
+    guard case .behind = watch.poll() else { throw EtcdError(.internal, "the caller's thread has read the events") }
+    #expect(node.revisionTold(to: [watch]) == nil)
+    try await awaitCallback { done in watch.replay { done(()) } }
+    _ = try await node.put(PutRequest("k", "last"))
+    #expect(try await watch.next()?.events.count == 1100)
+    #expect(try await watch.next()?.values == ["last"])
+    #expect(node.revisionTold(to: [watch]) == 3)
+    await node.close()
+  }
 }

@@ -20,6 +20,8 @@ public final class NodeWatch: Sendable {
     var ready: [Message]
     /// Whether history is being read that isn't in `ready` yet.
     var isReplaying = false
+    /// Too many events to encode on an event loop. The next ``NodeWatch/replay()`` delivers them.
+    var large: WatchDelivery?
     var isEnded = false
     /// Whether there were events since the last progress response. They make the next one unnecessary.
     var hadEvents = false
@@ -49,14 +51,17 @@ public final class NodeWatch: Sendable {
       return response
     }
 
-    /// Calls `body` with the encoded response. The events are encoded only once for all watches that get them.
     public func withEncodedBytes(_ body: (UnsafeRawBufferPointer) -> Void) {
-      let events = batch?.encoded { events in
+      head.withEncodedBytes(followedBy: encodedEvents ?? [], body)
+    }
+
+    /// The events are encoded only once for all watches that get them.
+    fileprivate var encodedEvents: [UInt8]? {
+      batch?.encoded { events in
         var response = WatchResponse()
         response.events = events.map(Event.init)
         return serialized(response)
       }
-      head.withEncodedBytes(followedBy: events ?? [], body)
     }
   }
 
@@ -64,7 +69,7 @@ public final class NodeWatch: Sendable {
     case response(Message)
     /// Nothing to read for now.
     case nothing
-    /// The history has to be read first, which may take long: ``NodeWatch/replay()``.
+    /// The history or a large revision has to be read first, which may take long: ``NodeWatch/replay()``.
     case behind
     /// The watch was cancelled, its last response has been returned, or the node has stopped.
     case ended
@@ -87,6 +92,9 @@ public final class NodeWatch: Sendable {
     case .nothing: return .nothing
     case .behind: return .behind
     case .closed: return .ended
+    case .delivery(.events(let batch, let revision)) where batch.events.count > StateMachine.Core.effortLimit:
+      state.withLock { $0.large = .events(batch, revision: revision) }
+      return .behind
     case .delivery(let delivery) where !isFragmented:
       note(delivery, [])
       return .response(message(for: delivery))
@@ -100,15 +108,17 @@ public final class NodeWatch: Sendable {
 
   /// Reads a batch of a long history on the calling thread.
   public func replay() {
-    let delivery = node.stateMachine.replayWatch(entry) { state.withLock { $0.isReplaying = true } }
-    defer { state.withLock { $0.isReplaying = false } }
+    let large = state.withLock { $0.large }
+    let delivery = large ?? node.stateMachine.replayWatch(entry) { state.withLock { $0.isReplaying = true } }
+    defer { state.withLock { ($0.isReplaying, $0.large) = (false, nil) } }
     if let delivery { note(delivery, messages(for: delivery)) }
   }
 
-  /// Reads a batch of a long history on another thread.
+  /// Reads a batch of a long history on another thread, and encodes its events there.
   public func replay(then: @escaping @Sendable () -> Void) {
     node.runtime.run(on: .reads) { [self] in
       replay()
+      for message in state.withLock({ $0.ready }) { _ = message.encodedEvents }
       then()
     }
   }
@@ -119,7 +129,7 @@ public final class NodeWatch: Sendable {
     node.stateMachine.whenWatchIsReady(entry, Waker(action: action))
   }
 
-  fileprivate var hasHandedOutAll: Bool { state.withLock { $0.ready.isEmpty && !$0.isReplaying } }
+  fileprivate var hasHandedOutAll: Bool { state.withLock { $0.ready.isEmpty && !$0.isReplaying && $0.large == nil } }
 
   public func cancel() {
     state.withLock {

@@ -11,13 +11,21 @@ enum WatchPoll {
 }
 
 extension StateMachine.Core {
-  /// A watch that is further behind than this reads the history from a snapshot.
-  private static let longBacklog: Int64 = 1000
-
   mutating func pollWatch(_ id: WatchTable.ID) -> WatchPoll {
     if let delivery = watches.takeQueued(id) { return .delivery(delivery) }
-    if let backlog = watches.backlog(id), state.store.revision - backlog.from > Self.longBacklog { return .behind }
+    if let backlog = watches.backlog(id), hasLongHistory(since: backlog.from) { return .behind }
     if let delivery = watches.take(id, from: state.store) { return .delivery(delivery) }
     return isClosed ? .closed : .nothing
+  }
+
+  /// Counts records, because a single revision can have millions.
+  private func hasLongHistory(since revision: Int64) -> Bool {
+    if state.store.revision - revision > Self.effortLimit { return true }
+    var count = 0
+    state.store.forEachRecord(since: revision) { _ in
+      count += 1
+      return count <= Self.effortLimit
+    }
+    return count > Self.effortLimit
   }
 }

@@ -34,7 +34,7 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
       function.answer(router.node, request, caller) { result in
         waiting.noteAnswer(to: request)
         if waiting.bound.eventLoop.inEventLoop { return waiting.bound.value.finish(result) }
-        guard reads else { return waiting.bound.run { $0.finish(result) } }
+        guard reads || waiting.hasTakenLong else { return waiting.bound.run { $0.finish(result) } }
         waiting.finish(encoded: result.map { $0.withEncodedBytes { Array($0) } })
       }
     } catch {

@@ -13,6 +13,9 @@ struct WaitingCall: Sendable {
     self.slowCalls = slowCalls
   }
 
+  /// Whether the response may be large. Encoding one takes no longer than building it.
+  var hasTakenLong: Bool { .now() - begun > .milliseconds(50) }
+
   /// Logs the call if it has taken long.
   func noteAnswer(to request: some Sendable) {
     guard let slowCalls, case let took = Duration(.now() - begun), took > slowCalls.limit else { return }
