@@ -80,6 +80,7 @@ struct EmbeddedBoot {
     node.notice = booted.brokenLogCopy.map {
       "removed an incomplete write from the end of the WAL; the original file is saved as \($0)"
     }
+    if booted.storageFailure() != nil { node.notice = "the disk is full, so the node serves only reads" }
     return node
   }
 

@@ -240,4 +240,54 @@ import Testing
       error.cause?.hasPrefix(
         "the WAL belongs to member 8e9e05c52164694d, but the database belongs to a cluster with members ") == true)
   }
+
+  /// Acknowledges two puts, and leaves no room for another byte. The WAL doesn't show that the second was committed.
+  private func fill(_ disk: SimulatedDisk, tearsWAL: Bool) async throws {
+    let node = try Self.boot(on: disk, segmentSize: tearsWAL ? 16 << 10 : 1, runtime: SteppedRuntime())
+    for key in ["a", "b"] { try await Self.put(key, "1", on: node) }
+    disk.killProcess()
+    if tearsWAL {
+      let tail = try disk.open(try #require(disk.paths.last { $0.hasSuffix(".wal") }), .update)
+      try tail.write([1], at: 15 << 10)
+    }
+    disk.capacity = disk.used
+  }
+
+  @Test("The only member starts on a full disk, and has every acknowledged write", arguments: [false, true])
+  func startOnFullDisk(tearsWAL: Bool) async throws {
+    let disk = SimulatedDisk()
+    try await fill(disk, tearsWAL: tearsWAL)
+    var node = try Self.boot(on: disk, segmentSize: 1)
+    try await awaitCallback { done in node.whenOpenToClients { done(()) } }
+    #expect(try await Self.all(on: node) == ["a": "1", "b": "1"])
+    #expect(try await node.snapshot(SnapshotRequest(), at: EtcdNode.endpoint).next()?.blob.isEmpty == false)
+    let refusal = await #expect(throws: EtcdError.self) { try await Self.put("c", "1", on: node) }
+    #expect(refusal?.remedy?.contains("`etch --from-snapshot /data`") == true)
+    #expect(node.storageFailure()?.needsRestart == true)
+    await node.close()
+
+    disk.capacity = .max
+    node = try Self.boot(on: disk)
+    try await Self.put("c", "1", on: node)
+    #expect(try await Self.all(on: node) == ["a": "1", "b": "1", "c": "1"])
+    #expect(disk.paths.contains { $0.hasSuffix(".broken") } == tearsWAL)
+    await node.close()
+  }
+
+  @Test("A member of a larger cluster doesn't start on a full disk, because its last entries may be replaced")
+  func fullDiskWithOthers() async throws {
+    let disk = SimulatedDisk()
+    var configuration = NodeConfiguration(.folder(Self.folder))
+    configuration.bootstrap = .together([
+      InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
+      InitialMember(name: "other", peerURLs: ["http://other:2380"]),
+    ])
+    let environment = NodeEnvironment(runtime: SteppedRuntime(), disk: disk) { _, _ in RecordingLinks() }
+    _ = try EtcdNode.boot(configuration, in: environment)
+    disk.killProcess()
+    try disk.open(try #require(disk.paths.last { $0.hasSuffix(".wal") }), .update).write([1], at: 15 << 10)
+    disk.capacity = disk.used
+    let error = #expect(throws: EtcdError.self) { try EtcdNode.boot(configuration, in: environment) }
+    #expect(error?.remedy?.contains("`etch --from-snapshot /data`") == true)
+  }
 }

@@ -24,6 +24,7 @@ final class NullStorage: Storage {
 
   func beginWriting(_ recovered: Checkpoint?) {}
   func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {}
+  var isFull: Bool { false }
   var logByteCount: Int { 0 }
   var lastCheckpoint: LastCheckpoint { LastCheckpoint(size: 0) }
   func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) {}

@@ -67,7 +67,7 @@ extension EtcdNode {
   /// Begins to take part in the cluster. An existing directory is unchanged until then, but for `--force-new-cluster`.
   public func start() throws(EtcdError) {
     try checkReachability()
-    if let replicator { try replicator.start(with: links) }
+    if let failure = try replicator?.start(with: links) { serveReadOnly(because: failure) }
     // The start commits the end of the log, which may add a member.
     try checkReachability()
     beginDuties()
@@ -153,7 +153,8 @@ extension EtcdNode {
     let node = EtcdNode(
       stateMachine, replicator: replicator, identity: identity, environment: environment,
       brokenLogCopy: recovered.brokenLogCopy)
-    try replicator.recover { [weak node] notice in node?.follow(notice) }
+    let unconfirmed = log.entries.filter { $0.index > log.hardState.commit }
+    try replicator.recover(unconfirmed: unconfirmed) { [weak node] notice in node?.follow(notice) }
     if let connect = environment.connect {
       let links = connect(node, identity)
       // Only now: the checkpoint alone may be older than the last membership change.

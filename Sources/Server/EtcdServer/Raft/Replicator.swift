@@ -103,6 +103,8 @@ final class Replicator: Sendable {
     var failure: EtcdError?
     /// Whether the node has started. Until then, a failure is thrown to its starter.
     var hasStarted = false
+    /// Until the start, the entries at the end of the log that aren't known to be committed.
+    var unconfirmed: [RaftEntry] = []
   }
 
   private let inbox = Mutex(Inbox())
@@ -130,24 +132,38 @@ final class Replicator: Sendable {
 
   /// Applies the entries of the log that are known to be committed. Sends nothing to other members yet.
   /// - Parameter notify: receives all notices from now on, on the deciding thread.
-  func recover(notifying notify: @escaping @Sendable (Notice) -> Void) throws(EtcdError) {
-    work { $0.notify = notify }
+  func recover(unconfirmed: [RaftEntry], notifying notify: @escaping @Sendable (Notice) -> Void) throws(EtcdError) {
+    work { ($0.notify, $0.unconfirmed) = (notify, unconfirmed) }
     if let failure = deciding.withLock({ $0.failure }) { throw failure }
   }
 
   /// Begins to take part in the cluster. A sole voter leads when this returns.
-  func start(with links: (any PeerLinks)?) throws(EtcdError) {
-    try storage.beginWriting(stateMachine.checkpoint)
+  /// - Returns: the error, if the cluster's only member has a full disk. Its state is complete, but it refuses writes.
+  func start(with links: (any PeerLinks)?) throws(EtcdError) -> EtcdError? {
+    do throws(EtcdError) {
+      try storage.beginWriting(stateMachine.checkpoint)
+    } catch {
+      guard storage.isFull else { throw error }
+      deciding.withLock { $0.failure = error }
+    }
     work { deciding in
       deciding.links = links
       deciding.replica.start()
     }
     drain()
-    let failure = deciding.withLock { deciding in
+    let (failure, unconfirmed) = deciding.withLock { deciding in
       deciding.hasStarted = deciding.failure == nil
-      return deciding.failure
+      return (deciding.failure, exchange(&deciding.unconfirmed, with: []))
     }
-    if let failure { throw failure }
+    guard let failure else { return nil }
+    guard storage.isFull, stateMachine.membership.members.map(\.id) == [stateMachine.memberID],
+      unconfirmed.allSatisfy({ $0.type == .entryNormal }),
+      let entries = try? unconfirmed.map({ try AppliedEntry($0, hashingPasswordsWith: stateMachine.credentials.hash) })
+    else { throw failure }
+    // They may have been acknowledged. No other member can replace them, so the next election commits them.
+    _ = stateMachine.apply(entries[...])
+    stateMachine.commitsAlone = true
+    return failure
   }
 
   // MARK: Inbox

@@ -54,6 +54,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// The last entry that misleads etcd, until a checkpoint with it has begun.
   private var misleadingIndex: UInt64?
 
+  public private(set) var isFull = false
+
   private let runtime: any NodeRuntime
 
   init(
@@ -89,7 +91,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   package static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
 
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
-    _ = try writer()
+    do { _ = try writer() } catch { throw isFull ? error.endingTheNode : error }
     guard wasMisleading, let recovered, !checkpoints.isWriting else { return }
     noteCheckpoint(of: recovered.state, at: recovered.position)
     checkpoints.write(recovered)
@@ -111,7 +113,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
           try? disk.remove("\(snapshotDirectory)/\(name)")
         }
       }
-      let writer = try logCall(message) { () throws(LogError) in try recovered.resume() }
+      let writer: LogWriter
+      do throws(LogError) { writer = try recovered.resume() } catch { throw noteFailure(message, error) }
       if let copy = recovered.brokenCopy {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
@@ -152,10 +155,18 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       let begun = runtime.now
       try writer.append(records, nextIndex: nextIndex) { metrics.logWrite.observe(runtime.now - begun) }
     } catch {
-      throw EtcdError(
+      throw noteFailure(
         "the node cannot write to its log and takes no more writes",
         plainly: "the node cannot write to its WAL, so it no longer accepts writes", error)
     }
+  }
+
+  private func noteFailure(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) -> EtcdError {
+    let failure = EtcdError(message, plainly: plainMessage, error)
+    guard case .disk(let cause) = error, cause.reason == .full, let remedy = cause.remedy else { return failure }
+    isFull = true
+    return failure.explained(
+      remedy: "`etch --from-snapshot \(folder)` can still read and back up the keys. To write again, \(remedy)")
   }
 
   public var logByteCount: Int { if case .open(let writer) = log { writer.byteCount } else { 0 } }

@@ -39,6 +39,9 @@ public protocol Storage: AnyObject, Sendable {
   /// - Parameter file: has this checkpoint, and is synced; nil if it must be written.
   func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError)
 
+  /// Whether the log could not be repaired or written because the disk is full.
+  var isFull: Bool { get }
+
   /// Bytes written to the log since it was opened.
   var logByteCount: Int { get }
 
