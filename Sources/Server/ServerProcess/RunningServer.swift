@@ -31,6 +31,7 @@ struct RunningServer {
         "server has been already initialized", metadata: ["data-dir": "\(folder)", "dir-type": "member"])
     }
     logger.info("starting an etcd server", metadata: settings.summary(isInitialized: isInitialized, version: version))
+    checkMemory(for: settings.node, logger)
     ClientPorts.startEventLoops()
     let peers = try PeerNetwork(settings.peerConfiguration(logger))
     let termination = Termination()
@@ -47,6 +48,19 @@ struct RunningServer {
       await peers.close()
       throw error
     }
+  }
+
+  /// All data is kept in memory, so a member would abort before such a quota stops its writes.
+  private static func checkMemory(for node: NodeConfiguration, _ logger: Logger) {
+    // The limit for a database is half of the usable memory.
+    let memory = 2 * SizeLimit.database.bytes
+    guard let quota = node.quotaLimit, quota > memory else { return }
+    logger.warning(
+      "the space quota exceeds the usable memory; the member can run out of memory before it reaches the quota",
+      metadata: [
+        "quota-size-bytes": .stringConvertible(quota), "usable-memory-bytes": .stringConvertible(memory),
+        "remedy": "set --quota-backend-bytes to at most half of the memory, or give the member more memory",
+      ])
   }
 
   private static func bootstrap(_ settings: ServerSettings, _ peers: PeerNetwork) async throws -> ClusterBootstrap {

@@ -351,4 +351,11 @@ struct ServeTests {
     #expect(warnings.map { $0["flag"] as? String } == ["--max-wals"])
     #expect(warnings.map { $0["level"] as? String } == ["warn"])
   }
+
+  @Test("A quota that exceeds the memory gets a warning", arguments: [1 << 20, 1 << 50])
+  func quotaAndMemory(quota: Int) async throws {
+    let etch = try await RealEtcd.start(.etch, .init(arguments: ["--quota-backend-bytes", "\(quota)"]))
+    etch.stop()
+    #expect(etch.log.contains("exceeds the usable memory") == (quota > 1 << 20))
+  }
 }

@@ -14,11 +14,16 @@ struct Quota: Sendable {
   /// In bytes; nil if there is none.
   let limit: Int64?
 
-  init(_ configuration: NodeConfiguration) {
-    switch configuration.quotaBackendBytes {
-    case ..<0: limit = nil
-    case 0: limit = NodeConfiguration.defaultQuotaBackendBytes
-    case let bytes: limit = bytes
+  init(_ configuration: NodeConfiguration) { limit = configuration.quotaLimit }
+}
+
+extension NodeConfiguration {
+  /// The quota in bytes; nil if there is none.
+  package var quotaLimit: Int64? {
+    switch quotaBackendBytes {
+    case ..<0: nil
+    case 0: Self.defaultQuotaBackendBytes
+    case let bytes: bytes
     }
   }
 }
