@@ -122,7 +122,8 @@ let package = Package(
         name: "ServerProcess",
         dependencies: [
           "Essentials", "Platform", "GoText", "PeerTransport", "EtcdServices", "EtcdServer", "TransportSecurity",
-          "EtcdAPI", "Documents", "GRPCWire", "DiskIO", "Metrics", "Roff", nioCore, nioPosix, nioSSL, logging,
+          "EtcdAPI", "Documents", "GRPCWire", "DiskIO", "Metrics", "Roff", "EmbeddedCluster", nioCore, nioPosix, nioSSL,
+          logging,
         ])
     ),
     wing(

@@ -1,4 +1,5 @@
 import DiskIO
+import EmbeddedCluster
 import EtcdAPI
 import EtcdServer
 import EtcdServices
@@ -29,6 +30,11 @@ struct RunningServer {
     if isInitialized {
       logger.info(
         "server has been already initialized", metadata: ["data-dir": "\(folder)", "dir-type": "member"])
+    } else if (try? EmbeddedCluster.isCluster(at: folder)) == true {
+      // A new member would make the cluster's keys seem lost.
+      throw EtcdError.refusal(
+        "\(folder) contains an embedded cluster, and is not the data directory of a member",
+        remedy: "open the cluster with `etch --data-dir \(folder)`, or specify another --data-dir")
     }
     logger.info("starting an etcd server", metadata: settings.summary(isInitialized: isInitialized, version: version))
     checkMemory(for: settings.node, logger)

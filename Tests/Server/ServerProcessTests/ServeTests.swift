@@ -358,4 +358,17 @@ struct ServeTests {
     etch.stop()
     #expect(etch.log.contains("exceeds the usable memory") == (quota > 1 << 20))
   }
+
+  @Test("The directory of an embedded cluster is refused, and left unchanged")
+  func clusterDirectory() async throws {
+    let folder = TemporaryFolder("etch-serve")
+    let output = try await folder.bash(
+      """
+      "$ETCH" --nodes 1 --data-dir c -c 'put a 1' > /dev/null
+      timeout 30 "$ETCH" serve --data-dir c --listen-peer-urls http://127.0.0.1:0 \\
+        --listen-client-urls http://127.0.0.1:0 --advertise-client-urls http://127.0.0.1:0
+      echo $? c/*
+      """)
+    #expect(output.text == "1 c/node-1 c/nodes\n" && output.errorText.contains("`etch --data-dir c`"), "\(output)")
+  }
 }
