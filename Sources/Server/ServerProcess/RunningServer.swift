@@ -34,7 +34,7 @@ struct RunningServer {
       // A new member would make the cluster's keys seem lost.
       throw EtcdError.refusal(
         "\(folder) contains an embedded cluster, and is not the data directory of a member",
-        remedy: "open the cluster with `etch --data-dir \(folder)`, or specify another --data-dir")
+        remedy: "open the cluster with `etch --data-dir DIR`, or specify another --data-dir")
     }
     logger.info("starting an etcd server", metadata: settings.summary(isInitialized: isInitialized, version: version))
     checkMemory(for: settings.node, logger)

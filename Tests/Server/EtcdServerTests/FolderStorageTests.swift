@@ -262,7 +262,7 @@ import Testing
     #expect(try await Self.all(on: node) == ["a": "1", "b": "1"])
     #expect(try await node.snapshot(SnapshotRequest(), at: EtcdNode.endpoint).next()?.blob.isEmpty == false)
     let refusal = await #expect(throws: EtcdError.self) { try await Self.put("c", "1", on: node) }
-    #expect(refusal?.remedy?.contains("`etch --from-snapshot /data`") == true)
+    #expect(refusal?.remedy?.contains("`etch --from-snapshot DATA-DIR`") == true)
     #expect(node.storageFailure()?.needsRestart == true)
     await node.close()
 
@@ -288,6 +288,6 @@ import Testing
     try disk.open(try #require(disk.paths.last { $0.hasSuffix(".wal") }), .update).write([1], at: 15 << 10)
     disk.capacity = disk.used
     let error = #expect(throws: EtcdError.self) { try EtcdNode.boot(configuration, in: environment) }
-    #expect(error?.remedy?.contains("`etch --from-snapshot /data`") == true)
+    #expect(error?.remedy?.contains("`etch --from-snapshot DATA-DIR`") == true)
   }
 }

@@ -166,7 +166,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     guard case .disk(let cause) = error, cause.reason == .full, let remedy = cause.remedy else { return failure }
     isFull = true
     return failure.explained(
-      remedy: "`etch --from-snapshot \(folder)` can still read and back up the keys. To write again, \(remedy)")
+      remedy: "`etch --from-snapshot DATA-DIR` can still read and back up the keys. To write again, \(remedy)")
   }
 
   public var logByteCount: Int { if case .open(let writer) = log { writer.byteCount } else { 0 } }

@@ -77,7 +77,7 @@ struct LogReplay {
     if let (count, revision) = uncommitted {
       let effect =
         revision == state.store.revision
-        ? "this changed no keys" : "use `at \(revision)` to see the keys without these changes"
+        ? "this changed no keys" : "revision \(revision) has the keys without these changes; see `help at`"
       notes.append(
         "applied \(counted(count, "entry", "entries")) from the end of the WAL that may not have been committed; "
           + effect)
