@@ -42,6 +42,7 @@ extension RemoteEtcd {
   ) async throws(EtcdError) -> (result: Result, live: Connector.Live) {
     if let single, memberDialer.needsMemberList(for: single.given[0]) { _ = try await memberList(MemberListRequest()) }
     let connector = single ?? self.connector
+    try await awaitStartup(of: connector)
     let hasOthers = connector.hasOthers
     let requiresLeader = hasOthers && needsLeader()
     let timeout = commandTimeout
@@ -126,6 +127,15 @@ extension RemoteEtcd {
       if !isTrusted, error.code == .unavailable || error.code == .deadlineExceeded { connector.leave(trusted) }
       throw error
     }
+  }
+
+  private func awaitStartup(of connector: Connector) async throws(EtcdError) {
+    guard let deadline = configuration.startupDeadline, !hasConnected.load(ordering: .relaxed), .now < deadline,
+      // One of several members may be down for good.
+      connector === self.connector || self.connector.given.count == 1
+    else { return }
+    _ = try await connector.connection(until: deadline, .untilDeadline)
+    hasConnected.store(true, ordering: .relaxed)
   }
 
   /// Waits for a connection.

@@ -26,6 +26,8 @@ extension RemoteEtcd {
     public var waitObserver: WaitObserver?
     /// Lets the first call wait until a server has started. Otherwise it fails once all endpoints have failed.
     public var waitsForFirstServer = false
+    /// Until then, a first call waits for a server that is still starting. Its own timeout begins afterwards.
+    package var startupDeadline: ContinuousClock.Instant?
     /// Lets the client fail over to other members of the cluster.
     package var roster: MemberRoster?
     /// Carries every connection, so that addresses mean what they mean on the SSH host.

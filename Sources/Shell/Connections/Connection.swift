@@ -48,6 +48,7 @@ package struct Connection: Sendable, Equatable {
   /// A token to use instead of a user and password.
   package var token: String?
   var dialTimeout = Duration.seconds(2)
+  var isDialTimeoutExplicit = false
   var keepAliveTime = Duration.seconds(2)
   var keepAliveTimeout = Duration.seconds(6)
   package var commandTimeout = Duration.seconds(5)
@@ -155,6 +156,7 @@ package struct Connection: Sendable, Equatable {
   package func withoutCredentials() -> Connection {
     var connection = Connection()
     connection.dialTimeout = dialTimeout
+    connection.isDialTimeoutExplicit = isDialTimeoutExplicit
     connection.keepAliveTime = keepAliveTime
     connection.keepAliveTimeout = keepAliveTimeout
     connection.commandTimeout = commandTimeout
@@ -223,6 +225,7 @@ package struct Connection: Sendable, Equatable {
       credentialSource = nil
     }
     dialTimeout = flags.given(GlobalFlags.dialTimeout) ?? dialTimeout
+    if flags.isGiven(GlobalFlags.dialTimeout) { isDialTimeoutExplicit = true }
     keepAliveTime = flags.given(GlobalFlags.keepAliveTime) ?? keepAliveTime
     keepAliveTimeout = flags.given(GlobalFlags.keepAliveTimeout) ?? keepAliveTimeout
     commandTimeout = flags.given(GlobalFlags.commandTimeout) ?? commandTimeout
