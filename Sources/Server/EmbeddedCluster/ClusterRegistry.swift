@@ -28,6 +28,8 @@ final class ClusterRegistry: Sendable {
     var slots: [NodeSlot]
     var membership: Membership
     var faults = Faults()
+    /// The numbers of removed nodes, by name. A replacement gets the same port.
+    var formerNumbers: [String: Int] = [:]
     fileprivate(set) var timeline = ClusterTimeline()
     fileprivate(set) var quorum: LabQuorum
     var observer: @Sendable (LabEvent) -> Void = { _ in }
@@ -93,7 +95,10 @@ final class ClusterRegistry: Sendable {
       guard read({ $0.slots.contains { $0.name == name && $0.memberID == id } }) else { return }
       // If this fails, the node is started once more next time, and finds out again that it was removed.
       try? folder.remove(name)
-      change { state in state.slots.removeAll { $0.name == name } }
+      change { state in
+        state.formerNumbers[name] = state[name]?.number
+        state.slots.removeAll { $0.name == name }
+      }
       note(.removed(name))
     }
   }

@@ -136,8 +136,10 @@ extension EmbeddedCluster: Lab {
         .unavailable, "\(name) can't join: no other node is running", remedy: "start another node first")
     }
     let (members, names) = board.change { state in
-      state.slots.append(
-        ClusterRegistry.NodeSlot(name: name, number: (state.slots.map(\.number).max() ?? -1) + 1, memberID: member.id))
+      let taken = state.slots.map(\.number)
+      let number = state.formerNumbers[name].flatMap { taken.contains($0) ? nil : $0 } ?? (taken.max() ?? -1) + 1
+      state.slots.insert(
+        ClusterRegistry.NodeSlot(name: name, number: number, memberID: member.id), at: taken.count { $0 < number })
       return (state.membership.members, state.slots.map(\.name))
     }
     do throws(EtcdError) {

@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import Keyspace
 import ShellCore
@@ -54,7 +55,7 @@ extension Command {
   package static let labStart = onNodes(
     "start", "Starts stopped nodes or newly added members",
     details: """
-      At the prompt, `lab start all` starts every node that is not running.
+      `lab start all` starts every node that is not running.
 
       To grow the embedded cluster, add a member and then start it by name:
 
@@ -169,14 +170,22 @@ extension Command {
 
   package static let labHeal = Command(
     "lab heal", group: .lab, summary: "Removes all injected network and disk faults",
+    parameters: [Parameter("all", .choice(["all"]), optional: true)],
     details: """
-      Removes partitions, message delays, message loss and disk delays. It does not start stopped nodes; use
-      `lab start` for that.
+      Removes partitions, message delays, message loss and disk delays.
+
+      `lab heal all` also resumes paused nodes, starts stopped nodes, and waits until every node serves linearizable
+      reads. Use it between tests. It keeps the keys.
       """,
-    examples: ["lab heal"],
+    examples: ["lab heal", "lab heal all"],
     place: .lab
   ) { invocation in
-    try await LabControl(invocation: invocation).perform(.heal, at: nil)
+    let control = LabControl(invocation: invocation)
+    guard let word = invocation.words.first else { return try await control.perform(.heal, at: nil) }
+    guard word.text == "all" else {
+      throw ShellError.badArguments("lab heal takes no node", remedy: "use `lab heal` or `lab heal all`", at: word)
+    }
+    try await control.restoreHealth()
   }
 
   package static let labTimeline = Command(
@@ -235,24 +244,49 @@ private struct LabControl {
       invocation.sentence(action.text, plainly: action.plainText), fields)
   }
 
-  /// In a script, `all` is a name like any other.
+  /// In a script, `all` may also be the name for a member that another client has added.
   var meansAllNodes: Bool {
     get throws(ShellError) {
-      guard invocation.session.isAttended, words.map(\.text) == ["all"] else { return false }
-      return try !lab.members.contains { $0.name == "all" }
+      guard words.map(\.text) == ["all"] else { return false }
+      return try !lab.members.contains { $0.name == "all" || $0.name.isEmpty && !invocation.session.isAttended }
     }
   }
 
+  private func names(_ condition: LabMember.Condition) throws(ShellError) -> [String] {
+    try lab.members.filter { $0.condition == condition && !$0.name.isEmpty }.map(\.name)
+  }
+
+  /// Stopped nodes go first, because a new member needs a running node to join.
+  private func namesToStart() throws(ShellError) -> [String] { try names(.stopped) + names(.unstarted) }
+
   func startAll() async throws {
-    // Stopped nodes go first, because a new member needs a running node to join.
-    let members = try lab.members.filter { !$0.name.isEmpty }
-    let down = members.filter { $0.condition == .stopped } + members.filter { $0.condition == .unstarted }
-    for member in down { try await perform(.start(member.name), ["node": .text(member.name)], at: words[0]) }
-    if down.isEmpty { invocation.console.writeErrorLine("no node is stopped") }
-    for member in members where member.condition == .paused {
-      let command = invocation.session.formatted("lab resume \(member.name)")
-      invocation.console.writeErrorLine("\(member.name) is paused\n  \(command)")
+    let down = try namesToStart()
+    for name in down { try await perform(.start(name), ["node": .text(name)], at: words[0]) }
+    if down.isEmpty { invocation.note("no node is stopped") }
+    for name in try names(.paused) { invocation.note("\(name) is paused", run: ["lab resume \(name)"]) }
+  }
+
+  func restoreHealth() async throws {
+    let lab = try lab
+    for action in try [.heal] + names(.paused).map(LabAction.resume) + namesToStart().map(LabAction.start) {
+      try await lab.perform(action)
     }
+    let end = ContinuousClock.now + (CommandTimeout.current ?? .seconds(30))
+    let nodes = try names(.up)
+    // Each attempt is short, because a read that was sent to the old leader is never answered.
+    for name in nodes {
+      while await CommandTimeout.$current.withValue(.seconds(1), operation: { await !isServing(name) }) {
+        guard ContinuousClock.now < end else { throw ShellError("\(name) is not healthy yet", cause: "\(lab.quorum)") }
+        try await Task.sleep(for: .milliseconds(20))
+      }
+    }
+    invocation.report("healthy: \(nodes.joined(separator: ", "))", ["nodes": .texts(nodes)])
+  }
+
+  private func isServing(_ name: String) async -> Bool {
+    var request = RangeRequest(KeyRange(key: Data([0]))) { $0.countOnly = true }
+    request.serializable = (try? lab)?.members.first { $0.name == name }?.raftStatus?.role == .learner
+    return (try? await invocation.etcd.call(RPCs.range, request, at: name)) != nil
   }
 
   /// Checks that a word names a node, and returns the name. `leader` stands for the node that leads.
