@@ -164,6 +164,11 @@ extension SnapshotFile {
     do {
       head = try file.read(ForeignFile.headSize, at: 0)
     } catch {
+      if !PeekedFile.isDirectory(path), (try? PeekedFile(path))?.size == nil {
+        throw ShellError(
+          "\(error)", cause: "this command reads the snapshot twice, which a pipe does not allow",
+          remedy: "save the snapshot to a file first, or open the pipe with `etch --from-snapshot`")
+      }
       let database = "\(path)/member/snap/db"
       guard (try? disk.open(database, .read))?.close() != nil else { throw error }
       throw ShellError(

@@ -68,7 +68,7 @@ extension Command {
     if plan.isPreviewed ? !plan.isDryRun : checksAllFirst { changes = importer.limitingMemory(of: changes) }
     if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }
     guard
-      let outcome = plan.isDryRun
+      var outcome = plan.isDryRun
         ? try await plan.list(changes)
         : try await plan.carryOut(changes, as: importer.prunes ? "written or deleted" : "imported")
     else { return }
@@ -82,6 +82,12 @@ extension Command {
       var sentence = "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
       sentence += ", \(summary.idleCount) \(unchanged)"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
+      // Without changes, the keys are as in the source at the current revision.
+      if outcome.revision == nil, invocation.printsFields, !plan.isDryRun,
+        !invocation.session.settings.writes.isHeldBack
+      {
+        outcome.revision = try? await invocation.etcd.currentRevision()
+      }
       invocation.report(
         sentence,
         ["keys": .count(count), "unchanged": .count(summary.idleCount)] + outcome.fields + [

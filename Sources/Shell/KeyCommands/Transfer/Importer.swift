@@ -346,11 +346,12 @@ struct Importer {
       }
       let name = names[first]
       let directory = renaming.strip.isEmpty ? renaming.into : renaming.strip
-      let remedy =
+      var remedy =
         directory.first == DirectoryPath.separator && name.bytes.first != DirectoryPath.separator
         ? "specify the full key name, such as \(Quoting.quoted(directory + name.bytes))"
         : "a name must match a whole key or directory; append * to match a prefix"
           + (prunes ? ", or add --allow-empty to delete the existing keys under that name" : "")
+      if directory.isEmpty, !prunes, keys.content == .text { remedy += "; to import into a directory, use --into" }
       throw ShellError(message, remedy: remedy, at: name)
     }
     guard keys.count == 0 else { return }
