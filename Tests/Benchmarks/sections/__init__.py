@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, fixture, keys, machine, members, node, replay, shell, ssh, streams
+from . import far, fixture, jobs, keys, machine, members, node, replay, shell, ssh, streams
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -12,12 +12,14 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "tls": node.mutual_tls,
     "watches": node.watches,
     "large": node.large_values,
+    "server jobs": jobs.server,
     "members": members.three,
     "failover": members.failover,
     "catch-up": members.catch_up,
     "replay": replay.rows,
     "keys": keys.many,
     "files": keys.files,
+    "shell jobs": jobs.shell,
     "far": far.rows,
     "streams": streams.rows,
     "ssh": ssh.rows,
