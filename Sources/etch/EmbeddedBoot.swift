@@ -6,20 +6,31 @@ import Recovery
 import ServerProcess
 import ShellCore
 
-/// Starts the nodes of a session. All of them get their addresses from ``EmbeddedPorts``, and their settings from
-/// `NodeConfiguration.embedded`.
+/// Starts the nodes of a session. All of them get their addresses and settings from ``EmbeddedPorts``.
 struct EmbeddedBoot {
   private let ports: EmbeddedPorts
 
-  init(listeningAt addresses: [String]) { ports = EmbeddedPorts(addresses) }
+  init(_ options: EmbeddedOptions, for start: LocalNodes.Start) throws {
+    let hasCluster = try start.directory.map(EmbeddedCluster.isCluster) == true
+    ports = try EmbeddedPorts(options, isCluster: hasCluster || start.nodeCount != nil)
+  }
 
   func start(_ start: LocalNodes.Start) async throws -> LocalNodes.Node {
     do {
       var node = try await boot(start)
       node.monitor = ports.monitor
+      node.clientFiles = ports.clientFiles
+      node.warning = ports.warning
+      node.seedDidRun = { ports.seedDidRun() }
+      node.closePorts = { [close = node.closePorts] in
+        await close()
+        ports.removeTemporaryFiles()
+      }
       return node
-    } catch let error as EtcdError where error.code == .failedPrecondition {
+    } catch {
+      ports.removeTemporaryFiles()
       if case .copy = start { throw error }
+      guard let error = error as? EtcdError, error.code == .failedPrecondition else { throw error }
       throw start.directory.map(error.explainingUse) ?? error
     }
   }
@@ -33,41 +44,44 @@ struct EmbeddedBoot {
       try Self.checkDepth(of: folder)
       return try await single(in: folder)
     case .empty: return try await single(in: nil)
-    case .copy(let source, let folder):
-      if let options = source.replay { return try await replay(options, onto: source, in: folder) }
+    case .copy(let source, let folder, let count):
+      if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
       let backup: Backup
       do throws(EtcdError) {
         backup = try Backup(source.path, on: source.disk, salvages: source.salvages)
       } catch {
         throw source.explained(error)
       }
-      return try await copy(of: backup, in: folder)
+      return try await copy(of: backup, in: folder, nodeCount: count)
     }
   }
 
-  private func copy(of backup: Backup, in folder: String?) async throws -> LocalNodes.Node {
-    var node = try await single(in: folder, copying: backup)
+  private func copy(of backup: Backup, in folder: String?, nodeCount: Int?) async throws -> LocalNodes.Node {
+    var node =
+      if nodeCount == nil { try await single(in: folder, copying: backup) } else {
+        try await cluster(of: nodeCount, in: folder, copying: backup)
+      }
     if !backup.notes.isEmpty { node.notice = backup.notes.joined(separator: "\n") }
     return node
   }
 
   private func replay(
-    _ options: ReplayOptions, onto source: BackupSource, in folder: String?
+    _ options: ReplayOptions, onto source: BackupSource, in folder: String?, nodeCount: Int?
   ) async throws -> LocalNodes.Node {
     var recovery = try PointInTimeRecovery(replaying: options.directory, until: options.lastRevision)
     if options.hasBackup { try recovery.loadBackup(source.path, on: source.disk) }
     let (data, writers) = try recovery.run()
-    var node = try await copy(of: data, in: folder)
+    var node = try await copy(of: data, in: folder, nodeCount: nodeCount)
     node.writerOfRevision = writers.writer
     return node
   }
 
   private func single(in folder: String?, copying backup: Backup? = nil) async throws -> LocalNodes.Node {
     let urls = try ports.urlsOfSingleNode()
-    let configuration = NodeConfiguration.embedded(in: folder, clientURLs: urls)
+    let configuration = ports.nodeConfiguration.embedded(in: folder, clientURLs: urls)
     let booted: EtcdNode
     if let folder {
-      try backup?.restore(into: folder, on: PosixDisk(keepingOwnerOf: folder))
+      try backup?.restore(into: folder, on: PosixDisk(keepingOwnerOf: folder), as: configuration)
       booted = try EtcdNode.boot(configuration, in: NodeEnvironment(disk: PosixDisk(keepingOwnerOf: folder)))
     } else if let backup {
       booted = try EtcdNode.boot(configuration, copying: backup)
@@ -97,8 +111,18 @@ struct EmbeddedBoot {
   }
 
   /// - Parameter count: the size of a new cluster; nil if the directory already contains one.
-  private func cluster(of count: Int?, in folder: String?) async throws -> LocalNodes.Node {
+  private func cluster(of count: Int?, in folder: String?, copying backup: Backup? = nil) async throws
+    -> LocalNodes.Node
+  {
     var configuration = EmbeddedCluster.Configuration(nodeCount: count ?? 1, folder: folder)
+    configuration.node = ports.nodeConfiguration
+    if let backup {
+      configuration.restore = { name, members, folder, disk throws(EtcdError) in
+        var member = ports.nodeConfiguration
+        member.name = name
+        try backup.restore(into: folder, on: disk, as: member, of: members)
+      }
+    }
     configuration.listenURLs = ports.urls(ofNode:)
     configuration.openPorts = { node, urls throws(EtcdError) in
       let open = try await ports.open(at: urls, for: node)

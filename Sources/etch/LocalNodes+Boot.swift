@@ -6,8 +6,8 @@ import ShellCore
 
 extension LocalNodes {
   /// Starts nodes in this process, and restores data directories.
-  static let embedded = LocalNodes { start, addresses in
-    try await EmbeddedBoot(listeningAt: addresses).start(start)
+  static let embedded = LocalNodes { start, options in
+    try await EmbeddedBoot(options, for: start).start(start)
   } restore: { restore in
     let restored = try restore.run(on: PosixDisk(keepingOwnerOf: restore.folder))
     return (restored.memberID, restored.clusterID)

@@ -17,6 +17,10 @@ public final class EmbeddedCluster: Sendable {
     public var nodeCount: Int
     /// Nil for a cluster in memory.
     public var folder: String?
+    /// The settings that all nodes share.
+    public var node = NodeConfiguration()
+    /// Fills the data directory of each node of a new cluster, if it is not to start empty.
+    public var restore: Restore?
     /// The URLs at which a node listens for other clients, by its number from 0.
     public var listenURLs: @Sendable (Int) throws(EtcdError) -> [String] = { _ in [] }
     /// Opens these ports. Required if there are any URLs.
@@ -32,6 +36,9 @@ public final class EmbeddedCluster: Sendable {
       self.folder = folder
     }
   }
+
+  public typealias Restore =
+    @Sendable (_ name: String, _ members: [InitialMember], _ folder: String, any Disk) throws(EtcdError) -> Void
 
   let configuration: Configuration
   let folder: ClusterDirectory
@@ -74,6 +81,16 @@ public final class EmbeddedCluster: Sendable {
     let names = found ?? (1...configuration.nodeCount).map { "node-\($0)" }
     // Refuse invalid settings before creating anything.
     for number in names.indices { _ = try configuration.listenURLs(number) }
+    if let restore = configuration.restore {
+      guard found == nil else {
+        throw EtcdError(
+          .invalidArgument, "\(folder.path) already contains a cluster",
+          remedy: "omit --from-snapshot to start that cluster, or specify another --data-dir")
+      }
+      for name in names {
+        try restore(name, names.map(InitialMember.init(named:)), "\(folder.path)/\(name)", folder.disk)
+      }
+    }
     if found == nil { try folder.setNames(names) }
     let cluster = EmbeddedCluster(configuration, folder, names)
     do throws(EtcdError) {
@@ -106,7 +123,7 @@ public final class EmbeddedCluster: Sendable {
   func launch(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {
     guard let number = board.read({ $0[name]?.number }) else { return }
     let urls = try configuration.listenURLs(number)
-    var node = NodeConfiguration.embedded(in: "\(folder.path)/\(name)", clientURLs: urls)
+    var node = configuration.node.embedded(in: "\(folder.path)/\(name)", clientURLs: urls)
     node.name = name
     node.peerURLs = peerURLs ?? InitialMember(named: name).peerURLs
     // Unlike a single node, a member without ports must not advertise etcd's default URL to the others.

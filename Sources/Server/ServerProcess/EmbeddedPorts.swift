@@ -3,7 +3,7 @@ import EtcdServer
 import Logging
 import Synchronization
 
-/// The client ports of the shell's embedded nodes, from the addresses of `--listen`.
+/// The client ports of the shell's embedded nodes, from the addresses of `--listen` and the settings of `--config-file`.
 ///
 /// Port 0 is replaced by a reserved port before a node starts. The node can then advertise its real address, and keeps
 /// that address after a restart.
@@ -18,13 +18,43 @@ public final class EmbeddedPorts: Sendable {
   /// Receives the calls at all of these ports; nil if there are none.
   public let monitor: CallMonitor?
   private let requestedURLs: [String]
+  private let settings: EmbeddedSettings
+  private let tls: EmbeddedTLS?
+  private let isSeeding: Atomic<Bool>
   private let state = Mutex(State())
 
-  /// - Parameter addresses: URLs without TLS, `HOST:PORT`, `:PORT` or `PORT`. The default host is 127.0.0.1.
-  public init(_ addresses: [String]) {
-    requestedURLs = addresses.map(Self.url(from:))
+  public init(_ options: EmbeddedOptions, isCluster: Bool = false) throws(EtcdError) {
+    let settings = try options.configFile.map { path throws(EtcdError) in
+      try EmbeddedSettings(file: path, isCluster: isCluster)
+    }
+    self.settings = settings ?? EmbeddedSettings()
+    var addresses = options.addresses.isEmpty ? self.settings.listenURLs : options.addresses
+    if addresses.isEmpty, options.needsPort { addresses = ["0"] }
+    let hosts = addresses.compactMap { try? EtcdURL(Self.url(from: $0, tls: nil)).host }.filter { !$0.isEmpty }
+    let tls = self.settings.usesTLS ? try EmbeddedTLS(self.settings, hosts: hosts) : nil
+    self.tls = tls
+    requestedURLs = addresses.map { Self.url(from: $0, tls: tls) }
     monitor = addresses.isEmpty ? nil : CallMonitor()
+    isSeeding = Atomic(options.awaitsSeed)
+    if tls != nil, let url = try? EtcdURL(requestedURLs.first ?? ""), !url.scheme.isTLS,
+      !requestedURLs.contains(where: { $0.hasPrefix("https:") })
+    {
+      removeTemporaryFiles()
+      throw .refusal(
+        "the TLS settings cannot apply to \(url.text)", remedy: "use an https URL, or remove the TLS settings")
+    }
   }
+
+  /// The settings that all nodes share.
+  public var nodeConfiguration: NodeConfiguration { settings.server.sharedNodeConfiguration(settings.logger) }
+  /// The files that a client needs, by the name of etcdctl's flag.
+  public var clientFiles: [String: String] { tls?.clientFiles ?? [:] }
+  public var warning: String? { tls?.warning }
+
+  /// Lets `/health` and `/readyz` succeed.
+  public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }
+
+  public func removeTemporaryFiles() { tls?.removeFiles() }
 
   /// A single node listens on all addresses.
   public func urlsOfSingleNode() throws(EtcdError) -> [String] { try reserve(requestedURLs, forNode: 0) }
@@ -36,14 +66,14 @@ public final class EmbeddedPorts: Sendable {
     try reserve(try Self.urls(requestedURLs, ofNode: number), forNode: number)
   }
 
-  /// Opens a node's ports, with etcd's default settings.
   public func open(at urls: [String], for node: EtcdNode) async throws(EtcdError) -> ClientPorts {
-    let settings = try Self.settings(urls)
+    var server = try serverSettings(urls)
+    server.http.isSeeding = { [self] in isSeeding.load(ordering: .relaxed) }
     if !PortReservation.admitsListener { state.withLock { for url in urls { $0.reservations[url] = nil } } }
     // The reservations must last until the ports are open.
     defer { withExtendedLifetime(self) {} }
     do {
-      let ports = try await ClientPorts.open(settings, for: node, monitor: monitor, NodeConfiguration.silentLogger)
+      let ports = try await ClientPorts.open(server, for: node, monitor: monitor, settings.logger)
       node.recordClientURLs()
       return ports
     } catch {
@@ -53,7 +83,7 @@ public final class EmbeddedPorts: Sendable {
 
   private func reserve(_ urls: [String], forNode number: Int) throws(EtcdError) -> [String] {
     if urls.isEmpty { return [] }
-    _ = try Self.settings(urls)
+    _ = try serverSettings(urls)
     do {
       return try state.withLock { state in
         if let known = state.urls[number] { return known }
@@ -77,10 +107,12 @@ public final class EmbeddedPorts: Sendable {
       ?? EtcdError(.unavailable, "cannot listen on \(urls.joined(separator: ", "))", cause: "\(error)")
   }
 
-  private static func url(from address: String) -> String {
+  private static func url(from address: String, tls: EmbeddedTLS?) -> String {
     if address.contains("/") { return address }
-    if address.allSatisfy(\.isNumber) { return "http://127.0.0.1:\(address)" }
-    return address.hasPrefix(":") ? "http://127.0.0.1\(address)" : "http://\(address)"
+    let scheme = tls == nil ? "http" : "https"
+    let host = tls?.loopbackHost ?? "127.0.0.1"
+    if address.allSatisfy(\.isNumber) { return "\(scheme)://\(host):\(address)" }
+    return "\(scheme)://\(address.hasPrefix(":") ? host : "")\(address)"
   }
 
   private static func urls(_ urls: [String], ofNode number: Int) throws(EtcdError) -> [String] {
@@ -103,22 +135,23 @@ public final class EmbeddedPorts: Sendable {
     return [next]
   }
 
-  private static func settings(_ urls: [String]) throws(EtcdError) -> ServerSettings {
+  private func serverSettings(_ urls: [String]) throws(EtcdError) -> ServerSettings {
     let text = urls.joined(separator: ",")
-    var values = FlagValues()
+    var values = settings.values
     for flag in [FlagTable.listenClientURLs, FlagTable.advertiseClientURLs] {
       if let problem = flag.problem(with: text) {
         throw EtcdError(.invalidArgument, problem, remedy: "use an address such as http://127.0.0.1:2379")
       }
       values.set(flag, to: text, from: .commandLine)
     }
-    let settings = try ServerSettings(values)
-    if let url = settings.listenClientURLs.first(where: \.scheme.isTLS) {
+    var server = try ServerSettings(values)
+    server.givenDataDirectory = tls?.temporaryDirectory
+    if tls == nil, let url = server.listenClientURLs.first(where: \.scheme.isTLS) {
       throw EtcdError(
         .invalidArgument, "\(url.text): the shell's own node doesn't support TLS",
-        plainly: "\(url.text): the embedded node doesn't support TLS",
-        remedy: "use an http URL, or run `etch serve` with --cert-file and --key-file")
+        plainly: "\(url.text): the embedded node has no certificate",
+        remedy: "use an http URL, or pass a --config-file that sets cert-file and key-file, or auto-tls")
     }
-    return settings
+    return server
   }
 }

@@ -1,5 +1,4 @@
 import Platform
-import DiskIO
 import EtcdAPI
 import EtcdServer
 import GoText
@@ -128,13 +127,7 @@ public struct ServeCommand: Sendable {
       EnvironmentReader.withoutQuotes(text, of: FlagTable.configFile.variable) { early.add($0, $1, $2) }
     }
     if let path = reader.configFile ?? configFileVariable, !path.isEmpty {
-      let text: [UInt8]
-      do throws(DiskError) { text = try PosixDisk().read(path, limit: .small) } catch {
-        throw EtcdError.refusal("\(error)", remedy: error.remedy)
-      }
-      let values = try ConfigFileReader.read(text, name: path) {
-        early.add($0, $1, $2)
-      }
+      let values = try ConfigFileReader.read(fileAt: path) { early.add($0, $1, $2) }
       early.add(
         .info,
         "loaded server configuration, other configuration command line flags and environment variables will be ignored "
@@ -146,7 +139,7 @@ public struct ServeCommand: Sendable {
     return values
   }
 
-  private static func logger(_ log: ServerSettings.Log) throws -> Logger {
+  static func logger(_ log: ServerSettings.Log) throws -> Logger {
     let name = log.isDebug ? "debug" : log.level
     guard let level = Logger.Level(zapName: name) else {
       throw EtcdError.refusal(

@@ -5,12 +5,18 @@ import PeerTransport
 
 extension ServerSettings {
   func nodeConfiguration(_ logger: Logger) -> NodeConfiguration {
-    var configuration = node
+    var configuration = sharedNodeConfiguration(logger)
     configuration.durability = .folder(dataDirectory)
     configuration.publishesAttributes = true
-    configuration.dropsV2Keys = ["write-only-drop-data", "write-only-skip-check"].contains(v2Deprecation)
     configuration.peerURLs = advertisePeerURLs.map(\.text)
     configuration.clientURLs = advertiseClientURLs.map(\.text)
+    return configuration
+  }
+
+  /// Everything but the directory and the addresses, which an embedded node gets from the shell.
+  func sharedNodeConfiguration(_ logger: Logger) -> NodeConfiguration {
+    var configuration = node
+    configuration.dropsV2Keys = ["write-only-drop-data", "write-only-skip-check"].contains(v2Deprecation)
     if checksCompactions { configuration.compactionHashInterval = compactionCheckInterval }
     if checkpointsLeases { configuration.leaseCheckpointInterval = .seconds(300) }
     // etcd's shortest interval.

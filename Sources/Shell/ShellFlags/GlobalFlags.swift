@@ -47,7 +47,7 @@ package enum GlobalFlags {
   package static let token = Flag.secret(
     .password, "auth-jwt-token", "log in with this JWT instead of a user and a password")
   package static let dialTimeout = Flag.duration(
-    "dial-timeout", default: .seconds(2), "timeout for establishing a connection")
+    "dial-timeout", default: .seconds(2), "timeout for connecting; if specified, also waits for a starting server")
   package static let keepAliveTime = Flag.duration(
     "keepalive-time", default: .seconds(2), "send a keepalive ping after the connection has been idle for this long")
   package static let keepAliveTimeout = Flag.duration(
@@ -63,7 +63,8 @@ package enum GlobalFlags {
   ).withPlaceholder("DOMAIN")
   package static let discoveryName = Flag.text(
     "discovery-srv-name", "cluster name to look up, if the domain has SRV records for several clusters")
-  static let requestLimit = Flag.integer("max-request-bytes", "ignored (accepted for compatibility with etcdctl)")
+  package static let requestLimit = Flag.integer(
+    "max-request-bytes", "ignored (accepted for compatibility with etcdctl)")
   static let responseLimit = Flag.integer("max-recv-bytes", "ignored (accepted for compatibility with etcdctl)")
   package static let debug = Flag.bool("debug", "print every remote request on standard error")
 
@@ -83,7 +84,7 @@ package enum GlobalFlags {
   package static let remote = Flag.list(endpoints, context, discoveryDomain) + host
 
   /// The flags that start an embedded node.
-  package static let embedded = Flag.list(dataDirectory, snapshot, replay, listen, nodeCount)
+  package static let embedded = Flag.list(dataDirectory, snapshot, replay, listen, nodeCount, configFile)
 
   package static let all = everywhere + connection
 
@@ -116,10 +117,13 @@ package enum GlobalFlags {
     "listen", "let other clients connect to the embedded node at this URL, HOST:PORT or port"
   )
   .withPlaceholder("URL")
+  package static let configFile = Flag.file(
+    "config-file", "configure the embedded node's TLS, limits and compaction with this etcd YAML file")
 
   /// The flags that may stand before a command.
   package static let launch = Flag.list(
-    file, line, keepGoing, readOnly, dataDirectory, snapshot, salvage, replay, until, version, nodeCount, listen)
+    file, line, keepGoing, readOnly, dataDirectory, snapshot, salvage, replay, until, version, nodeCount, listen,
+    configFile)
 
   // MARK: For scripts. A single command may have flags of the same names.
 
@@ -165,7 +169,7 @@ package enum GlobalFlags {
   ]
 
   private static let programGroups: [Group] = [
-    ("Embedded node flags", Flag.list(dataDirectory, nodeCount, listen, snapshot, salvage, replay, until)),
+    ("Embedded node flags", Flag.list(dataDirectory, nodeCount, listen, configFile, snapshot, salvage, replay, until)),
     ("Script flags", Flag.list(file, line, keepGoing) + script),
     ("Other flags", Flag.list(readOnly, version)),
   ]

@@ -1,3 +1,4 @@
+import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
@@ -25,7 +26,7 @@ import Testing
   @Test("A chosen port is not chosen again while its node isn't listening")
   func reserved() throws {
     // Among 500 ports that are chosen and released, two are almost always equal.
-    let sessions = (0..<500).map { _ in EmbeddedPorts(["127.0.0.1:0"]) }
+    let sessions = try (0..<500).map { _ in try EmbeddedPorts(EmbeddedOptions(addresses: ["127.0.0.1:0"])) }
     #expect(Set(try sessions.map { try $0.urlsOfSingleNode() }).count == sessions.count)
   }
 

@@ -119,11 +119,12 @@ extension NodeConfiguration {
 }
 
 extension NodeConfiguration {
-  /// The settings of every node that runs inside the shell.
+  /// These settings for a node that runs inside the shell.
   ///
   /// - Parameter clientURLs: where the node listens. Clients that follow the member list go there too.
-  public static func embedded(in folder: String?, clientURLs: [String]) -> NodeConfiguration {
-    var configuration = NodeConfiguration(folder.map(Durability.folder) ?? .inMemory)
+  public func embedded(in folder: String?, clientURLs: [String]) -> NodeConfiguration {
+    var configuration = self
+    configuration.durability = folder.map(Durability.folder) ?? .inMemory
     configuration.requiredDirectory = folder.map { "\($0)/member/wal" }
     if !clientURLs.isEmpty {
       configuration.clientURLs = clientURLs

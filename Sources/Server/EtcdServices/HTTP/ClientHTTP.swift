@@ -19,6 +19,8 @@ public struct ClientHTTP: HTTPRouter {
     public var hasGateway = true
     /// Whether certificates can identify gRPC clients: etcd's `--client-cert-auth`.
     public var certificatesNameUsers = false
+    /// True while the shell's seed script runs. The node serves clients, but is not reported as ready.
+    public var isSeeding: @Sendable () -> Bool = { false }
 
     public init() {}
   }
@@ -33,7 +35,7 @@ public struct ClientHTTP: HTTPRouter {
   public init(_ node: EtcdNode, calls: any CallRouter, configuration: Configuration = Configuration()) {
     self.node = node
     self.configuration = configuration
-    health = HealthChecks(node)
+    health = HealthChecks(node, isSeeding: configuration.isSeeding)
     monitoring = calls as? MonitorRouter
     gateway = Gateway(calls: calls, monitoring: monitoring, maxMessageSize: node.maxMessageSize)
   }

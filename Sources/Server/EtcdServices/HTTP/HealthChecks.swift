@@ -25,13 +25,17 @@ struct HealthChecks: Sendable {
   private static let live: [Check] = [.serializableRead]
   private static let ready = Check.allCases
 
+  private static let seeding = "the seed script is still running"
+
   private let node: EtcdNode
+  private let isSeeding: @Sendable () -> Bool
   private let successes: Counter
   private let failures: Counter
   private let results: MetricFamily<Gauge>
   private let counts: MetricFamily<Counter>
 
-  init(_ node: EtcdNode) {
+  init(_ node: EtcdNode, isSeeding: @escaping @Sendable () -> Bool) {
+    self.isSeeding = isSeeding
     self.node = node
     let metrics = node.metrics.registry
     successes = metrics.counter("etcd_server_health_success", "Requests to /health that found the member healthy.")
@@ -70,6 +74,7 @@ struct HealthChecks: Sendable {
       return finish(failure: "ALARM \(alarm)", answer)
     }
     if let failure = node.storageFailure() { return finish(failure: failure.text, answer) }
+    if isSeeding() { return finish(failure: Self.seeding, answer) }
     let isSerializable = url.values("serializable").first == "true"
     if !isSerializable, node.raftStatus.leader == 0 { return finish(failure: "RAFT NO LEADER", answer) }
     read(serializable: isSerializable, answer) { error, answer in
@@ -119,6 +124,7 @@ struct HealthChecks: Sendable {
     case .dataCorruption:
       then(node.alarms.contains { $0.alarm == .corrupt } ? "alarm activated: CORRUPT" : nil, answer)
     case .linearizableRead:
+      if isSeeding() { return then(Self.seeding, answer) }
       // A sole member answers reads without its storage.
       if let failure = node.storageFailure() { return then(failure.text, answer) }
       read(serializable: false, answer, then: then)

@@ -36,8 +36,12 @@ public struct Backup: Sendable {
     noteAlarms()
   }
 
-  /// Creates the data directory of a new cluster with one member.
-  public func restore(into folder: String, on disk: any Disk) throws(EtcdError) {
+  /// Creates the data directory of a member of a new cluster.
+  ///
+  /// - Parameter members: nil if it is the only one.
+  public func restore(
+    into folder: String, on disk: any Disk, as member: NodeConfiguration = .inMemory, of members: [InitialMember]? = nil
+  ) throws(EtcdError) {
     let (memory, name) = (MemoryDisk(), "the copy")
     let file = try diskCall("cannot restore \(name)") { () throws(DiskError) in try memory.open(name, .create) }
     do throws(BoltError) {
@@ -45,10 +49,10 @@ public struct Backup: Sendable {
     } catch {
       throw EtcdError("cannot restore \(name)", error)
     }
-    let member = NodeConfiguration.inMemory
     let restore = SnapshotRestore(
       snapshot: name, folder: folder, walDirectory: "\(folder)/member/wal", name: member.name,
-      initialMembers: [InitialMember(name: member.name, peerURLs: member.peerURLs)], clusterToken: member.clusterToken)
+      initialMembers: members ?? [InitialMember(name: member.name, peerURLs: member.peerURLs)],
+      clusterToken: member.clusterToken)
     _ = try restore.run(on: disk, from: memory)
   }
 

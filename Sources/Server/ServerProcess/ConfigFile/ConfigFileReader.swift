@@ -1,3 +1,4 @@
+import DiskIO
 import Documents
 import EtcdAPI
 import GoText
@@ -6,6 +7,16 @@ import Logging
 /// Reads the YAML file of `--config-file`. Its keys are the names of the flags, except in the sections
 /// for TLS. As in etcd, their case is ignored.
 enum ConfigFileReader {
+  static func read(
+    fileAt path: String, _ log: (Logger.Level, _ message: String, Logger.Metadata) -> Void
+  ) throws(EtcdError) -> FlagValues {
+    let text: [UInt8]
+    do throws(DiskError) { text = try PosixDisk().read(path, limit: .small) } catch {
+      throw .refusal("\(error)", remedy: error.remedy)
+    }
+    return try read(text, name: path, log)
+  }
+
   /// - Parameters:
   ///   - bytes: text in UTF-8, or in UTF-16 with a byte-order mark.
   ///   - log: receives a line for each unknown or repeated key.

@@ -42,7 +42,7 @@ extension Command {
     {
       return try invocation.connect(toNodes: endpoints, of: lab)
     }
-    try await invocation.confirmLeaving()
+    try await invocation.confirmSwitching()
     var connection = invocation.session.connection
     connection.context = nil
     connection.readOnlyContext = nil

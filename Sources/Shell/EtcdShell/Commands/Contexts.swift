@@ -58,7 +58,7 @@ extension Command {
       return
     }
     let connection = try contexts.connection(named: word)
-    try await invocation.confirmLeaving()
+    try await invocation.confirmSwitching()
     try await session.connect(by: try await connection.completed(in: session))
     invocation.console.writeErrorLine("connected to \(word.shown) at \(session.node.name)")
   }

@@ -51,12 +51,8 @@ enum Banner {
     let count = node.lab?.members.count ?? 0
     let nodes = "a cluster of \(count) \(count == 1 ? "node" : "nodes") in this process"
     let more = "Type help @lab to list the faults you can inject."
-    switch launch.node {
-    case .cluster(_, let directory?), .durable(let directory):
-      return "\(nodes); its data is kept in \(directory)\n\(more)"
-    default:
-      return "\(nodes), whose data is lost at exit\nUse --data-dir DIR to keep it. \(more)"
-    }
+    if let directory = launch.dataDirectory { return "\(nodes); its data is kept in \(directory)\n\(more)" }
+    return "\(nodes), whose data is lost at exit\nUse --data-dir DIR to keep it. \(more)"
   }
 
   private static func contents(of etcd: any Etcd) async -> String {

@@ -14,8 +14,6 @@ extension Launch {
     case serve
   }
 
-  static let freeLoopbackURL = "http://127.0.0.1:0"
-
   var runsProgram: Bool { if case .program? = followUp { true } else { false } }
 
   /// Removes `-- PROGRAM…` from the words, and returns the program. A `--` after a command belongs to that command.
@@ -75,16 +73,16 @@ extension Launch {
         cause: "with this flag, the script writes no keys for the program to use",
         remedy: "to test only the script, omit `-- PROGRAM`")
       followUp = .program(program)
+      embedded.needsPort = true
       // Standard input belongs to the program.
       mode = .script(sources)
-      if listenURLs.isEmpty { listenURLs = [Self.freeLoopbackURL] }
     } else if flags[GlobalFlags.stay] {
       try Self.reject(
         Flag.list(GlobalFlags.dryRun, GlobalFlags.check, GlobalFlags.atomic), in: flags, with: "--stay",
         cause: "this flag would also apply to everything that you do after the script",
         remedy: "omit one of the two flags")
       try stay(after: sources)
-    } else if sources.isEmpty, !listenURLs.isEmpty, hasNoInput {
+    } else if sources.isEmpty, embedded.listens, hasNoInput {
       warnings.append(Warning("etch is exiting because it has no commands to run; add --stay to keep serving"))
     }
   }
@@ -94,7 +92,7 @@ extension Launch {
       if !sources.isEmpty { followUp = .prompt }
       return
     }
-    guard !listenURLs.isEmpty else {
+    guard embedded.listens else {
       throw .badArguments(
         "--stay requires a terminal or --listen",
         cause: "standard input is not a terminal, so etch cannot open a prompt",

@@ -5,7 +5,7 @@ import ShellFlags
 // The ways in which a command line can select something other than the user meant.
 extension Launch {
   /// True if the session has a node in memory only because nothing names a cluster.
-  var isNodeUnasked: Bool { node == .memory && listenURLs.isEmpty }
+  var isNodeUnasked: Bool { node == .memory && !embedded.listens }
 
   /// This is issued only when a command uses the node, because a script may begin with `connect`.
   ///
@@ -19,6 +19,11 @@ extension Launch {
       return Warning(
         "--\(flag.name) is ignored, because the embedded node needs no login or TLS",
         remedy: "omit --\(flag.name), or select a cluster with --endpoints")
+    }
+    if flags.isGiven(GlobalFlags.requestLimit) {
+      return Warning(
+        "--max-request-bytes does not change the embedded node's limit",
+        remedy: LaunchAdvice.remedy(forServerFlag: GlobalFlags.requestLimit.flag.name))
     }
     // A script or a prompt can still save its changes.
     guard case .copy(_, directory: nil) = node, command?.allEffects.writes == true else { return nil }
@@ -61,6 +66,14 @@ extension Launch {
           "--\(flag.name) is ignored, because \(name) works on local files instead of a running cluster",
           remedy: isAlsoOwnFlag ? "put --\(flag.name) after `\(name)`" : "omit --\(flag.name)"))
     }
+  }
+
+  mutating func warnOfWritableNode() {
+    guard settings.staysReadOnly, embedded.listens, let directory = dataDirectory else { return }
+    warnings.append(
+      Warning(
+        "--readonly restricts only etch's own commands; other clients can still change the keys in \(directory)",
+        remedy: "to serve a temporary copy, use --from-snapshot instead of --data-dir"))
   }
 
   /// A single command without a cluster uses the default endpoint, as etcdctl does.

@@ -1,4 +1,5 @@
 import Connections
+import EtcdAPI
 import ShellCore
 import ShellFlags
 import ShellLanguage
@@ -34,8 +35,10 @@ struct Launch: Sendable {
   var node = Node.memory
   /// The path through which `lab` commands reach the cluster of `etch -- PROGRAM`.
   var labSocket: String?
-  /// The addresses at which other clients can reach an embedded node.
-  var listenURLs: [String] = []
+  var embedded = EmbeddedOptions()
+  /// The value of `--nodes`.
+  var nodeCount: Int?
+  var dataDirectory: String?
   /// Whether the snapshot may be damaged.
   var salvages = false
   /// The WAL to replay onto the snapshot. Without a snapshot, the node is a copy of this directory.
@@ -145,7 +148,9 @@ struct Launch: Sendable {
     warnOfIgnoredFlags(flags)
     if let defaultContext { warnIfLeaving(defaultContext, flags) }
     isNodeDefaultForPrograms = isIsolated
-    if isIsolated, listenURLs.isEmpty { listenURLs = [Self.freeLoopbackURL] }
+    if isIsolated { embedded.needsPort = true }
+    embedded.awaitsSeed = followUp != nil
+    warnOfWritableNode()
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
     if !opensPrompt { connection.reportsProblems = true }
   }
@@ -184,8 +189,13 @@ struct Launch: Sendable {
     settings.format = flags.given(GlobalFlags.format) ?? settings.format
     settings.isHex = flags.given(GlobalFlags.hex) ?? settings.isHex
     settings.keepsGoing = flags[GlobalFlags.keepGoing]
-    listenURLs = Connection.endpoints(in: flags[GlobalFlags.listen])
-    if flags.isGiven(GlobalFlags.listen), listenURLs.isEmpty {
+    embedded.configFile = flags.given(GlobalFlags.configFile)
+    if embedded.configFile?.isEmpty == true {
+      throw .badArguments("--config-file requires a path, but its value is empty")
+    }
+    embedded.needsPort = embedded.configFile != nil
+    embedded.addresses = Connection.endpoints(in: flags[GlobalFlags.listen])
+    if flags.isGiven(GlobalFlags.listen), embedded.addresses.isEmpty {
       throw .badArguments(
         "--listen contains no address", remedy: "specify a URL, as in `--listen http://127.0.0.1:2379`")
     }
@@ -237,6 +247,7 @@ struct Launch: Sendable {
     }
     let directory = flags.given(GlobalFlags.dataDirectory)
     if directory?.isEmpty == true { throw .badArguments("--data-dir requires a path, but its value is empty") }
+    dataDirectory = directory
     replay = try ReplayOptions(flags)
     salvages = flags[GlobalFlags.salvage]
     if salvages, !flags.isGiven(GlobalFlags.snapshot) {
@@ -250,12 +261,7 @@ struct Launch: Sendable {
           "--nodes must be 1, 3, 5 or 7",
           at: flags.word(of: GlobalFlags.nodeCount))
       }
-      if let copy = Flag.list(GlobalFlags.snapshot, GlobalFlags.replay).first(where: flags.isGiven) {
-        throw .badArguments(
-          "--\(copy.name) and --nodes cannot be combined", cause: "--\(copy.name) always starts a single node")
-      }
-      node = .cluster(nodeCount: Int(count), directory: directory)
-      return
+      nodeCount = Int(count)
     }
     if let snapshot = flags.given(GlobalFlags.snapshot) ?? replay?.directory {
       if snapshot == "-" || snapshot == "/dev/stdin", readsStandardInput {
@@ -266,11 +272,15 @@ struct Launch: Sendable {
       node = .copy(snapshot: snapshot, directory: directory)
       return
     }
+    if let nodeCount {
+      node = .cluster(nodeCount: nodeCount, directory: directory)
+      return
+    }
     if let directory {
       node = .durable(directory: directory)
       return
     }
-    if !listenURLs.isEmpty { return }
+    if embedded.listens { return }
     if connection.namesNodes {
       node = .remote
     } else if case .oneShot = mode {

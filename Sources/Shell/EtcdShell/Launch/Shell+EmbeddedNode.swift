@@ -11,18 +11,21 @@ extension Shell {
   {
     let dataDirectory = requested.directory.map(DataDirectory.init)
     let start = dataDirectory?.isNew == true ? try launch.start(inNewDirectory: requested, console) : requested
-    let local = try await localNodes.boot(start, launch.listenURLs)
+    let local = try await localNodes.boot(start, launch.embedded)
     if let directory = start.directory, dataDirectory?.isNew == true, console.isTerminal {
       console.writeErrorLine("created a new data directory in \(directory)")
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
+    if let warning = local.warning, launch.isNodeDefaultForPrograms { node.warnings.append(Warning(warning)) }
+    node.clientFiles = local.clientFiles
+    node.seedDidRun = local.seedDidRun
     node.lab = local.lab
     node.monitor = local.monitor
     node.writerOfRevision = local.writerOfRevision
     node.dataDirectory = dataDirectory
-    if case .copy(let source, _) = start { node.protectedFiles = ProtectedFiles(forCopyOf: source) }
-    if case .copy(_, directory: nil) = start { node.isTemporaryCopy = true }
+    if case .copy(let source, _, _) = start { node.protectedFiles = ProtectedFiles(forCopyOf: source) }
+    if case .copy(_, directory: nil, _) = start { node.isTemporaryCopy = true }
     if case .empty = start { node.isInMemory = true }
     if case .cluster(_, directory: nil) = start { node.isInMemory = true }
     if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }
@@ -57,7 +60,7 @@ extension Launch {
   }
 
   private var onlyReads: Bool {
-    guard listenURLs.isEmpty else { return false }
+    guard !embedded.listens else { return false }
     if settings.staysReadOnly || settings.writes.isDryRun { return true }
     guard let effects = command?.allEffects else { return false }
     return !effects.writes && effects.isDisjoint(with: [.runsLines, .changesLeases])

@@ -23,19 +23,19 @@ extension Shell {
   }
 
   /// Runs the program of `etch -- PROGRAM`, and returns its exit status.
-  func runProgram(_ words: [String], output: Int32?, in session: Session) async throws(ShellError) -> Int32 {
+  func runProgram(_ words: [String], of launch: Launch, in session: Session) async throws(ShellError) -> Int32 {
     let socket = session.node.lab == nil ? nil : try LabSocket(serving: labSession(beside: session))
     defer { socket?.remove() }
     var variables = session.endpointVariables
     if let socket { variables.append((LabSocket.variable, socket.path)) }
-    let warnings = ProgramWarnings(in: session)
+    let warnings = ProgramWarnings(in: session, isStrict: launch.settings.isStrict)
     try warnings.programWillStart()
     session.console.flush()
     let wasSignalled = Atomic(false)
     let status: Int32
     do {
       status = try await ChildProcess.runForwardingSignals(
-        words, adding: variables, for: session.programOwner, output: output
+        words, adding: variables, for: session.programOwner, output: launch.programOutput
       ) {
         wasSignalled.store(true, ordering: .relaxed)
       }

@@ -46,9 +46,19 @@ public struct Shell: Sendable {
       for warning in launch.warnings { try warning.issue(on: console, with: launch.settings) }
       return try await run(launch, console, environment)
     } catch {
-      let masked = PasswordMask(arguments.dropFirst(), table: .standard).applied(to: error)
+      let masked = PasswordMask(arguments.dropFirst(), table: .standard).applied(to: namingServerSetting(in: error))
       return CommandTable.standard.status(ofFailure: Self.report(masked, console, program), in: command)
     }
+  }
+
+  /// Explains where one of etcd's server flags belongs, if the shell has rejected it.
+  private func namingServerSetting(in error: any Error) -> any Error {
+    guard var error = error as? ShellError,
+      let name = error.message.wholeMatch(of: /unknown flag: --([a-z0-9-]+).*/)?.1,
+      localNodes.serveFlags().contains(where: { $0.name == name })
+    else { return error }
+    error.remedy = LaunchAdvice.remedy(forServerFlag: String(name))
+    return error
   }
 
   private func run(_ launch: Launch, _ console: Console, _ environment: [String: String]) async throws -> Int32 {
@@ -116,7 +126,7 @@ public struct Shell: Sendable {
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
     let followUp: Script.FollowUp?
     switch launch.followUp {
-    case .program(let words): followUp = { try await runProgram(words, output: launch.programOutput, in: session) }
+    case .program(let words): followUp = { try await runProgram(words, of: launch, in: session) }
     case .serve: followUp = { await Self.serve(session) }
     case .prompt, nil: followUp = nil
     }
@@ -179,13 +189,14 @@ public struct Shell: Sendable {
       var source = try await BackupSource(snapshot, salvages: launch.salvages)
       source.replay = launch.replay
       if launch.replay?.lastTime != nil {
-        let history = try await localNodes.boot(.copy(of: source, directory: nil), []).etcd
+        let history = try await localNodes.boot(.copy(of: source, directory: nil), EmbeddedOptions()).etcd
         if let note = try await launch.replay?.resolveTime(in: history) { console.writeErrorLine(note) }
         await history.close()
         source.replay = launch.replay
       }
       let name = launch.replay.map { "replay of \($0.directory)" } ?? "copy of \(source.path)"
-      let node = try await boot(.copy(of: source, directory: directory), directory ?? name, launch, console)
+      let start = LocalNodes.Start.copy(of: source, directory: directory, nodeCount: launch.nodeCount)
+      let node = try await boot(start, directory ?? name, launch, console)
       guard launch.replay?.lastRevision != nil else { return node }
       for deletion in await PendingDeletion.ofNamespaces(in: node.etcd) {
         console.writeErrorLine("note: \(deletion.namespaceText)")

@@ -64,7 +64,7 @@ extension Invocation {
   }
 
   private func copy(of backup: BackupSource) async throws -> any Etcd {
-    let node = try await session.localNodes.boot(.copy(of: backup, directory: nil), [])
+    let node = try await session.localNodes.boot(.copy(of: backup, directory: nil), EmbeddedOptions())
     if let notice = node.notice { console.writeErrorLine(notice) }
     return node.etcd
   }

@@ -29,6 +29,16 @@ extension Invocation {
     try await confirm(Question("\(loss). Continue?"), otherwise: "still using the in-memory node")
   }
 
+  /// The same before a switch to another cluster, which also ends the service for the embedded node's clients.
+  package func confirmSwitching() async throws {
+    let urls = session.node.urls.joined(separator: ",")
+    if urls.isEmpty { return try await confirmLeaving() }
+    guard asks else { return note("the embedded node stops serving its clients at \(urls)") }
+    let loss = await session.lossOnLeaving().map { "\($0). " } ?? ""
+    try await confirm(
+      Question("\(loss)Clients at \(urls) will be disconnected. Continue?"), otherwise: "still using the embedded node")
+  }
+
   private func isConfirmed(_ question: Question) async throws -> Bool {
     if let asker = Question.askInView { return await asker.ask(question) }
     guard let person else { return true }

@@ -7,8 +7,13 @@ import ShellTerminal
 /// Warns if the program of `etch -- PROGRAM` may have missed the embedded node or its seed.
 package struct ProgramWarnings {
   private let session: Session
+  private let isStrict: Bool
 
-  package init(in session: Session) { self.session = session }
+  /// - Parameter isStrict: whether `--strict` was passed. `:set strict` in the seed applies only to the seed.
+  package init(in session: Session, isStrict: Bool) {
+    self.session = session
+    self.isStrict = isStrict
+  }
 
   package func programWillStart() throws(ShellError) {
     session.node.monitor?.hasSeenRequest = false
@@ -39,8 +44,9 @@ package struct ProgramWarnings {
     guard session.node.monitor?.hasSeenRequest == false else { return }
     var remedy = "make the program connect to $ETCH_ENDPOINTS"
     if !session.isReached(at: Connection.defaultEndpoints) { remedy += ", or start etch with `--listen 2379`" }
+    if status != ExitStatus.success { remedy += "; if it passes --endpoints to etcdctl, see `help developing`" }
     let message = "the program never used the embedded node; it may have used another etcd"
-    if session.settings.isStrict, status == ExitStatus.success { throw ShellError(message, remedy: remedy) }
+    if isStrict, status == ExitStatus.success { throw ShellError(message, remedy: remedy) }
     session.warnAfterwards(Warning(message, remedy: remedy))
   }
 

@@ -12,12 +12,19 @@ extension Session {
   private static let endpointsVariable = "ETCH_ENDPOINTS"
 
   /// The environment variables that give programs an embedded node's client URLs. Only `-- PROGRAM` and `--stay` set
-  /// ETCDCTL_ENDPOINTS, because etcdctl rejects that together with `--endpoints`.
+  /// the ETCDCTL_ variables, because etcdctl rejects a variable together with its flag.
   package var endpointVariables: [(String, String)] {
     let urls = node.urls
     if urls.isEmpty { return [] }
-    let names = [Self.endpointsVariable] + (node.isDefaultForPrograms ? [GlobalFlags.endpoints.flag.variable] : [])
-    return names.map { ($0, urls.joined(separator: ",")) }
+    // No certificate is valid for the wildcard address.
+    let endpoints = urls.joined(separator: ",").replacing("https://0.0.0.0:", with: "https://127.0.0.1:")
+    var variables = [(Self.endpointsVariable, endpoints)]
+    guard node.isDefaultForPrograms else { return variables }
+    variables.append((GlobalFlags.endpoints.flag.variable, endpoints))
+    for flag in GlobalFlags.identity {
+      if let file = node.clientFiles[flag.name] { variables.append((flag.variable, file)) }
+    }
+    return variables
   }
 
   /// Calls `body` with the environment variables with which `etch --endpoints "$ETCH_ENDPOINTS"` connects as this

@@ -31,7 +31,8 @@ package struct Script: Sendable {
       let statusOfJobs = await finish(after: statusOfLines, waitsForPrograms: followUp == nil)
       let status = await HeldWrites(session: session).settle(after: statusOfJobs, show)
       guard let followUp, status == ExitStatus.success else { return status }
-      return await finish(after: run(followUp), waitsForPrograms: false)
+      session.node.seedDidRun()
+      return await finish(after: run(followUp), waitsForPrograms: false, toleratesOutage: true)
     }
     let task = session.script.canceller.start {
       // Even a preference of nil would make each `await` take a lock.
@@ -53,6 +54,7 @@ package struct Script: Sendable {
       await canceller.start { Task(executorPreference: session.node.executor) { await run(inOrder: readers) } }.value
     }
     session.script[\.isBeforePrompt] = false
+    if status == ExitStatus.success { session.node.seedDidRun() }
     session.change { settings in
       settings.echoes = false
       settings.writes = .direct
@@ -83,14 +85,21 @@ package struct Script: Sendable {
     return status
   }
 
-  /// - Parameter status: that of the script's lines.
-  private func finish(after status: Int32, waitsForPrograms: Bool) async -> Int32 {
+  /// - Parameters:
+  ///   - status: that of the script's lines.
+  ///   - toleratesOutage: true after a program, since a passing test may leave the cluster without a quorum.
+  private func finish(after status: Int32, waitsForPrograms: Bool, toleratesOutage: Bool = false) async -> Int32 {
     let isDone = status == ExitStatus.success
     let jobs = session.jobs
     let script = session.script
     do {
       if isDone, waitsForPrograms { await jobs.waitForPrograms() }
-      if script.haltReason == nil { try await jobs.catchUp(with: session.etcd) }
+      do throws(ShellError) {
+        if script.haltReason == nil { try await jobs.catchUp(with: session.etcd) }
+      } catch {
+        guard toleratesOutage else { throw error }
+        session.warnAfterwards(Warning(error.plainMessage ?? error.message, cause: error.cause))
+      }
       guard isDone else { return status }
       try await jobs.checkLocks(on: session.etcd)
       try jobs.check()

@@ -11,8 +11,8 @@ public struct LocalNodes: Sendable {
     case empty
     /// The data in this directory, which is created if necessary.
     case directory(String)
-    /// A copy of a backup, kept in memory or in a new directory.
-    case copy(of: BackupSource, directory: String?)
+    /// A copy of a backup, kept in memory or in a new directory. With a count, a cluster holds it.
+    case copy(of: BackupSource, directory: String?, nodeCount: Int? = nil)
     /// A cluster with this many nodes, and the data in the directory. Kept in memory if there is no directory.
     case cluster(nodeCount: Int, directory: String?)
 
@@ -20,7 +20,16 @@ public struct LocalNodes: Sendable {
       switch self {
       case .empty: nil
       case .directory(let directory): directory
-      case .copy(_, let directory), .cluster(_, let directory): directory
+      case .copy(_, let directory, _), .cluster(_, let directory): directory
+      }
+    }
+
+    /// The size of a new cluster; nil for a single node.
+    package var nodeCount: Int? {
+      switch self {
+      case .empty, .directory: nil
+      case .copy(_, _, let count): count
+      case .cluster(let count, _): count
       }
     }
   }
@@ -36,6 +45,10 @@ public struct LocalNodes: Sendable {
     public var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
     /// A message about the start, for the user.
     public var notice: String?
+    package var warning: String?
+    /// The TLS files that other clients need, by the name of etcdctl's flag.
+    package var clientFiles: [String: String] = [:]
+    package var seedDidRun: @Sendable () -> Void = {}
     /// The addresses for other clients, if any.
     package var urls: [String]
     /// Disconnects other clients. Called before the node is closed.
@@ -56,7 +69,7 @@ public struct LocalNodes: Sendable {
 
   /// Returns the flags of `etch serve`.
   package var serveFlags: @Sendable () -> [Flag] = { [] }
-  package let boot: @Sendable (Start, _ listenURLs: [String]) async throws -> Node
+  package let boot: @Sendable (Start, EmbeddedOptions) async throws -> Node
   package let restore: @Sendable (SnapshotRestore) throws -> RestoredIdentity
   package let clusterID: @Sendable (SnapshotRestore) -> UInt64
   package let reusesIDs: @Sendable (SnapshotRestore) -> Bool
@@ -84,7 +97,7 @@ public struct LocalNodes: Sendable {
   }
 
   /// - Parameters:
-  ///   - boot: starts a node, and opens these ports for other clients.
+  ///   - boot: starts a node, and opens its ports for other clients.
   ///   - restore: restores a snapshot, and returns the new IDs of the member and the cluster.
   ///   - clusterID: tells which ID a restore would give the cluster.
   ///   - reusesIDs: tells whether a restore would give the cluster its old IDs.
@@ -92,7 +105,7 @@ public struct LocalNodes: Sendable {
   ///   - hash: hashes the keys in a backend file up to a revision; 0 for the newest.
   ///   - v2Content: finds what clients have written to etcd's v2 store.
   public init(
-    boot: @escaping @Sendable (Start, _ listenURLs: [String]) async throws -> Node,
+    boot: @escaping @Sendable (Start, EmbeddedOptions) async throws -> Node,
     restore: @escaping @Sendable (SnapshotRestore) throws -> RestoredIdentity,
     clusterID: @escaping @Sendable (SnapshotRestore) -> UInt64,
     reusesIDs: @escaping @Sendable (SnapshotRestore) -> Bool,

@@ -55,6 +55,10 @@ package final class Session: Sendable {
     /// The problems with the connection's settings, for whoever has opened the node to issue.
     package var warnings: [Warning] = []
     package var closePorts: @Sendable () async -> Void = {}
+    /// The TLS files that those clients need, by the name of etcdctl's flag.
+    package var clientFiles: [String: String] = [:]
+    /// Lets an embedded node report that it is ready.
+    package var seedDidRun: @Sendable () -> Void = {}
 
     package init(
       etcd: any Etcd, name: String, shortName: String? = nil, isEmbedded: Bool, executor: (any TaskExecutor)? = nil

@@ -16,6 +16,17 @@ package enum LaunchAdvice {
     return meansProgram ? "to run a program against a new node, use `etch -- PROGRAM`" : nil
   }
 
+  package static func remedy(forServerFlag name: String) -> String {
+    if name.hasSuffix("-client-urls") { return "use --listen for the embedded node, or pass this flag to `etch serve`" }
+    let concernsPeers = name.contains("peer") || name.hasPrefix("initial-cluster")
+    if concernsPeers { return "use --nodes for an embedded cluster, or pass this flag to `etch serve`" }
+    let isTLS = ["cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "auto-tls"].contains(name)
+    return """
+      for the embedded node, set `\(name):`\(isTLS ? " under `client-transport-security:`" : "") in a YAML file and pass \
+      `--config-file FILE`; or pass this flag to `etch serve`
+      """
+  }
+
   /// For a command that needs a session, but was run as a single command.
   static func remedy(forSessionCommand name: String) -> String {
     switch name {

@@ -178,7 +178,7 @@ final class CapturedSession: Sendable {
 
 extension LocalNodes {
   static let forTests = LocalNodes { start, _ in
-    guard case .copy(let source, nil) = start else { preconditionFailure("only copies of backups are asked for") }
+    guard case .copy(let source, nil, nil) = start else { preconditionFailure("only copies of backups are asked for") }
     return LocalNodes.Node(
       try EtcdNode.boot(copying: try Backup(source.path, on: source.disk, salvages: source.salvages)))
   } restore: { restore in

@@ -1,0 +1,74 @@
+import DiskIO
+import EtcdAPI
+import EtcdServer
+import NIOSSL
+import Platform
+import TransportSecurity
+
+/// The certificates of embedded nodes, and what a client needs to connect to them.
+struct EmbeddedTLS: Sendable {
+  /// Holds the certificate of `auto-tls`, which all nodes share.
+  let temporaryDirectory: String?
+  /// The files for etcdctl's flags `cacert`, `cert` and `key`.
+  private(set) var clientFiles: [String: String] = [:]
+  /// The loopback name that the certificate is valid for.
+  private(set) var loopbackHost = "127.0.0.1"
+  private(set) var warning: String?
+
+  /// - Parameter hosts: further names for a generated certificate.
+  init(_ settings: EmbeddedSettings, hosts: [String]) throws(EtcdError) {
+    var server = settings.server
+    let isGenerated = server.clients.isGenerated && server.clients.certificateFile == nil
+    temporaryDirectory = isGenerated ? UnixSocket.makePrivateDirectory(prefix: "etch-tls") : nil
+    if isGenerated, temporaryDirectory == nil {
+      throw .refusal("cannot create a temporary directory for auto-tls", remedy: "set TMPDIR to a writable directory")
+    }
+    server.givenDataDirectory = temporaryDirectory
+    server.listenClientURLs = Set(hosts + ["127.0.0.1", "localhost"]).sorted().compactMap {
+      try? EtcdURL($0.contains(":") ? "https://[\($0)]:0" : "https://\($0):0")
+    }
+    do throws(EtcdError) {
+      if let tls = try server.clientTLS(settings.logger) { describe(tls, settings.values) }
+    } catch {
+      removeFiles()
+      throw error
+    }
+  }
+
+  func removeFiles() {
+    guard let temporaryDirectory else { return }
+    for name in ["/fixtures/client/cert.pem", "/fixtures/client/key.pem", "/fixtures/client", "/fixtures", ""] {
+      try? PosixDisk().remove(temporaryDirectory + name)
+    }
+  }
+
+  private mutating func describe(_ tls: TLSSettings, _ values: FlagValues) {
+    let chain = Self.certificates(in: tls.certificateFile)
+    if let own = chain.first, !own.names(loopbackHost), own.names("localhost") { loopbackHost = "localhost" }
+    let authorities = tls.trustedCAFile.map(Self.certificates) ?? []
+    // The file names only the CA of the clients. If another one has signed the server's certificate, clients pin that.
+    let sharesCA = authorities.contains { authority in chain.contains { $0.issuer == authority.subject } }
+    clientFiles["cacert"] = sharesCA ? tls.trustedCAFile : tls.certificateFile
+    if tls.requiresClientCertificate || tls.trustedCAFile != nil {
+      // etcd connects to itself with the same pair.
+      let certificate = FlagTable.flag("client-cert-file").flatMap { values[$0] } ?? ""
+      let key = FlagTable.flag("client-key-file").flatMap { values[$0] } ?? ""
+      clientFiles["cert"] = certificate.isEmpty ? tls.certificateFile : certificate
+      clientFiles["key"] = key.isEmpty ? tls.keyFile : key
+      if certificate.isEmpty, let own = chain.first, !sharesCA || !own.allows(.clientAuth) {
+        warning = """
+          programs get \(tls.certificateFile) as their client certificate, which the node will refuse; set \
+          client-cert-file and client-key-file under client-transport-security
+          """
+      }
+    }
+    // A program may change its working directory.
+    clientFiles = clientFiles.mapValues { $0.hasPrefix("/") ? $0 : "\(PosixDisk.withoutLinks("."))/\($0)" }
+  }
+
+  /// Empty for an unusable file, which is reported when the ports open.
+  private static func certificates(in file: String) -> [ParsedCertificate] {
+    let text = (try? PosixDisk().read(file, limit: .small)) ?? []
+    return ((try? NIOSSLCertificate.fromPEMBytes(text)) ?? []).compactMap { ParsedCertificate($0) }
+  }
+}

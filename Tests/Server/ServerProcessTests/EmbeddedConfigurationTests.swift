@@ -1,0 +1,158 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("Configuring embedded nodes", .timeLimit(.minutes(5))) struct EmbeddedConfigurationTests {
+  private let folder = TemporaryFolder()
+
+  private func run(_ script: String, with configuration: String = "") async throws -> Program.Output {
+    try folder.write(configuration, to: "etcd.yml")
+    return try await folder.bash("export ETCDCTL_COMMAND_TIMEOUT=60s TMPDIR=$PWD/tmp; mkdir tmp\n" + script)
+  }
+
+  @Test("Limits apply to every kind of node", arguments: ["", "--nodes 3", "--data-dir d"])
+  func limits(flags: String) async throws {
+    let output = try await run(
+      #""$ETCH" \#(flags) --config-file etcd.yml -- "$ETCH" txn put a 1 \; put b 2 \; put c 3"#,
+      with: "\u{FEFF}# limits\r\nname: default\r\ndata-dir:\r\nmax-txn-ops: 2\r\n")
+    #expect(output.status != 0 && output.errorText.contains("too many operations"), "\(output)")
+  }
+
+  @Test("With auto-tls, the program trusts the certificate, which is removed afterwards", arguments: ["", "--nodes 3"])
+  func generated(flags: String) async throws {
+    let output = try await run(
+      #""$ETCH" \#(flags) --config-file etcd.yml -- sh -c 'echo $ETCH_ENDPOINTS; "$ETCH" put a 1'; ls tmp"#,
+      with: "client-transport-security:\n  auto-tls: true\n")
+    #expect(output.text.hasPrefix("https://127.0.0.1:") && output.text.hasSuffix("\nOK\n"), "\(output)")
+  }
+
+  private var mutualTLS: String {
+    let certificates = TestCertificates.shared
+    return """
+      client-transport-security:
+        cert-file: \(certificates.server.certificate)
+        key-file: \(certificates.server.key)
+        trusted-ca-file: \(certificates.authority.certificate)
+        client-cert-auth: true
+        client-cert-file: \(certificates.client.certificate)
+        client-key-file: \(certificates.client.key)
+      """
+  }
+
+  @Test("A client needs the certificate that the program gets", .needsOpenSSL)
+  func clientCertificate() async throws {
+    let output = try await run(
+      #"""
+      "$ETCH" --config-file etcd.yml -- sh -c \
+        '"$ETCH" put a 1; env -u ETCDCTL_CERT -u ETCDCTL_KEY "$ETCH" get a || echo refused'
+      """#, with: mutualTLS)
+    #expect(output.text == "OK\nrefused\n", "\(output)")
+  }
+
+  @Test("A Python client with mutual TLS outlives the leader", .needsOpenSSL, .needsPython("etcd3"))
+  func pythonClient() async throws {
+    try folder.write(
+      """
+      import os, subprocess
+      os.environ["PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION"] = "python"
+      import etcd3
+      files = {name: os.environ["ETCDCTL_" + variable]
+               for name, variable in [("ca_cert", "CACERT"), ("cert_cert", "CERT"), ("cert_key", "KEY")]}
+      clients = [etcd3.client("127.0.0.1", url.split(":")[2], timeout=30, **files)
+                 for url in os.environ["ETCH_ENDPOINTS"].split(",")]
+      clients[0].put("order", "paid")
+      subprocess.run([os.environ["ETCH"], "lab", "kill", "leader"], check=True, capture_output=True)
+      subprocess.run([os.environ["ETCH"], "assert", "value(order)", "=", "paid", "--within", "60s"], check=True)
+      for client in clients:
+          try:
+              print(client.get("order")[0].decode())
+          except etcd3.exceptions.ConnectionFailedError:
+              print("down")
+      """, to: "client.py")
+    let output = try await run(#""$ETCH" --nodes 3 --config-file etcd.yml -- python3 client.py"#, with: mutualTLS)
+    #expect(output.text.split(separator: "\n").suffix(3).sorted() == ["down", "paid", "paid"], "\(output)")
+  }
+
+  @Test(
+    "A setting that cannot apply is an error, and the program does not run",
+    arguments: [
+      ("data-dir: d", "", "--data-dir"), ("max-txn-opz: 5", "", "max-txn-opz at etcd.yml:1"),
+      ("name: a", "--nodes 3", "node-1"), ("listen-peer-urls: http://127.0.0.1:1", "", "listen-peer-urls"),
+      ("auto-tls: true", "--listen http://127.0.0.1:0", "https"), ("client-cert-auth: true", "", "no TLS"),
+      ("max-txn-ops: many", "", "etcd.yml:1:14"), ("ETCD_NAME=a", "", "instead of YAML"),
+      ("", "--max-txn-ops 5", "set `max-txn-ops:` in a YAML file"),
+    ])
+  func refused(configuration: String, flags: String, explanation: String) async throws {
+    let output = try await run(
+      #""$ETCH" --config-file etcd.yml \#(flags) -- echo ran || ls . tmp"#, with: configuration)
+    #expect(output.text == ".:\nclient\netcd.yml\ns.etch\ntmp\n\ntmp:\n", "\(output)")
+    #expect(output.errorText.contains(explanation), "\(output)")
+  }
+
+  @Test("Probes succeed only after the seed", .needsProgram("curl"))
+  func readiness() async throws {
+    try folder.write(
+      #"for path in livez readyz health; do curl -so /dev/null -w '%{http_code} ' "$ETCH_ENDPOINTS/$path"; done"#,
+      to: "probe")
+    let output = try await run(#""$ETCH" -c '!sh probe > seed' -- sh probe; cat seed"#)
+    #expect(output.text == "200 200 200 200 503 503 ", "\(output)")
+  }
+
+  @Test("An explicit dial timeout waits for a server that starts later")
+  func dialTimeout() async throws {
+    let output = try await run(
+      #"""
+      mkfifo errors
+      "$ETCH" --endpoints unix://etcd:1 --dial-timeout 60s put a 1 2> errors &
+      exec 3< errors; read -r line <&3; echo "${line%%:*}"
+      "$ETCH" --listen unix://etcd:1 -c 'await a --rev 1 --timeout 60s' > /dev/null; wait
+      """#)
+    #expect(output.text.hasPrefix("waiting\n") && output.status == 0, "\(output)")
+    #expect(!output.errorText.contains("Error"), "\(output)")
+  }
+
+  @Test("A strict seed and its watch do not fail a passing program")
+  func passingProgram() async throws {
+    let output = try await run(
+      #"""
+      "$ETCH" -c ':set strict on' -- true; echo $?
+      "$ETCH" --nodes 1 --command-timeout 1s -c 'watch a &' -- "$ETCH" lab kill node-1 >&2; echo $?
+      """#)
+    #expect(output.text == "0\n0\n" && output.errorText.contains("may have missed"), "\(output)")
+  }
+
+  @Test("A cluster starts from a snapshot, is healed after any faults, and keeps its ports")
+  func lab() async throws {
+    try folder.write(
+      """
+      lab pause node-1
+      lab kill node-2
+      lab partition node-3
+      lab heal all
+      assert value(a) = 1
+      member replace node-1 --yes
+      lab heal all
+      !"$ETCH" --endpoints "$(cut -d, -f1 before)" get a
+      """, to: "faults.etch")
+    let output = try await run(
+      #"""
+      "$ETCH" --nodes 1 -c 'put a 1' -c 'snapshot save s.db' >&2
+      "$ETCH" --nodes 3 --from-snapshot s.db --listen 0 -c '!printenv ETCH_ENDPOINTS > before' -f faults.etch
+      """#)
+    #expect(output.status == 0 && output.text.hasSuffix("a\n1\n"), "\(output)")
+    #expect(output.text.contains("healthy: node-1, node-2, node-3\n"), "\(output)")
+  }
+
+  @Test(
+    "A surprise is explained",
+    arguments: [
+      (#""$ETCH" --readonly --data-dir d --listen 0 -c 'echo'"#, "other clients can still change"),
+      (#""$ETCH" --listen 0 -c 'connect unix://nowhere:1'"#, "stops serving its clients"),
+      (#""$ETCH" snapshot status <(echo x)"#, "save the snapshot to a file"),
+      (#"echo 'a: 1' > c.yaml; "$ETCH" --nodes 1 import c.yaml /cfg/"#, "use --into"),
+    ])
+  func explained(script: String, explanation: String) async throws {
+    let output = try await run(script)
+    #expect(output.errorText.contains(explanation), "\(output)")
+  }
+}
