@@ -20,7 +20,7 @@ struct EmbeddedBoot {
       var node = try await boot(start)
       node.monitor = ports.monitor
       node.clientFiles = ports.clientFiles
-      node.warning = ports.warning
+      node.warnings = ports.warnings
       node.seedDidRun = { ports.seedDidRun() }
       node.closePorts = { [close = node.closePorts] in
         await close()

@@ -49,7 +49,7 @@ public final class EmbeddedPorts: Sendable {
   public var nodeConfiguration: NodeConfiguration { settings.server.sharedNodeConfiguration(settings.logger) }
   /// The files that a client needs, by the name of etcdctl's flag.
   public var clientFiles: [String: String] { tls?.clientFiles ?? [:] }
-  public var warning: String? { tls?.warning }
+  public var warnings: [String] { settings.warnings + (tls?.warnings ?? []) }
 
   /// Lets `/health` and `/readyz` succeed.
   public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }

@@ -8,10 +8,11 @@ struct EmbeddedSettings: Sendable {
   private(set) var values = FlagValues()
   private(set) var server = ServerSettings.standard
   private(set) var logger = NodeConfiguration.silentLogger
+  private(set) var warnings: [String] = []
 
   init() {}
 
-  /// Unlike `etch serve`, refuses every setting that would be ignored, because a test may depend on it.
+  /// Refuses unknown settings and those that only `etch serve` can apply, because a test may depend on them.
   init(file path: String, isCluster: Bool) throws(EtcdError) {
     var problems: [String] = []
     values = try ConfigFileReader.read(fileAt: path) { _, message, details in
@@ -19,8 +20,12 @@ struct EmbeddedSettings: Sendable {
     }
     server = try ServerSettings(values)
     for (flag, text) in values.flags where !flag.isStandard(text) {
-      guard let reason = reasonToRefuse(flag, isCluster: isCluster) else { continue }
-      problems.append("\(flag.name) cannot apply: \(reason)")
+      if ["client-cert-file", "client-key-file"].contains(flag.name) { continue }
+      if case .none(let reason) = flag.effect {
+        warnings.append("\(path): \(flag.name) has no effect: \(reason)")
+      } else if let reason = reasonToRefuse(flag, isCluster: isCluster) {
+        problems.append("\(flag.name) cannot apply: \(reason)")
+      }
     }
     guard problems.isEmpty else {
       throw EtcdError(
@@ -43,8 +48,6 @@ struct EmbeddedSettings: Sendable {
   }
 
   private func reasonToRefuse(_ flag: ServerFlag, isCluster: Bool) -> String? {
-    if ["client-cert-file", "client-key-file"].contains(flag.name) { return nil }
-    if case .none(let reason) = flag.effect { return reason }
     switch flag.name {
     case "data-dir", "wal-dir": return "the keys stay in memory unless you pass --data-dir"
     case "name": return isCluster ? "the nodes are named node-1, node-2 and so on" : nil
@@ -59,7 +62,7 @@ struct EmbeddedSettings: Sendable {
     default:
       let concernsPeers =
         flag.name.contains("peer") || ["initial-cluster", "raft-"].contains(where: flag.name.hasPrefix)
-      return concernsPeers ? "embedded nodes reach each other inside the process; use --nodes for a cluster" : nil
+      return concernsPeers ? "the nodes of --nodes reach each other inside the process" : nil
     }
   }
 }

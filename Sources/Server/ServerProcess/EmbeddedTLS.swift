@@ -1,4 +1,5 @@
 import DiskIO
+import Essentials
 import EtcdAPI
 import EtcdServer
 import NIOSSL
@@ -13,7 +14,7 @@ struct EmbeddedTLS: Sendable {
   private(set) var clientFiles: [String: String] = [:]
   /// The loopback name that the certificate is valid for.
   private(set) var loopbackHost = "127.0.0.1"
-  private(set) var warning: String?
+  private(set) var warnings: [String] = []
 
   /// - Parameter hosts: further names for a generated certificate.
   init(_ settings: EmbeddedSettings, hosts: [String]) throws(EtcdError) {
@@ -28,7 +29,7 @@ struct EmbeddedTLS: Sendable {
       try? EtcdURL($0.contains(":") ? "https://[\($0)]:0" : "https://\($0):0")
     }
     do throws(EtcdError) {
-      if let tls = try server.clientTLS(settings.logger) { describe(tls, settings.values) }
+      if let tls = try server.clientTLS(settings.logger) { describe(tls, settings.values, hosts) }
     } catch {
       removeFiles()
       throw error
@@ -42,24 +43,38 @@ struct EmbeddedTLS: Sendable {
     }
   }
 
-  private mutating func describe(_ tls: TLSSettings, _ values: FlagValues) {
+  private mutating func describe(_ tls: TLSSettings, _ values: FlagValues, _ hosts: [String]) {
     let chain = Self.certificates(in: tls.certificateFile)
-    if let own = chain.first, !own.names(loopbackHost), own.names("localhost") { loopbackHost = "localhost" }
+    guard let own = chain.first else { return }
+    if !own.names(loopbackHost), own.names("localhost") { loopbackHost = "localhost" }
+    if !(hosts + [loopbackHost]).contains(where: own.names) {
+      warnings.append("clients will refuse \(tls.certificateFile), which is valid for neither 127.0.0.1 nor localhost")
+    }
     let authorities = tls.trustedCAFile.map(Self.certificates) ?? []
+    func isTrusted(_ chain: [ParsedCertificate]) -> Bool {
+      authorities.contains { authority in chain.contains { $0.issuer == authority.subject } }
+    }
     // The file names only the CA of the clients. If another one has signed the server's certificate, clients pin that.
-    let sharesCA = authorities.contains { authority in chain.contains { $0.issuer == authority.subject } }
-    clientFiles["cacert"] = sharesCA ? tls.trustedCAFile : tls.certificateFile
+    clientFiles["cacert"] = isTrusted(chain) ? tls.trustedCAFile : tls.certificateFile
+    if !isTrusted(chain), !chain.contains(where: \.isSelfIssued) {
+      warnings.append(
+        "ETCDCTL_CACERT contains no CA, which clients that use OpenSSL need; append the CA to \(tls.certificateFile)")
+    }
     if tls.requiresClientCertificate || tls.trustedCAFile != nil {
       // etcd connects to itself with the same pair.
-      let certificate = FlagTable.flag("client-cert-file").flatMap { values[$0] } ?? ""
-      let key = FlagTable.flag("client-key-file").flatMap { values[$0] } ?? ""
-      clientFiles["cert"] = certificate.isEmpty ? tls.certificateFile : certificate
-      clientFiles["key"] = key.isEmpty ? tls.keyFile : key
-      if certificate.isEmpty, let own = chain.first, !sharesCA || !own.allows(.clientAuth) {
-        warning = """
-          programs get \(tls.certificateFile) as their client certificate, which the node will refuse; set \
-          client-cert-file and client-key-file under client-transport-security
+      func file(_ name: String) -> String? {
+        FlagTable.flag(name).flatMap { values[$0] }.flatMap { $0.isEmpty ? nil : $0 }
+      }
+      let certificate = file("client-cert-file") ?? tls.certificateFile
+      clientFiles["cert"] = certificate
+      clientFiles["key"] = file("client-key-file") ?? tls.keyFile
+      let client = Self.certificates(in: certificate)
+      if !isTrusted(client) || !client[0].allows(.clientAuth) || client[0].notAfter < Date() {
+        warnings.append(
           """
+          the node will refuse the client certificate \(certificate), which is unreadable, expired, not for clients or \
+          from another CA; set client-cert-file and client-key-file under client-transport-security
+          """)
       }
     }
     // A program may change its working directory.

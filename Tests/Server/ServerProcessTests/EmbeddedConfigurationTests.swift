@@ -148,6 +148,12 @@ import Testing
     arguments: [
       (#""$ETCH" --readonly --data-dir d --listen 0 -c 'echo'"#, "other clients can still change"),
       (#""$ETCH" --listen 0 -c 'connect unix://nowhere:1'"#, "stops serving its clients"),
+      (#""$ETCH" --max-request-bytes 9 -- true"#, "set `max-request-bytes:`"),
+      (#"echo 'enable-pprof: true' > c.yml; "$ETCH" --config-file c.yml -- true"#, "enable-pprof has no effect"),
+      (
+        #"echo 'quota-backend-bytes: 1' > c.yml; "$ETCH" --config-file c.yml --nodes 1 --keep-going -c 'put a 1' -c 'lab heal all'"#,
+        "an alarm makes the cluster refuse writes"
+      ),
       (#""$ETCH" snapshot status <(echo x)"#, "save the snapshot to a file"),
       (#"echo 'a: 1' > c.yaml; "$ETCH" --nodes 1 import c.yaml /cfg/"#, "use --into"),
     ])

@@ -280,6 +280,11 @@ private struct LabControl {
         try await Task.sleep(for: .milliseconds(20))
       }
     }
+    if let alarm = try await invocation.etcd.alarm(AlarmRequest()).alarms.first?.alarm {
+      throw ShellError(
+        "all nodes are running, but an alarm makes the cluster refuse writes",
+        run: [alarm == .nospace ? "fix nospace" : "health"])
+    }
     invocation.report("healthy: \(nodes.joined(separator: ", "))", ["nodes": .texts(nodes)])
   }
 

@@ -20,11 +20,6 @@ extension Launch {
         "--\(flag.name) is ignored, because the embedded node needs no login or TLS",
         remedy: "omit --\(flag.name), or select a cluster with --endpoints")
     }
-    if flags.isGiven(GlobalFlags.requestLimit) {
-      return Warning(
-        "--max-request-bytes does not change the embedded node's limit",
-        remedy: LaunchAdvice.remedy(forServerFlag: GlobalFlags.requestLimit.flag.name))
-    }
     // A script or a prompt can still save its changes.
     guard case .copy(_, directory: nil) = node, command?.allEffects.writes == true else { return nil }
     return Warning(
@@ -68,8 +63,17 @@ extension Launch {
     }
   }
 
-  mutating func warnOfWritableNode() {
-    guard settings.staysReadOnly, embedded.listens, let directory = dataDirectory else { return }
+  /// Warns of what seems to configure a node that serves other clients, but doesn't.
+  mutating func warnOfIneffectiveServerSettings(_ flags: FlagValues, _ environment: [String: String]) {
+    guard embedded.listens else { return }
+    if flags.isGiven(GlobalFlags.requestLimit) {
+      let name = GlobalFlags.requestLimit.flag.name
+      warnings.append(Warning("--\(name) is ignored", remedy: LaunchAdvice.remedy(forServerFlag: name)))
+    }
+    if embedded.configFile == nil, environment["ETCD_CONFIG_FILE"]?.isEmpty == false {
+      warnings.append(Warning("the embedded node ignores ETCD_CONFIG_FILE", remedy: "pass the file with --config-file"))
+    }
+    guard settings.staysReadOnly, let directory = dataDirectory else { return }
     warnings.append(
       Warning(
         "--readonly restricts only etch's own commands; other clients can still change the keys in \(directory)",

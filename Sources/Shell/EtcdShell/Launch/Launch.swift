@@ -150,7 +150,7 @@ struct Launch: Sendable {
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }
     embedded.awaitsSeed = followUp != nil
-    warnOfWritableNode()
+    warnOfIneffectiveServerSettings(flags, environment)
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
     if !opensPrompt { connection.reportsProblems = true }
   }
@@ -192,6 +192,9 @@ struct Launch: Sendable {
     embedded.configFile = flags.given(GlobalFlags.configFile)
     if embedded.configFile?.isEmpty == true {
       throw .badArguments("--config-file requires a path, but its value is empty")
+    }
+    if flags.all(GlobalFlags.configFile).count > 1 {
+      throw .badArguments("--config-file takes only one file", remedy: "merge the files")
     }
     embedded.needsPort = embedded.configFile != nil
     embedded.addresses = Connection.endpoints(in: flags[GlobalFlags.listen])

@@ -17,7 +17,7 @@ extension Shell {
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
-    if let warning = local.warning, launch.isNodeDefaultForPrograms { node.warnings.append(Warning(warning)) }
+    node.warnings = local.warnings.map { Warning($0) }
     node.clientFiles = local.clientFiles
     node.seedDidRun = local.seedDidRun
     node.lab = local.lab

@@ -54,10 +54,12 @@ public struct Shell: Sendable {
   /// Explains where one of etcd's server flags belongs, if the shell has rejected it.
   private func namingServerSetting(in error: any Error) -> any Error {
     guard var error = error as? ShellError,
-      let name = error.message.wholeMatch(of: /unknown flag: --([a-z0-9-]+).*/)?.1,
-      localNodes.serveFlags().contains(where: { $0.name == name })
+      let name = error.message.wholeMatch(of: /unknown flag: --([a-z0-9-]+).*/)?.1
     else { return error }
-    error.remedy = LaunchAdvice.remedy(forServerFlag: String(name))
+    let setting = ["tls": "auto-tls", "mtls": "client-cert-auth"][name] ?? String(name)
+    if localNodes.serveFlags().contains(where: { $0.name == setting }) {
+      error.remedy = LaunchAdvice.remedy(forServerFlag: setting)
+    }
     return error
   }
 

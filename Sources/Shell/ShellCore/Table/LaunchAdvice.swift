@@ -23,7 +23,7 @@ package enum LaunchAdvice {
     let isTLS = ["cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "auto-tls"].contains(name)
     return """
       for the embedded node, set `\(name):`\(isTLS ? " under `client-transport-security:`" : "") in a YAML file and pass \
-      `--config-file FILE`; or pass this flag to `etch serve`
+      `--config-file FILE`; see `etch help developing`
       """
   }
 
