@@ -9,7 +9,8 @@ import ShellOutput
 /// Reports changes of keys, for `diff` and for dry runs.
 struct Differences {
   private let invocation: Invocation
-  /// Nobody has asked for the values in a dry run. In a script, which may compare them, only the key's name decides.
+  /// Nobody has asked for the values in a dry run. Scripts may compare their fields, so there only the
+  /// key's name decides.
   private let hidesSecrets: Bool
 
   init(_ invocation: Invocation, isDryRun: Bool = false) {
@@ -44,8 +45,7 @@ struct Differences {
   }
 
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
-    let isSecret =
-      hidesSecrets && (Secrets.isSecretName(change.key) || invocation.showsExtras && invocation.mayBeSecret(change))
+    let isSecret = hidesSecrets && holdsSecret(change)
     let mask = Data(Secrets.mask.utf8)
     func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key(isSecret ? mask : $0.value) } ?? .nothing }
     func lease(_ kv: KeyValue?) -> Records.Field {
@@ -72,6 +72,14 @@ struct Differences {
         case .skipped(let old, let new): write("@@ ", Data("-\(old) +\(new) @@".utf8), TerminalStyle.dim)
         }
       }
+    }
+  }
+
+  private func holdsSecret(_ change: KeyChange) -> Bool {
+    if invocation.printsFields { return Secrets.isSecretName(change.key) }
+    return [change.old, change.new].compactMap { $0?.value }.contains { value in
+      Secrets.isSecret(value, named: change.key)
+        || invocation.showsExtras && Secrets.mayBeSecret(value, named: change.key)
     }
   }
 

@@ -23,10 +23,6 @@ extension Invocation {
       .lines(after: head, before: tail)
   }
 
-  func mayBeSecret(_ change: KeyChange) -> Bool {
-    [change.old, change.new].contains { $0.map { Secrets.mayBeSecret($0.value, named: change.key) } ?? false }
-  }
-
   /// A change with its values, which nobody has asked to see, unless they may be secret.
   func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
     let head = head ?? change.kind.sign + Quoting.quoted(change.key)

@@ -3,7 +3,7 @@ import ShellOutput
 
 // A value is a secret if its key says so: `put /db/password x`.
 extension SecretDetector {
-  /// True if the word is a literal value, and follows a key that looks secret.
+  /// True if the word is a literal value, and it or the key before it says that it is secret.
   ///
   /// - Parameter directory: the one that keys are relative to.
   func isSecretValue(at index: Int, of words: [Word], in directory: String = "") -> Bool {
@@ -13,7 +13,7 @@ extension SecretDetector {
     else { return false }
     let key = words[index - 1].text
     if table["\(key) \(word.text)"] != nil { return false }
-    return Secrets.isSecretName((key.hasPrefix("/") ? key : directory + key).utf8)
+    return Secrets.isSecret(word.data, named: (key.hasPrefix("/") ? key : directory + key).utf8)
   }
 
   /// True if a line has such a value, also after flags or in a comparison, or a value with a secret field.
@@ -27,7 +27,7 @@ extension SecretDetector {
       // A comparison of `txn` stands on a line without a command.
       var words = (line.first?.text.contains("(") == true ? [Word("txn")] : []) + line
       words = Array(words.prefix { $0.sign == nil || command?.syntax != .usual })
-      if Self.assignsSecretField(words.flatMap { $0.bytes + " ".utf8 }) { return true }
+      if Secrets.assignsSecretField(words.flatMap { $0.bytes + " ".utf8 }) { return true }
       if command?.parameters.last?.kind == .value,
         words.dropFirst(2).contains(where: {
           !$0.isVariable && !$0.looksLikeFlag && Secrets.mayBeSecret($0.data, named: [])
@@ -40,15 +40,6 @@ extension SecretDetector {
         words[..<dashes].filter { !$0.looksLikeFlag && !["=", "!=", "=="].contains($0.text) }
         + words[dashes...].dropFirst().map { $0.looksLikeFlag ? Word("value") : $0 }
       return words.indices.contains { isSecretValue(at: $0, of: words, in: String(decoding: directory, as: UTF8.self)) }
-    }
-  }
-
-  /// `password=x`, `token: x`, `{"secret":"x"}`, `<password>x`
-  private static func assignsSecretField(_ text: [UInt8]) -> Bool {
-    let pieces = text.split(omittingEmptySubsequences: false) { ":=>".utf8.contains($0) }
-    return pieces.dropLast().contains { piece in
-      let name = piece.reversed().drop { " \t\"'\\".utf8.contains($0) }.prefix { !" \t\n\"'/,{<".utf8.contains($0) }
-      return Secrets.isSecretName(name.reversed())
     }
   }
 }

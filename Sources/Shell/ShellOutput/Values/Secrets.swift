@@ -29,11 +29,30 @@ package enum Secrets {
     mentionsCredential(String(decoding: name, as: UTF8.self))
   }
 
+  /// True if the name or the value says that it holds a credential. A script's log hides only these values, since its
+  /// reader cannot ask for the others.
+  package static func isSecret(_ value: Data, named name: some Collection<UInt8>) -> Bool {
+    if isSecretName(name) || EncryptedValue(value) != nil { return true }
+    if let object = KubernetesObject(value) { return object.kind == "Secret" }
+    let text = String(decoding: value, as: UTF8.self)
+    return assignsSecretField(Array(value)) || text.contains("PRIVATE KEY")
+      || text.split { $0.isWhitespace || $0 == "\"" }.contains(where: hasAccount)
+  }
+
   package static func mayBeSecret(_ value: Data, named name: some Collection<UInt8>) -> Bool {
     if isSecretName(name) || EncryptedValue(value) != nil { return true }
     // Every object has a generated ID, and most mention tokens.
     if let object = KubernetesObject(value) { return object.kind == "Secret" }
     return value.count > sizeLimit || mayBeSecret(String(decoding: value, as: UTF8.self))
+  }
+
+  /// `password=x`, `token: x`, `{"secret":"x"}`, `<password>x`
+  package static func assignsSecretField(_ text: [UInt8]) -> Bool {
+    let pieces = text.split(omittingEmptySubsequences: false) { ":=>".utf8.contains($0) }
+    return pieces.dropLast().contains { piece in
+      let name = piece.reversed().drop { " \t\"'\\".utf8.contains($0) }.prefix { !" \t\n\"'/,{<".utf8.contains($0) }
+      return isSecretName(name.reversed())
+    }
   }
 
   /// True unless it is safe to show the difference between two values. Of two JSON documents, only the members that
@@ -74,7 +93,7 @@ package enum Secrets {
 
   private static func hasGeneratedToken(_ text: Substring) -> Bool {
     func runs(ofAtLeast length: Int, where isPart: (Character) -> Bool) -> [Substring] {
-      text.split { !$0.isASCII || !isPart($0) }.filter { $0.count >= length }
+      text.split { !$0.isASCII || !isPart($0) }.filter { $0.count >= length && $0.contains(where: \.isLetter) }
     }
     let hexadecimal = runs(ofAtLeast: 32) { $0.isHexDigit || $0 == "-" }
     let alphanumeric = runs(ofAtLeast: 20) { $0.isLetter || $0.isNumber }.filter { Set($0).count >= 8 }

@@ -34,6 +34,19 @@ struct EverySecretTests {
     }
   }
 
+  @Test("A script's dry run, echo and assertions hide a secret", arguments: secrets)
+  func script(key: String, value: String) async throws {
+    let node = try EtcdNode.boot()
+    _ = try await node.txn(TxnRequest([.put(key, value)]))
+    for line in ["assert value(\(key)) = x", "put \(key) '\(value)2'", "del \(key)"] {
+      let stage = try Stage(on: node)
+      stage.session.change { ($0.echoes, $0.writes) = (true, .dryRun(isAtomic: false, runsKeptPrograms: false)) }
+      let outcome = await stage.run(line)
+      let shown = outcome.output + outcome.errors
+      #expect(shown.contains("***") && !shown.contains("hunter2"), "\(shown)")
+    }
+  }
+
   @Test("get shows a secret, and ls -l shows other values")
   func shows() async throws {
     let node = try EtcdNode.boot()
