@@ -22,8 +22,8 @@ public struct ShellError: Error, Sendable, Equatable {
   /// The position of the word that caused the error, counted from 1. Nil if the whole statement did.
   public var line: Int?
   public var column: Int?
-  /// Text that corrects the line if it is inserted at this position. The prompt offers the result.
-  public var insertion: String?
+  /// The place in the word where a slash would correct the line.
+  public var missingSlashOffset: Int?
 
   public init(
     _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, usage: String? = nil,

@@ -106,7 +106,8 @@ package struct KeyPattern: Sendable {
 
   /// The outermost directory of a key that matches, with its slash, or else the key if it matches.
   package func match(in key: Data) -> Data? {
-    let end = key.indices.first { key[$0] == DirectoryPath.separator && (matches(key[..<$0]) || matches(key[...$0])) }
+    // The star of `/tmp/*` stands for the entries of the directory, and not for the directory itself.
+    let end = key.indices.first { key[$0] == DirectoryPath.separator && matches(endsInSlash ? key[...$0] : key[..<$0]) }
     if let end { return Data(key[...end]) }
     return matches(key) ? key : nil
   }

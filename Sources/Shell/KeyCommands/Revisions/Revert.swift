@@ -33,6 +33,10 @@ extension Command {
     let key = invocation.words[0].data
     let typed = invocation.given(Revision.start)
     let isPrefix = invocation.selectsMany
+    if typed == nil, invocation.isPattern(at: 0) {
+      throw ShellError.badArguments(
+        "revert needs a revision", remedy: "to preview going back one revision, add `--rev -1 --dry-run`")
+    }
     if typed == 0 || typed == nil && isPrefix {
       throw ShellError.badArguments(
         "revert needs a revision",

@@ -53,7 +53,8 @@ extension Command {
     let parts = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0])
     let clusterParts = try parts.compactMap { words in try ClusterComparison(words).map { (words, $0) } }
     let keyParts = try parts.filter { try ClusterComparison($0) == nil }
-    let comparisons = try keyParts.map { try Comparison($0, from: invocation.viewpoint, takesNumbers: true) }
+    var comparisons: [Comparison] = []
+    for words in keyParts { comparisons.append(try await Comparison(words, for: invocation, takesNumbers: true)) }
     func failure(_ text: String, _ found: String, at word: Word?) -> ShellError {
       ShellError("assertion failed: \(text)", cause: found, status: ExitStatus.badFeature, at: word)
     }

@@ -29,13 +29,14 @@ package struct Comparison {
     self.compare.key = Data(viewpoint.key(Array(compare.key)))
   }
 
-  init(_ words: ArraySlice<Word>, from viewpoint: Viewpoint, takesNumbers: Bool = false) throws(ShellError) {
+  init(_ words: ArraySlice<Word>, for invocation: Invocation, takesNumbers: Bool = false) async throws {
     let isNumeric = takesNumbers && words.first?.bytes.starts(with: "number(".utf8) == true
-    self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: viewpoint)
+    self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: invocation.viewpoint)
     self.isNumeric = isNumeric
     if isNumeric, Self.number(compare.value) == nil {
-      throw .badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
+      throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }
+    try await invocation.checkSlash(of: compare.key, inComparison: words[words.startIndex])
   }
 
   func holds(for found: KeyValue?) -> Bool { isNumeric ? holdsForNumbers(found) ?? false : compare.holds(for: found) }
@@ -85,7 +86,8 @@ package struct Comparison {
   private func field(of kv: KeyValue) -> (subject: String, value: String) {
     let key = Quoting.quoted(compare.key)
     return switch compare.target {
-    case .value where Secrets.isSecretName(compare.key): ("\(isNumeric ? "number" : "value")(\(key))", Secrets.mask)
+    case .value where Secrets.isSecret(kv.value, named: compare.key):
+      ("\(isNumeric ? "number" : "value")(\(key))", Secrets.mask)
     case .value:
       (
         "\(isNumeric ? "number" : "value")(\(key))",

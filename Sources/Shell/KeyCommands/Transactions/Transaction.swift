@@ -66,7 +66,7 @@ extension Command {
     if !invocation.words.isEmpty, document == nil {
       let line = try OneLineTransaction(invocation.words)
       for words in line.comparisons {
-        request.compare.append(try Comparison(words, from: invocation.viewpoint).compare)
+        request.compare.append(try await Comparison(words, for: invocation).compare)
       }
       for words in line.success { request.success.append(try await reader.request(Array(words))) }
       for words in line.failure { request.failure.append(try await reader.request(Array(words))) }

@@ -46,6 +46,7 @@ struct ArgumentResolver: Sendable {
       }
       invocation.flags.switchOn(Scope.prefix.flag, word: word)
     }
+    if typed.isGiven(Scope.exclusions) { try await invocation.warnOfUnusedExclusions() }
     return invocation
   }
 

@@ -49,6 +49,21 @@ extension Invocation {
     return filter
   }
 
+  /// A mistyped exclusion would let a command change the very keys that it was meant to protect.
+  func warnOfUnusedExclusions() async throws {
+    guard command.effects.contains(.writesKeys), command.parameters.first?.isKey == true,
+      selectsMany || flags[Scope.directory]
+    else { return }
+    var unused = Array(zip(flags.all(Scope.exclusions), filter.exclusions.suffix(flags.all(Scope.exclusions).count)))
+    for index in words.indices where index == 0 || command.parameters[0].isRepeatedAtPrompt {
+      var names = FilteredScan(KeyRange(prefix: prefix(at: index)), on: etcd, keysOnly: true)
+      while !unused.isEmpty, let page = try await names.next() {
+        unused.removeAll { _, pattern in page.contains { pattern.match(in: $0.key) != nil } }
+      }
+    }
+    for (text, _) in unused { try warn("--exclude \(Quoting.quoted(text)) matches none of the selected keys") }
+  }
+
   /// The filter of a command that selects keys with one argument.
   package var filter: KeyFilter { filter(at: patterns.keys.first ?? 0) }
 

@@ -29,14 +29,13 @@ extension Invocation {
     let word = words[index]
     let onlyReads = use == .reads || use == .readsOne
     // As in a Unix shell, quotes protect a name that is written to. People quote the patterns of reads out of habit.
-    let isBare = word.origin == .bare && word.endsBare && word.verbatim == nil
-    guard word.valueParts.isEmpty, !word.bytes.isEmpty, isBare || onlyReads else { return self }
+    guard word.valueParts.isEmpty, !word.bytes.isEmpty, word.isBare || onlyReads else { return self }
     // `let` keeps a result for later lines, which expect the exact key.
-    let mayGuess = isBare && (console.result == nil || !onlyReads)
+    let mayGuess = word.isBare && (console.result == nil || !onlyReads)
     var invocation = self
-    if mayGuess, try await lacksLeadingSlash(at: index) {
+    if mayGuess, try await lacksLeadingSlash(word.data, isPrefix: isPrefix(at: index)) {
       let meant = Data([DirectoryPath.separator]) + word.data
-      guard onlyReads else { throw missingSlash(in: word) }
+      guard onlyReads else { throw missingSlash(before: word.data, in: word) }
       console.writeErrorLine("\(Quoting.quoted(word.bytes)) not found; using \(Quoting.quoted(meant))")
       invocation = replacingArgument(at: index, with: meant)
     }
@@ -55,12 +54,19 @@ extension Invocation {
 
   // MARK: A missing slash
 
+  /// The rule for the key in `mod(app/x) = 3`. A transaction must not compare one key and then write another.
+  package func checkSlash(of key: Data, inComparison word: Word) async throws {
+    guard session.isAttended, word.isBare, word.valueParts.isEmpty, try await lacksLeadingSlash(key, isPrefix: false)
+    else { return }
+    throw missingSlash(before: key, in: word, at: word.bytes.prefix { $0 != UInt8(ascii: "(") }.count + 1)
+  }
+
   /// True if the name exists only with a slash before it. For a new key, its outermost directory decides.
-  private func lacksLeadingSlash(at index: Int) async throws(EtcdError) -> Bool {
-    let pattern = pattern(words[index].data)
-    let name = pattern.hasWildcards ? pattern.head : words[index].data
+  private func lacksLeadingSlash(_ typed: Data, isPrefix: Bool) async throws(EtcdError) -> Bool {
+    let pattern = pattern(typed)
+    let name = pattern.hasWildcards ? pattern.head : typed
     guard viewpoint.directory.isEmpty, let first = name.first, first != DirectoryPath.separator else { return false }
-    let asPrefix = pattern.hasWildcards || isPrefix(at: index)
+    let asPrefix = pattern.hasWildcards || isPrefix
     let slash = Data([DirectoryPath.separator])
     let outermost = DirectoryPath.entry(of: name, below: Data()).name
     guard try await exists(slash + outermost, asPrefix: asPrefix) == true,
@@ -70,12 +76,12 @@ extension Invocation {
     return try await exists(slash + name, asPrefix: asPrefix) == true
   }
 
-  private func missingSlash(in word: Word) -> ShellError {
-    let top = DirectoryPath.entry(of: word.data, below: Data()).name
+  private func missingSlash(before name: Data, in word: Word, at offset: Int = 0) -> ShellError {
+    let top = DirectoryPath.entry(of: name, below: Data()).name
     var error = ShellError(
-      "\(word.shown) has no leading slash, unlike \(Quoting.quoted([DirectoryPath.separator] + top)) in the cluster",
+      "\(Quoting.shown(Array(name))) has no leading slash, unlike \(Quoting.quoted([DirectoryPath.separator] + top)) in the cluster",
       remedy: "add the slash, or quote the name to use it as typed", at: word)
-    error.insertion = "/"
+    error.missingSlashOffset = offset
     return error
   }
 
@@ -132,9 +138,11 @@ extension Invocation {
     if name.last == DirectoryPath.separator {
       guard try await hasKeys(in: KeyRange(key: name)) == false else { return }
     } else {
+      guard mayGuess, try await isOnlyDirectory(name) else { return }
       // A program or a file that gets the output of `get` expects one value.
-      guard mayGuess, !console.isRedirected || !command.effects.contains(.readsKeys), try await isOnlyDirectory(name)
-      else { return }
+      if console.isRedirected, command.effects.contains(.readsKeys) {
+        return note("\(Quoting.quoted(name)) is a directory; to pass on its keys, end the name with a slash")
+      }
       console.writeErrorLine(
         "\(Quoting.quoted(name)) is not a key; using the directory \(Quoting.quoted(DirectoryPath.prefix(of: name)))")
     }
@@ -169,6 +177,10 @@ extension Invocation {
       return nil
     }
   }
+}
+
+extension Word {
+  fileprivate var isBare: Bool { origin == .bare && endsBare && verbatim == nil }
 }
 
 extension ShellError {

@@ -88,7 +88,7 @@ struct PromptInterpreter: Sendable {
     try await restoreTunnel(for: command)
     do {
       try await command.pasted == nil ? execute(command) : runbook.atTopLevel { try await execute(command) }
-    } catch let error as ShellError where error.insertion != nil {
+    } catch let error as ShellError where error.missingSlashOffset != nil {
       guard let corrected = command.typed.corrected(for: error) else { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
     } catch let error as ShellError where error.status == ExitStatus.badFeature {

@@ -19,13 +19,13 @@ extension Statement {
     return statement
   }
 
-  /// The statement with the error's insertion; nil if the error is not about one of the command's words.
+  /// The statement with the error's missing slash; nil if the error is not about one of the command's words.
   func corrected(for error: ShellError) -> Statement? {
-    guard let insertion = error.insertion,
+    guard let offset = error.missingSlashOffset,
       let index = commandWords.lastIndex(where: { $0.line == error.line && $0.column == error.column }), index > 0
     else { return nil }
     var statement = self
-    statement.words[index].bytes.insert(contentsOf: insertion.utf8, at: 0)
+    statement.words[index].bytes.insert(UInt8(ascii: "/"), at: offset)
     return statement
   }
 

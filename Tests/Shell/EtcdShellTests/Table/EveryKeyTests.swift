@@ -133,6 +133,27 @@ struct EveryKeyTests {
     await stage.session.end()
   }
 
+  @Test(
+    "A final star stands for the keys of a directory", arguments: ["rm /shop/b/*", "del /shop/b/*", "cd /shop/b\nrm *"])
+  func finalStar(line: String) async throws {
+    #expect(try await run(line).after.keys.sorted() == ["/other/port", "/shop/a/port"])
+  }
+
+  @Test("A comparison needs its slash too, unless it is quoted")
+  func comparison() async throws {
+    let step = try await run("txn if version(shop/a/port) = 0 then put /shop/a/port default")
+    #expect(
+      step.after == step.before && step.outcome.errors.contains("version(/shop/a/port)"), "\(step.outcome.errors)")
+    #expect(try await run("assert 'version(shop/a/port)' = 0").outcome.status == 0)
+  }
+
+  @Test(
+    "A write warns of an exclusion that protects nothing", arguments: ["del -r /shop", "rm -r /shop", "mv -r /shop /x"])
+  func unusedExclusion(line: String) async throws {
+    let errors = try await run("\(line) --exclude host --exclude /shop/c", in: .script).outcome.errors
+    #expect(errors.contains("/shop/c matches none") && !errors.contains("host"), "\(errors)")
+  }
+
   @Test("A key whose name looks like a pattern is only itself")
   func literal() async throws {
     let step = try await run("put '/shop/*/port' star\ndel /shop/*/port")
