@@ -1,5 +1,6 @@
 import DiskIO
 import EtcdAPI
+import EtcdState
 import Foundation
 import TestSupport
 import Testing
@@ -241,10 +242,17 @@ import Testing
         "the WAL belongs to member 8e9e05c52164694d, but the database belongs to a cluster with members ") == true)
   }
 
-  /// Acknowledges two puts, and leaves no room for another byte. The WAL doesn't show that the second was committed.
+  /// Writes two puts, and leaves no room for another byte. As after etcd, the WAL lacks the commit of the second.
   private func fill(_ disk: SimulatedDisk, tearsWAL: Bool) async throws {
-    let node = try Self.boot(on: disk, segmentSize: tearsWAL ? 16 << 10 : 1, runtime: SteppedRuntime())
-    for key in ["a", "b"] { try await Self.put(key, "1", on: node) }
+    let segmentSize = tearsWAL ? 16 << 10 : 1
+    let node = try Self.boot(on: disk, segmentSize: segmentSize, runtime: SteppedRuntime())
+    try await Self.put("a", "1", on: node)
+    disk.killProcess()
+    var entry = try LogCommand.put(PutRequest("b", "1")).entry(id: 1, by: .root, mayHaveEtcd34: false)
+    (entry.index, entry.term) = (node.raftStatus.lastIndex + 1, node.raftStatus.term)
+    let storage = try FolderStorage.open(Self.folder, on: disk, identity: LogMetadata(), segmentSize: segmentSize)
+      .storage
+    try storage.append([entry], hardState: nil)
     disk.killProcess()
     if tearsWAL {
       let tail = try disk.open(try #require(disk.paths.last { $0.hasSuffix(".wal") }), .update)

@@ -231,7 +231,7 @@ import Testing
     store.delete("k29")
     _ = store.commit()
     for key in ["k10", "k11", "k12"] { store.delete(key) }
-    for key in ["k10", "k13", "k13", "k29", "k30", "k31", "other"] { store.put(key, "2") }
+    for key in ["k10", "k13", "k13", "k29", "k30", "k30", "k31", "other"] { store.put(key, "2") }
     store.delete("k31")
     _ = store.commit()
     let range = KeyRange(key: Array("k".utf8), rangeEnd: Array("l".utf8))
