@@ -35,7 +35,7 @@ struct SettleTests {
     _ = try await etcd.compact(.with { $0.revision = 5 })
     let request = WatchCreateRequest(KeyRange(key: "/a".data), from: 2)
     let bursts = Bursts.of(
-      try await etcd.watch(request), request, on: etcd, at: 6, after: .milliseconds(5), checkInterval: nil)
+      try await etcd.watch(request), request, KeyFilter(), on: etcd, at: 6, after: .milliseconds(5), checkInterval: nil)
     while try await bursts.next().events.last?.kv.modRevision != 6 {}
     bursts.cancel()
     #expect(try await bursts.responses.next() == nil)
@@ -47,7 +47,7 @@ struct SettleTests {
     let etcd = try EtcdNode.boot()
     let request = WatchCreateRequest(KeyRange(key: "/a".data), from: 101)
     let bursts = Bursts.of(
-      try await etcd.watch(request), request, on: etcd, at: 100, after: .milliseconds(5),
+      try await etcd.watch(request), request, KeyFilter(), on: etcd, at: 100, after: .milliseconds(5),
       checkInterval: .milliseconds(5))
     _ = try await bursts.next()
     let revision = try await etcd.put(.init("/a", "1")).header.revision

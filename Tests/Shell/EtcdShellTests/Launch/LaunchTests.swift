@@ -376,7 +376,7 @@ struct LaunchTests {
     let environment = ["ETCDCTL_ENDPOINTS": "a"]
     for line in ["--listen http://127.0.0.1:1,unix:///s", "--listen http://127.0.0.1:1,unix:///s get a"] {
       let launch = try Self.launch(line, environment)
-      #expect(launch.listenURLs == ["http://127.0.0.1:1", "unix:///s"])
+      #expect(launch.embedded.addresses == ["http://127.0.0.1:1", "unix:///s"])
       #expect(launch.node == .memory)
     }
     #expect(try Self.launch("--listen http://127.0.0.1:1 --data-dir d").node == .durable(directory: "d"))

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellHelp
 
 @Suite("etch -- PROGRAM", .timeLimit(.minutes(10)))
 struct ProgramLaunchTests {

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellHelp
 
 /// Saves each `etch` block of the page under the name in its comment, and runs each `sh` block.
 @Suite("The manual's recipes", .timeLimit(.minutes(10)))

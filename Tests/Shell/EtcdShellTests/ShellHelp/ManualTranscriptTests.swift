@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellHelp
 
 @Suite("The manual's transcripts", .timeLimit(.minutes(5)))
 struct ManualTranscriptTests {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellHelp
 
 @Suite("The manual's reference pages", .timeLimit(.minutes(5)))
 struct ReferenceTests {

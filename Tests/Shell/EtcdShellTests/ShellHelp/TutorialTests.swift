@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellHelp
 
 /// Follows the tutorials that start real servers. A page's `bash` and `shell-session` blocks run in one Bash process.
 @Suite("The manual's tutorials", .timeLimit(.minutes(20)))
