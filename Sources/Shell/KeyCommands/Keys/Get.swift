@@ -56,6 +56,13 @@ extension Command {
 
     let reader = RangeReader(invocation: invocation)
     let isOneKey = request.rangeEnd.isEmpty
+    if invocation.session.settings.isPipelineStored, !isOneKey, invocation.format == .simple, !request.keysOnly,
+      !invocation[GetFlags.valueOnly]
+    {
+      throw ShellError.badArguments(
+        "the pipeline would get the names of the keys too, so nothing was written",
+        remedy: "name one key, or add --print-value-only", at: invocation.words[0])
+    }
     let (response, part) = try await reader.read(request, isStreamed: invocation[isStreamed])
     if response.count == 0, invocation.isPattern(at: 0) { throw ShellError.noMatch(for: invocation.words[0]) }
     if showsCount {

@@ -36,8 +36,13 @@ extension Command {
     plainWrite: plainPut
   ) { invocation in
     let typed = invocation.session.isAttended ? TypedPut(invocation: invocation) : nil
-    let piped = invocation.inner == nil ? nil : try await typed?.requestFromPipeline()
-    var request = if let piped { piped.request } else { try await invocation.putRequest() }
+    var request: PutRequest
+    var revisionBeforePipeline: Int64?
+    if let typed, invocation.inner != nil {
+      (request, revisionBeforePipeline) = try await typed.requestFromPipeline()
+    } else {
+      request = try await invocation.putRequest()
+    }
     let timeToLive = invocation.given(PutFlags.timeToLive)
     if timeToLive != nil, request.lease != 0 {
       throw ShellError.badArguments(
@@ -48,7 +53,7 @@ extension Command {
       throw ShellError.badArguments(
         "--if-absent and --if-rev cannot be combined", at: invocation.word(of: PutFlags.ifRevision))
     }
-    let revision = invocation[PutFlags.ifAbsent] ? 0 : expected ?? piped?.revision
+    let revision = invocation[PutFlags.ifAbsent] ? 0 : expected ?? revisionBeforePipeline
     let showsChange = await typed?.mayRead(request.key) == true
     if showsChange { request.prevKv = true }
     switch try await invocation.put(request, when: revision.map { .modified($0) }, leasedFor: timeToLive) {
@@ -57,7 +62,7 @@ extension Command {
       if let typed, showsChange { return try await typed.show(response, to: request) }
       try await invocation.show(.put(response))
     case .refused(let current, let revision):
-      if let piped, piped.revision != current?.modRevision ?? 0 {
+      if let revisionBeforePipeline, revisionBeforePipeline != current?.modRevision ?? 0 {
         throw ShellError(
           "\(invocation.words[0].shown) was changed while the pipeline ran, so nothing was written",
           remedy: "run the line again", status: ExitStatus.badFeature)

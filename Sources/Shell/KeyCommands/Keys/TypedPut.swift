@@ -29,6 +29,10 @@ struct TypedPut {
     guard !request.value.isEmpty, !result.isFull else {
       throw ShellError("the pipeline's output is \(result.isFull ? "too large" : "empty"), so nothing was written")
     }
+    // jq prints this for a field that doesn't exist.
+    if request.value.trimmed.elementsEqual("null".utf8) {
+      throw ShellError("the pipeline's output is null, so nothing was written", remedy: "check the field's name")
+    }
     guard let old else { return (request, 0) }
     if invocation.inner?.redirection != nil { request.value = try inStoredForm(request.value, of: old) }
     if old.lease != 0, request.lease == 0, !invocation.isGiven(PutFlags.timeToLive) { request.ignoreLease = true }
@@ -68,6 +72,9 @@ struct TypedPut {
       if let old {
         let head = "OK, \(old.value == new.value ? "rewrote" : "changed") \(name)"
         lines = invocation.maskedLines(of: KeyChange(key: request.key, old: old, new: new), after: head)
+        if invocation.inner?.words.contains(where: { Secrets.isSecretName($0.bytes) }) == true {
+          lines = ["\(head) \(Secrets.mask)"]
+        }
       }
       for line in lines { invocation.console.writeRaw(line + "\n") }
     } else {

@@ -61,7 +61,10 @@ extension Invocation {
         unused.removeAll { _, pattern in page.contains { pattern.match(in: $0.key) != nil } }
       }
     }
-    for (text, _) in unused { try warn("--exclude \(Quoting.quoted(text)) matches none of the selected keys") }
+    for (text, _) in unused {
+      let message = "--exclude \(Quoting.quoted(text)) matches none of the selected keys"
+      try session.warn(Warning(message, remedy: "correct or omit the pattern", refusal: .strictOrTyped))
+    }
   }
 
   /// The filter of a command that selects keys with one argument.

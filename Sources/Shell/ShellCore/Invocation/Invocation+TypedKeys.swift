@@ -3,6 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 
 // The rules for inexact names at the prompt. A name that exists, or that comes from a variable, is always literal.
 //
@@ -48,6 +49,8 @@ extension Invocation {
       }
     } else if use == .reads, console.result == nil, !isPrefix(at: index), !flags[Scope.directory] {
       try await invocation.widen(at: index, mayGuess: mayGuess)
+    } else if command.parameter(at: index).isPrefix, !flags[Scope.prefix], !flags[Scope.directory] {
+      try await noteNeighbours(ofDirectory: name)
     }
     return invocation
   }
@@ -141,12 +144,22 @@ extension Invocation {
       guard mayGuess, try await isOnlyDirectory(name) else { return }
       // A program or a file that gets the output of `get` expects one value.
       if console.isRedirected, command.effects.contains(.readsKeys) {
-        return note("\(Quoting.quoted(name)) is a directory; to pass on its keys, end the name with a slash")
+        return note("\(Quoting.quoted(name)) is a directory; to pass on its values, add -r --print-value-only")
       }
       console.writeErrorLine(
         "\(Quoting.quoted(name)) is not a key; using the directory \(Quoting.quoted(DirectoryPath.prefix(of: name)))")
     }
     flags.switchOn(Scope.directory.flag, word: word)
+  }
+
+  /// `export /app` takes a prefix, so it includes `/apple`.
+  private func noteNeighbours(ofDirectory name: Data) async throws(EtcdError) {
+    let directory = DirectoryPath.prefix(of: name)
+    guard directory != name, let inside = try await count(in: KeyRange(prefix: directory)), inside > 0,
+      let all = try await count(in: KeyRange(prefix: name)), all > inside
+    else { return }
+    let outside = keyCount(Int(all - inside))
+    note("this prefix includes \(outside) outside \(Quoting.quoted(directory)); add the slash for only that directory")
   }
 
   // MARK: What exists
@@ -165,13 +178,17 @@ extension Invocation {
   }
 
   private func hasKeys(in range: KeyRange) async throws(EtcdError) -> Bool? {
+    try await count(in: range).map { $0 > 0 }
+  }
+
+  private func count(in range: KeyRange) async throws(EtcdError) -> Int64? {
     // Without a quorum, a write should fail with its own error.
     let request = RangeRequest(range, at: viewpoint.revision) {
       $0.countOnly = true
       $0.serializable = command.effects.writes || flags[Consistency.flag] == .serializable
     }
     do throws(EtcdError) {
-      return try await etcd.range(request).count > 0
+      return try await etcd.range(request).count
     } catch {
       guard error.code == .permissionDenied else { throw error }
       return nil

@@ -45,7 +45,7 @@ package struct Settings: Sendable {
   /// Shows output in a pager if it doesn't fit on the screen.
   var isPaging = true
   /// True while the output of a pipeline is to become a value.
-  var isPipelineStored = false
+  package internal(set) var isPipelineStored = false
   /// The names defined by `alias`. The first word of each value is a command.
   package var aliases: [String: [Word]] = [:]
   /// The names defined by `context`.

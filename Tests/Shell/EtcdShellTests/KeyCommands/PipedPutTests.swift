@@ -26,7 +26,9 @@ struct PipedPutTests {
 
   @Test(
     "It writes nothing unless every program succeeds with a valid value",
-    arguments: ["false", "false | echo {}", "no-such-program", "true", "sed s/}//", "sh -c 'echo {}; exit 3'"])
+    arguments: [
+      "false", "false | echo {}", "no-such-program", "true", "echo null", "sed s/}//", "sh -c 'echo {}; exit 3'",
+    ])
   func fails(programs: String) async throws {
     let stage = try await stage()
     let outcome = await stage.run("get /config | \(programs) | put /config")
@@ -47,6 +49,19 @@ struct PipedPutTests {
     #expect(try await stage.contents() == ["/config": "theirs@3"])
   }
 
+  @Test("The names of several keys never become a value")
+  func pattern() async throws {
+    let stage = try await stage()
+    #expect(await stage.run("get /conf* | tr a-z A-Z | put /other").status != 0)
+    #expect(try await stage.contents().count == 1)
+  }
+
+  @Test("A secret stays hidden on its way to another key")
+  func secret() async throws {
+    let output = try await stage().run("put /a 1\nput /password hunter2\nget /password | put /a").output
+    #expect(output.contains("changed /a ***") && !output.contains("hunter2"), "\(output)")
+  }
+
   @Test("The key keeps its lease")
   func lease() async throws {
     let stage = try await stage()
@@ -60,6 +75,6 @@ struct PipedPutTests {
     let stage = try await stage()
     let output = await stage.run("put /port 80\nput /port 81\nput /port 81").output
     let lines = output.replacing(/\u{1B}\[[0-9;]*m/, with: "").lines()
-    #expect(lines == ["OK, created /port", "OK, changed /port  80 → 81", "OK, rewrote /port"])
+    #expect(lines == ["OK, created /port", "OK, changed /port 80 → 81", "OK, rewrote /port  value unchanged"])
   }
 }

@@ -15,6 +15,7 @@ struct PromptAdviceTests {
       ("put /a 1\nput /a 2\nput /a 3 --if-rev 2", "modified at revision 3"),
       ("lease timetolive 7587869753155676165", "694d875696c66805"),
       ("put user:1:name ann\nls user:", "user:1:name"), ("put /a 1\ncompact 2 -y", "compacted revision 2"),
+      ("put /app/a 1\nput /apple 1\nexport /app", "includes 1 key outside /app/"),
       ("member remove default", "only voting member"), ("snapshot status setup.etch", "not a snapshot"),
     ])
   func says(lines: String, expected: String) async throws {
