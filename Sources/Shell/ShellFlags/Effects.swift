@@ -4,6 +4,9 @@ package struct Effects: OptionSet, Sendable {
 
   package init(rawValue: Int) { self.rawValue = rawValue }
 
+  /// The default implementation is generic, and takes 4,000 instructions whenever the compiler doesn't specialise it.
+  package init(arrayLiteral elements: Effects...) { rawValue = elements.reduce(0) { $0 | $1.rawValue } }
+
   /// Changes keys, so that `undo` can revert it.
   package static let writesKeys = Effects(rawValue: 1 << 0)
   /// Changes something that `undo` can't revert: leases, locks, users, members, the history.

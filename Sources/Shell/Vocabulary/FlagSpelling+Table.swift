@@ -62,7 +62,7 @@ extension FlagSpelling {
     Self("-exec", of: "find", .advice("pass a pattern to the command, as in `get /app/*/port` or `rm /tmp/lock*`")),
     Self("-path", of: "find", .advice("use `keys PATTERN`, in which * also matches slashes")),
     Self("-d", of: "tree", .advice("use `du DIRECTORY` to see directories, or limit the depth with `tree -L DEPTH`")),
-    Self("-a -ah", of: "du", .advice("use `ls -lr DIRECTORY` to see the size of every key")),
+    Self("-a -ah", of: "du", .advice("use `ls -l -r DIRECTORY` to see the size of every key")),
     Self(
       "--depth", of: "du", .advice("at the prompt, use a pattern with a * for each level, as in `du /registry/*/*`")),
     Self("--since", of: "hotkeys", .advice("use `--revisions N` to count the changes in the last N revisions")),

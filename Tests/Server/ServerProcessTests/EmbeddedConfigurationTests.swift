@@ -147,7 +147,7 @@ import Testing
     "A surprise is explained",
     arguments: [
       (#""$ETCH" --readonly --data-dir d --listen 0 -c 'echo'"#, "other clients can still change"),
-      (#""$ETCH" --listen 0 -c 'connect unix://nowhere:1'"#, "stops serving its clients"),
+      (#""$ETCH" --listen 0 -c 'connect unix://nowhere:1'"#, "connecting stops the embedded node"),
       (#""$ETCH" --max-request-bytes 9 -- true"#, "set `max-request-bytes:`"),
       (#"echo 'enable-pprof: true' > c.yml; "$ETCH" --config-file c.yml -- true"#, "enable-pprof has no effect"),
       (

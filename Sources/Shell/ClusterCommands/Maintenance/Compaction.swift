@@ -38,7 +38,9 @@ extension Command {
         throw ShellError(error)
       }
       throw ShellError(
-        error.explained(cause: "the current revision is \(current)", remedy: "use that revision or an earlier one"))
+        error.explained(
+          cause: "revision \(revision) doesn't exist yet; the current revision is \(current)",
+          remedy: "use revision \(current) or earlier"))
     }
     invocation.report("compacted revision \(revision)", ["compacted": .count(revision)])
   }

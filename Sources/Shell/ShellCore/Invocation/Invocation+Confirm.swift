@@ -31,9 +31,10 @@ extension Invocation {
 
   /// The same before a switch to another cluster, which also ends the service for the embedded node's clients.
   package func confirmSwitching() async throws {
+    try session.checkScriptMayLeaveNode()
     let urls = session.node.urls.joined(separator: ",")
     if urls.isEmpty { return try await confirmLeaving() }
-    guard asks else { return note("the embedded node stops serving its clients at \(urls)") }
+    guard asks else { return note("connecting stops the embedded node, which serves clients at \(urls)") }
     let loss = await session.lossOnLeaving().map { "\($0). " } ?? ""
     try await confirm(
       Question("\(loss)Clients at \(urls) will be disconnected. Continue?"), otherwise: "still using the embedded node")

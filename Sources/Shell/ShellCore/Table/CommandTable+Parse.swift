@@ -277,7 +277,9 @@ extension CommandTable.Parsed {
         error.remedy = "omit `\(words[0].text)`, because \(command.name) has no subcommands"
       }
       let typed = command.name.split(separator: " ").map { Word(String($0)) } + words
-      if let remedy = CommandSpelling.first(matching: typed)?.remedy { error.remedy = remedy }
+      if let spelling = CommandSpelling.first(matching: typed), spelling.usage != command.name {
+        error.remedy = spelling.remedy ?? error.remedy
+      }
     }
     return error
   }

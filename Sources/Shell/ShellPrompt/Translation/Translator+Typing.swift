@@ -11,7 +11,10 @@ extension Translator {
   /// True if the words translate to a valid command, or would with one more argument.
   func accepts(unfinished words: [Word]) -> Bool {
     // A number is also a valid key, name or ID.
-    [words, words + [Word("1")]].contains { translate(command: Statement(words: $0)).isValid }
+    [words, words + [Word("1")]].contains { words in
+      let translation = translate(command: Statement(words: words))
+      return translation.isChanged && translation.isValid
+    }
   }
 
   /// Translates the complete words before the cursor, so that the next word can be completed: `ll` becomes `ls -l`,
