@@ -48,7 +48,8 @@ import Testing
     let prompt = try Prompt(on: cluster.clientURL("a"))
     try await prompt.insist("set one uno", until: "uno")
     for letter in GrowingCluster.letters.dropFirst() {
-      let printed = try await prompt.insist("member add node-\(letter) \(cluster.peerURL(letter))", until: "existing")
+      let printed = try await prompt.insist(
+        "member add node-\(letter) \(cluster.peerURL(letter)) -y", until: "existing")
       try await cluster.start(letter, GrowingCluster.variables(in: printed))
       try await prompt.insist("cluster-health", until: "cluster is healthy")
     }

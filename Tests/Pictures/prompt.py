@@ -60,7 +60,7 @@ class Terminal:
 def screens(terminal: Terminal) -> list[list[str]]:
     terminal.type("", until=r"leads term.*node-. 3/3>$")
     for key, value in KEYS.items():
-        terminal.type(f"\fput {key} {value}\r", until=rf"{key}.*OK\n[^\n]*>$")
+        terminal.type(f"\fput {key} {value}\r", until=rf"{key}.*OK, created [^\n]*\n[^\n]*>$")
     terminal.type("\fwatch /app/ --prefix &\r", until=r"watching.*>$")
     terminal.type("put /app/flags/new-checkout on\r", until=r"PUT.*>$")
     terminal.type("edit /app/web.json\r", until=r"replicas 3 → 5.*replicas 3 → 5.*>$")

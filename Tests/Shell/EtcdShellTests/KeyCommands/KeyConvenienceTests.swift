@@ -31,7 +31,7 @@ struct KeyConvenienceTests {
       "find serv": "/a/UserService\nno exact match; showing names that contain serv, ignoring case\n",
       "find z /a": "no names match z under /a/\n", "grep z": "no values match z\n", "keys z*": "no keys match z*\n",
       "log /z/": "no changes found for /z/\n", "diff /a/x /b/x": "no differences found\n",
-      "diff -r /a /b --keys-only": "- /a/UserService\n- /a/d/x\n+ /b/y\n", "diff /a/d /b": "+++ /b/y@6\n+1\n",
+      "diff -r /a /b --keys-only": "- /a/UserService\n- /a/d/x\n+ /b/y\n", "diff /a/d/ /b": "+++ /b/y@6\n+1\n",
     ]
     for (line, expected) in cases { #expect(try await prompt.type(line) == expected, "\(line)") }
     #expect(try await prompt.type("log /b/").contains("/b/y@6 PUT"))
@@ -61,7 +61,7 @@ struct KeyConvenienceTests {
       ("rm /a/x /b/y /a/x", "/a/x /b/y"), ("rm /*/x", "/a/x /b/x"), ("rm /a/*", "/a/UserService /a/x"),
       ("rm -r /a/[dx]", "/a/d/x /a/x"), ("rm -r /a/d /b/x", "/a/d/x /b/x"), ("rm /a/x /none", ""), ("rm /a/x /b", ""),
       ("rm '/b/*'", ""), ("rm */b/x", ""), ("rm /b/* --dry-run", ""), ("rm /a/x /b/x --with-value 1", ""),
-      ("del /a/x /b/x", ""), ("del /b/*", ""),
+      ("del /a/x /b/x", ""), ("del /b/*", "/b/x /b/y"),
     ])
   func removal(line: String, deleted: String) async throws {
     let prompt = try await Prompt(keys: Self.keys)

@@ -412,10 +412,7 @@ struct LaunchTests {
       ("--endpoints ,", 128, "--endpoints contains no address"),
       ("--data-dir ''", 128, "--data-dir requires a path, but its value is empty"),
       ("--nodes 2", 128, "--nodes must be 1, 3, 5 or 7"),
-      (
-        "--nodes 3 --from-snapshot f", 128,
-        "--from-snapshot and --nodes cannot be combined"
-      ),
+      ("--config-file a --config-file b", 128, "--config-file takes only one file"),
       (
         "--nodes 3 --endpoints a", 128,
         "--nodes and --endpoints cannot be combined"

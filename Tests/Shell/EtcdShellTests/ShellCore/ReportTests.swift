@@ -13,7 +13,7 @@ import Testing
 struct ReportTests {
   /// The manual's table. A field in parentheses is one that the examples of a command don't show.
   private static let fields: [String: (shown: Set<String>, all: Set<String>)] = {
-    func names(in text: Substring) -> [String] { text.matches(of: /`([^`]+)`/).map { String($0.1) } }
+    func names(in text: Substring) -> [String] { text.matches(of: /run: (.+)/).map { String($0.1) } }
     var fields: [String: (shown: Set<String>, all: Set<String>)] = [:]
     let section = ManualDocument.named("results.md").markdown.split(separator: "## Fields")[1]
     for row in section.split(separator: "\n") where row.hasPrefix("| `") {

@@ -91,9 +91,9 @@ struct RevisionTimesTests {
     captured.session.change { $0.isPaging = false }
     try await captured.session.run(Statement(words: ["log", "/registry/pods/a"].map { Word($0) }))
     await captured.session.end()
-    // One is from before the compaction.
+    // The state at the compaction is not a write.
     let lines = captured.sink.output.split(separator: "\n").filter { $0.contains(" PUT") }
-    #expect(lines.count == 852 && lines.count { $0.contains("about ") } == 850)
+    #expect(lines.count == 851 && lines.count { $0.contains("about ") } == 850)
     #expect(lines.last?.contains("between \(start - -899) and ") == true)
   }
 

@@ -75,7 +75,7 @@ struct FamiliarSpellingTests {
       HOSTS=$a:2379 => let HOSTS = echo $a:2379
       $ sudo -E ETCDCTL_API=3 /bin/etcdctl --user joe get /a --endpoints=h:1 --prefix => get /a --prefix
       etcdctl put -- /a --user => put -- /a --user
-      etcdctl compact 5 => compaction 5
+      etcdctl compact 5 => compact 5
       etcdctl del a b => del --range a b
       """#.split(separator: "\n"))
   func translates(_ example: Substring) throws {

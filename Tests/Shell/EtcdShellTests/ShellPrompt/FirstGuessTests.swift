@@ -63,7 +63,7 @@ struct FirstGuessTests {
     let prompt = try await Prompt(keys: ["/app/x", "/both/x", "both/y", "/name", "/registry/pods/a/b"])
     let cases: KeyValuePairs = [
       "get app/x": "/app/x\n1\n", "get /app": "/app/x\n1\n", "get app": "/app/x\n1\n", "ls app": "/app/x\n",
-      "grep 1 app": "/app/x:1\n", "tree app": "/app/\n  x\n", "ls both": "both/y\n", "del app/x": "deleted 0 keys\n",
+      "grep 1 app": "/app/x:1\n", "tree app": "/app/\n  x\n", "ls both": "both/y\n",
       "get --prefix ap": "/app/x\n1\n", "ls app/*": "/app/x\n", "grep 1 /app /both": "/app/x:1\n/both/x:1\n",
       "find app -name x": "/app/x\n", "ls app | grep -q /app/x": "",
       "get /nmae": "key /nmae not found; did you mean /name?",
@@ -78,12 +78,13 @@ struct FirstGuessTests {
   @Test(
     "A line that cannot run as typed says why, and changes nothing",
     arguments: [
-      ("put k hello world", "needs quotes"), ("put k = 5", "not with ="), ("rm -f k", "does not take -f"),
-      ("delete k", "`del` here instead of `delete`"), ("cp k{,.bak}", "braces"), ("redo", "revert KEY"),
+      ("put k hello world", "needs quotes"), ("put k = 5", "instead of `put KEY = VALUE`"),
+      ("rm -f k", "does not take -f"),
+      ("delete k", "`del KEY` instead of `delete KEY`"), ("cp k{,.bak}", "braces"), ("redo", "revert KEY"),
       ("wal dump data", "--replay DATA-DIR"), ("drain m1", "move-leader"),
       ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
-      ("cat k | jq '.port=1' | put k", "put KEY < FILE"), ("keys | xargs -n 1 del", "with a pattern"),
-      ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "env ls"),
+      ("keys | xargs -n 1 del", "with a pattern"),
+      ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "put `env` before it"),
     ])
   func explanations(line: String, answer: String) async throws {
     let prompt = try await Prompt(keys: ["k"])

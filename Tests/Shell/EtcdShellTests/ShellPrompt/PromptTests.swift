@@ -406,7 +406,7 @@ struct PromptTests {
         && screen.lines.contains { $0.hasPrefix("size ") && $0.contains("▅") || $0.contains("█") }
     }
     terminal.type("xyzq")
-    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory>" && $0.lines.contains("OK") }
+    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory>" && $0.lines.contains { $0.hasPrefix("OK") } }
     terminal.type("echo 'do''ne'\r")
     try terminal.wait(for: "done\r\n")
   }

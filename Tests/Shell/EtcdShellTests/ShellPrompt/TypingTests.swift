@@ -46,7 +46,7 @@ struct TypingTests {
     let editor = ScriptedEditor.command(sed: "s/one/two/\n$a\\\nget /a --print-value-only")
     let terminal = try PromptTests.start(home: home, environment: ["VISUAL": editor])
     terminal.type("put /a one\u{18}\u{5}")
-    try terminal.waitForScreen { $0.text.hasSuffix("OK\ntwo\netch:memory>") }
+    try terminal.waitForScreen { $0.text.hasSuffix("OK, created /a\ntwo\netch:memory>") }
     terminal.type("\u{1b}[A")
     try terminal.waitForScreen { line($0) == "> get /a --print-value-only" }
 
@@ -92,7 +92,7 @@ struct TypingTests {
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
     terminal.type("put /b 'one\rtwo\u{1b}[A\u{5}!\rnew\u{1b}[B\u{5}'\r")
-    try terminal.waitForScreen { $0.lines.count { $0 == "OK" } == 2 }
+    try terminal.waitForScreen { $0.lines.count { $0.hasPrefix("OK") } == 2 }
     terminal.type("get / --prefix --print-value-only -w simple | cat\r")
     try terminal.waitForScreen { screen in
       screen.text.contains("{\n  \"port\": 123\n}\none!\nnew\ntwo\n")

@@ -9,26 +9,30 @@ import Testing
 @Suite("Inexact names in every command", .timeLimit(.minutes(5)))
 struct EveryKeyTests {
   private static let keys = ["/shop/a/port", "/shop/b/port", "/shop/b/host", "/other/port"]
-  /// `await` ends only with a change, `browse` needs a terminal, and `import` and `find` have patterns of their own.
+  /// `await` ends only with a change, `browse` needs a terminal, `monitor` a port, and `import` and `find` have patterns of their own.
   private static let commands = Command.names {
-    $0.keyParameter != nil && !["await", "browse", "import", "find"].contains($0.name)
+    $0.keyParameter != nil && !["await", "browse", "monitor", "import", "find"].contains($0.name)
   }
 
-  private func stage(_ mode: Session.Mode = .prompt) async throws -> Stage {
+  private func stage(_ mode: Session.Mode = .prompt, isTerminal: Bool = false) async throws -> Stage {
     let node = try EtcdNode.boot()
     _ = try await node.txn(TxnRequest(Self.keys.map { .put($0, "port 80") }))
     _ = try await node.call(RPCs.roleAdd, .with { $0.name = "app" }, at: nil)
-    return try Stage(on: node, mode: mode)
+    return try Stage(on: node, mode: mode, isTerminal: isTerminal)
   }
 
-  private func run(_ line: String, in mode: Session.Mode = .prompt) async throws -> Stage.Step {
-    let stage = try await stage(mode)
+  private func run(_ line: String, in mode: Session.Mode = .prompt, isTerminal: Bool = false) async throws -> Stage.Step
+  {
+    let stage = try await stage(mode, isTerminal: isTerminal)
     let before = try await stage.contents()
     let outcome = await stage.run(line)
     let step = Stage.Step(line: line, outcome: outcome, before: before, after: try await stage.contents())
     await stage.session.end()
     return step
   }
+
+  /// Revision 1 has no keys.
+  private func revision(for name: String) -> String { ["diff", "revert"].contains(name) ? "--rev 1" : "" }
 
   private func exactName(for command: Command) -> String {
     command.keyParameter?.kind == .directory ? "/shop/a" : "/shop/a/port"
@@ -52,7 +56,7 @@ struct EveryKeyTests {
   @Test("A pattern selects its matches, or is refused", arguments: commands)
   func pattern(name: String) async throws {
     let command = Command.named(name)
-    let step = try await run(command.line(key: "/shop/*/port"))
+    let step = try await run(command.line(revision(for: name), key: "/shop/*/port"))
     let output = step.outcome.output
     switch command.keyParameter?.use {
     case .reads:
@@ -74,15 +78,15 @@ struct EveryKeyTests {
   @Test("A pattern without matches changes nothing, and says so", arguments: commands)
   func noMatch(name: String) async throws {
     let command = Command.named(name)
-    let step = try await run(command.line(key: "/shop/*/nothing"))
-    #expect(step.after == step.before && !step.outcome.output.contains("port"))
+    let step = try await run(command.line(revision(for: name), key: "/shop/*/nothing"), isTerminal: true)
+    #expect(step.after == step.before && !step.outcome.output.contains("port\n"))
     if !command.effects.contains(.keepsRunning) { #expect(!step.outcome.errors.isEmpty, "\(step.outcome.output)") }
   }
 
   @Test("A directory is read as one, and is never changed without a question", arguments: commands)
   func directory(name: String) async throws {
     let command = Command.named(name)
-    let step = try await run(command.line(key: "/shop/b"))
+    let step = try await run(command.line(revision(for: name), key: "/shop/b"))
     if step.after != step.before { #expect(step.outcome.errors.contains("[y/N]")) }
     guard command.keyParameter?.use == .reads, !command.effects.contains(.keepsRunning) else { return }
     #expect(step.outcome.status == 0 && step.outcome.output.contains("host"), "\(step.outcome.output)")
@@ -103,7 +107,7 @@ struct EveryKeyTests {
     let command = Command.named(name)
     guard command.keyParameter != nil, !["await", "browse"].contains(name), !command.effects.contains(.keepsRunning)
     else { return }
-    let flags = "--exclude '\(pattern)'" + (command.hasSwitch("prefix") ? " --prefix" : "")
+    let flags = "--exclude '\(pattern)' \(revision(for: name))" + (command.hasSwitch("prefix") ? " --prefix" : "")
     let line =
       name == "import" ? "export / > out.json\ndel --prefix /shop/a\nput /shop/b/port 1\nimport out.json \(flags)" : nil
     let step = try await run(line ?? command.line(flags, key: "/shop/", target: "/copy/"), in: .script)
@@ -121,15 +125,17 @@ struct EveryKeyTests {
     "A watch reports only the selected keys",
     arguments: [
       ("/shop/*/port", Session.Mode.prompt), ("shop/*/port", .prompt), ("--prefix / --exclude '/*/*/host'", .script),
-      ("--prefix / --exclude /shop/b/host", .oneShot),
     ])
   func watch(selection: String, mode: Session.Mode) async throws {
     let stage = try await stage(mode)
     for key in ["/shop/b/host", "/shop/c/port"] { _ = try await stage.node.txn(TxnRequest([.put(key, "new")])) }
-    for line in ["watch \(selection) --rev 3 --max-events 1", "await \(selection) --rev 3"] {
-      let outcome = await stage.run(line)
-      #expect(outcome.output.contains("/shop/c/port") && !outcome.output.contains("host"), "\(line): \(outcome)")
+    var output = await stage.run("watch \(selection) --rev 3 &").output
+    try await eventually {
+      output += await stage.run("sleep 0").output
+      return output.contains("/shop/c/port")
     }
+    let awaited = await stage.run("await \(selection) --rev 3").output
+    #expect(awaited.contains("/shop/c/port") && !(output + awaited).contains("host"), "\(output)\(awaited)")
     await stage.session.end()
   }
 

@@ -24,7 +24,8 @@ struct EverySecretTests {
         let node = try EtcdNode.boot()
         _ = try await node.txn(TxnRequest([.put(key, value)]))
         let stage = try Stage(on: node, mode: .prompt, isTerminal: true)
-        let line = command.line(flags, key: command.keyParameter?.kind == .directory ? "/app" : key)
+        let line = command.line(
+          flags, key: command.keyParameter?.kind == .directory ? "/app" : key, target: "/secrets/copy")
         for step in [line, "undo --dry-run", "undo"] {
           let outcome = await stage.run(step)
           #expect(!(outcome.output + outcome.errors).contains("hunter2"), "\(step) after \(line): \(outcome.output)")
