@@ -5,6 +5,8 @@ import ShellLanguage
 import ShellTerminal
 
 extension Session {
+  private static let openEndedEffects: Effects = [.keepsRunning, .runsPrograms]
+
   /// Reads a statement with the session's aliases and variables.
   package func line(_ statement: Statement) -> Line {
     if !hasAliases, let line = Line(plain: statement, table) { return line }
@@ -129,7 +131,7 @@ extension Session {
       if parsed.command.group == .locks { write.mayHaveChangedKeys = false }
       record(write)
       // Locks, leases and upkeep leave nothing to back up.
-      let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: [.keepsRunning, .runsPrograms])
+      let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
       if hasKeys || parsed.command.group == .auth { noteWrite() }
     }
     // The user may stay in the pager until after the next compaction.
@@ -137,7 +139,7 @@ extension Session {
     if let page { await page.end() }
     if let undoWarning { console.writeErrorLine(undoWarning) }
     // Ctrl-C is the usual end of a command that waits, such as for a lock.
-    if effects.isDisjoint(with: [.keepsRunning, .runsPrograms]), recorder?.isInterrupted == true {
+    if effects.isDisjoint(with: Self.openEndedEffects), recorder?.isInterrupted == true {
       console.writeErrorLine("\nthe write was already in progress and may have been applied")
     }
     if let took { failure = console.showTime(took, after: failure) }

@@ -83,7 +83,9 @@ struct EveryKeyTests {
     if !command.effects.contains(.keepsRunning) { #expect(!step.outcome.errors.isEmpty, "\(step.outcome.output)") }
   }
 
-  @Test("A directory is read as one, and is never changed without a question", arguments: commands)
+  /// For `lock`, the keys in a directory are clients that came first.
+  @Test(
+    "A directory is read as one, and is never changed without a question", arguments: commands.filter { $0 != "lock" })
   func directory(name: String) async throws {
     let command = Command.named(name)
     let step = try await run(command.line(revision(for: name), key: "/shop/b"))
