@@ -8,8 +8,7 @@ import Testing
   private static let runsAll = ProcessInfo.processInfo.environment["ETCH_INCIDENTS"] == "all"
   /// A sample. These wait for conditions, and judge no times.
   private static let quick = [
-    "nospace", "nospace-with-a-learner", "member-down-behind-a-forwarded-port", "member-cut-off", "two-clusters",
-    "diverged-data", "quorum-lost-for-good", "certificates-end-soon", "wrong-peer-scheme", "prefix-deleted",
+    "nospace", "member-cut-off", "two-clusters", "diverged-data", "quorum-lost-for-good", "prefix-deleted",
   ]
 
   private func run(_ script: String, on release: RealEtcd.Release, _ arguments: [String]) async throws {

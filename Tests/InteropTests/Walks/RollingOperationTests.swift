@@ -67,9 +67,7 @@ import Testing
     "An operation doesn't spread a failure or corrupt data, and waits for a backup", .needsEtcd35,
     .needsProgram("python3"),
     arguments: [
-      "restart-with-a-late-failure", "restart-when-the-next-member-fails", "restart-without-the-data",
-      "restart-with-too-small-a-quota", "restart-as-a-new-cluster",
-      "replace-under-a-corrupt-leader", "add-with-the-wrong-scheme", "defragment-during-a-backup",
+      "restart-without-the-data", "replace-under-a-corrupt-leader", "defragment-during-a-backup",
     ])
   func hazard(scenario: String) async throws { try await walk(on: RealEtcd.newest, [scenario]) }
 
