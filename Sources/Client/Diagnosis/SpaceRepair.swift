@@ -32,7 +32,7 @@ package struct SpaceRepair: Sendable {
     if let learner = Self.fullLearners(observation).first {
       throw Self.refusal(
         cause: "the database of the learner \(learner.title) would stay full",
-        remedy: Self.learnerRemedy(learner))
+        remedy: Self.learnerRemedy(learner, observation))
     }
     if let contents = observation.contents, let quota = observation.fullest?.quota,
       Double(contents.bytes) >= Double(quota) * Limits.quotaCritical
@@ -97,12 +97,13 @@ package struct SpaceRepair: Sendable {
     observation.reached.filter { $0.isLearner && $0.quotaUsage ?? 1 >= Limits.quotaCritical }.compactMap(\.member)
   }
 
-  static func learnerRemedy(_ learner: Member) -> String {
-    """
-    etcd cannot defragment a learner, so \(learner.title) would raise the NOSPACE alarm again. Before freeing space, \
-    either promote it with `member promote`, or remove it with `member remove` and add it \
-    back later
-    """
+  static func learnerRemedy(_ learner: Member, _ observation: Observation) -> String {
+    let argument = observation.commandArgument(for: learner)
+    return """
+      etcd cannot defragment a learner, so \(learner.title) would raise the NOSPACE alarm again. Before freeing space, \
+      either promote it with `member promote \(argument)`, or remove it with `member remove \(argument)` and add it \
+      back later
+      """
   }
 
   /// The remedy for a database that is still full after all steps. It blames the keys only if they were measured.

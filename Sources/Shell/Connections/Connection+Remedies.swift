@@ -26,8 +26,8 @@ extension Connection {
   private func remedyForStoppedMember(at endpoint: String) -> String? {
     let start = "start etcd on \(hostName) once `status` has shown why it stopped"
     if let url = localConfiguration?.otherMemberURLs.first {
-      let action = isAtPrompt ? "use `connect`" : "add --endpoints"
-      return "\(start), or \(action) to try the member at \(url)"
+      let action = isAtPrompt ? "type `connect \(url)`" : "add `--endpoints \(url)`"
+      return "\(start), or \(action) to try another member"
     }
     guard ClusterIdentity.isLocal(endpoint) else { return nil }
     return "\(start), or use --local on another node of the cluster"

@@ -39,7 +39,7 @@ package struct PeerURLWarning: Sendable {
       """
     let id = memberText(member.id)
     guard let url = likelyPeerURL(of: member) else {
-      return PeerURLWarning(text: "\(text) with `member update MEMBER URL`")
+      return PeerURLWarning(text: "\(text) with `member update \(id) URL`")
     }
     return PeerURLWarning(text: text, command: "member update \(id) \(url)")
   }

@@ -157,12 +157,13 @@ package struct Replacement: Sendable {
           """)
     }
     if new == nil, let learner = others.first(where: \.isLearner) {
+      let argument = observation.commandArgument(for: learner)
       let promotion =
         observation.works(learner)
-        ? "promote the learner with `member promote`" : "start and promote the learner"
+        ? "promote the learner with `member promote \(argument)`" : "start and promote the learner"
       throw Self.refusal(
         message, cause: "\(learner.title) is a learner, and by default etcd allows only one learner at a time",
-        remedy: "first \(promotion), or remove it with `member remove`")
+        remedy: "first \(promotion), or remove it with `member remove \(argument)`")
     }
     if removesFirst, let obstacle = observation.obstacle(toRemoving: old) {
       throw Self.refusal(message, cause: obstacle)
@@ -210,7 +211,7 @@ package struct Replacement: Sendable {
         run: ["member add \(name) \(urls) --wait"])
     }
     return error.explained(
-      remedy: "if the member was already removed, add its replacement with `member add NAME URL --wait`")
+      remedy: "if the member was already removed, add its replacement with `member add \(nameOrID) URL --wait`")
   }
 
   private static func checkArePeerURLs(_ urls: [String], _ observation: Observation) throws(EtcdError) {

@@ -68,7 +68,7 @@ extension Rules {
     let isSingle = observation.members.count == 1
     return observation.membersWithAddresses.compactMap { member in
       var remedy = """
-        if the URL is wrong, correct it with `member update MEMBER --peer-urls URL`
+        if the URL is wrong, correct it with `member update \(observation.commandArgument(for: member)) --peer-urls URL`
         """
       if isSingle { remedy += " before you add a member" }
       func finding(_ text: String) -> Finding {
@@ -102,7 +102,7 @@ extension Rules {
       return Finding(
         .peerPortClosed, hasNoPeerPort ? .degraded : .warning, of: member, warning.text,
         remedy: """
-          use `member update MEMBER --peer-urls URL` with the port in the \
+          use `member update \(observation.commandArgument(for: member)) --peer-urls URL` with the port in the \
           member's --listen-peer-urls, usually 2380. If the peer URL is right, correct --advertise-client-urls
           """)
     }

@@ -25,7 +25,7 @@ extension Rules {
         "\(probe.name) forms a cluster by itself, but other members keep contacting it, so it may have split off",
         remedy: """
           run `status` on the other members' machines before you stop anything. If they have the data, stop \
-          \(probe.name) and its clients, and replace \(probe.name) with `member replace` there. If \(probe.name) was restored, \
+          \(probe.name) and its clients, and run `member replace \(probe.name)` there. If \(probe.name) was restored, \
           restore or stop the others
           """)
     ]
@@ -131,7 +131,7 @@ extension Observation {
     finding.remedy? += " replace the member"
     guard finding.commands.isEmpty else { return }
     finding.remedy? += """
-       by running `member replace` for \(installation?.name ?? "it") on another node. If the other members have no \
+       by running `member replace \(installation?.name ?? "NAME")` on another node. If the other members have no \
       quorum, see `help recovery`
       """
   }

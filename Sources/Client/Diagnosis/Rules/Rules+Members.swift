@@ -147,12 +147,12 @@ extension Rules {
     if probe.isLearner {
       let urls = probe.peerURLs.joined(separator: ",")
       remedy = """
-        resume with `member add NAME URL --wait` for \(urls), then start the new member with the printed settings; etch \
+        resume with `member add NAME \(urls) --wait`, then start the new member with the printed settings; etch \
         promotes the member once it has caught up
         """
     }
     if !observation.serving.isEmpty {
-      remedy += ". If the member was added by mistake, use `member remove` with \(probe.name)"
+      remedy += ". If the member was added by mistake, use `member remove \(probe.name)`"
     }
     let title = probe.member.flatMap(observation.knownName).map { "\($0) (\(probe.name))" } ?? probe.name
     return Finding(

@@ -53,7 +53,7 @@ extension Rules {
     guard let member = probe.member, member.isAbsentInitialMember, !observation.isLab,
       observation.isConnected(member) != true
     else { return nil }
-    let restore = "`etch snapshot restore FILE --member NAME --data-dir DIR`"
+    let restore = "`etch snapshot restore FILE --member \(observation.commandArgument(for: member)) --data-dir DIR`"
     var remedy = """
       start \(member.name). If the cluster was restored, first restore the same snapshot on that machine with \
       \(restore), because a member with its old data directory can't join. If \(member.name) is already running, \

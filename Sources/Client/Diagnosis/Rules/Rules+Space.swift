@@ -83,7 +83,7 @@ extension Rules {
       remedy = SpaceRepair.keysRemedy(observation.contents)
       finding.commands = ["du"]
     } else if let learner = SpaceRepair.fullLearners(observation).first {
-      remedy = SpaceRepair.learnerRemedy(learner)
+      remedy = SpaceRepair.learnerRemedy(learner, observation)
       finding.commands = ["member remove \(observation.commandArgument(for: learner))", SpaceRepair.command]
     } else if !unreachable.isEmpty {
       remedy = """

@@ -31,7 +31,7 @@ enum SSHFailure: Error, Equatable {
 
 extension ConnectionFailure {
   init(_ failure: SSHFailure, through host: String) {
-    let trySSH = "check that you can log in to \(host) with ssh; set the port, key and jump host in ~/.ssh/config"
+    let trySSH = "check that `ssh \(host)` works; set the port, key and jump host in ~/.ssh/config"
     let install = "install the OpenSSH client, version 7.6 or later"
     switch failure {
     case .notInstalled:
@@ -49,7 +49,7 @@ extension ConnectionFailure {
     case .needsAnswer(let question):
       self.init(
         cause: "ssh needs an answer to this prompt before it can log in: \(question)",
-        remedy: "connect from a terminal, or set up SSH keys so that ssh logs in to \(host) without a prompt",
+        remedy: "connect from a terminal, or set up SSH keys so that `ssh \(host)` logs in without a prompt",
         kind: .tunnel)
     case .loginTimedOut, .cancelled:
       self.init(cause: "ssh did not log in to \(host) in time", remedy: trySSH, kind: .tunnel)
@@ -68,7 +68,7 @@ extension ConnectionFailure {
         cause: "the SSH user can't open this socket on \(host): it needs root, or no server is listening on it",
         remedy: "if the server is up, use --ssh root@HOST, or run etch with sudo on that host")
     case .commandFailed(let reason):
-      self.init(cause: reason, remedy: "check that ssh can run a command on \(host)", kind: .tunnel)
+      self.init(cause: reason, remedy: "check that `ssh \(host) true` works", kind: .tunnel)
     }
   }
 }
