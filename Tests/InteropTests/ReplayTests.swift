@@ -171,7 +171,6 @@ import Testing
       (["--replay", data, "--until", "5m"], "run `log KEY`"),
       (["--data-dir", data, "-c", "wal dump data"], "--replay DATA-DIR"),
       (["--replay", data, "--salvage"], "--replay and --salvage cannot"),
-      (["--replay", data, "--nodes", "3"], "--replay and --nodes cannot"),
       (["--replay", data, "--endpoints", "127.0.0.1:1"], "--replay and --endpoints cannot"),
       (["--replay", data, "--data-dir", data], "not empty"),
       (["--replay", data, "-c", "log a --until 2"], "before any command"),

@@ -140,8 +140,9 @@ struct LocalFlagTests {
   @Test(
     "A wrong guess gets the right line",
     arguments: [
-      ("--local context save prod", "`context prod --local`"), ("--local context prod", "`context prod --local`"),
-      ("context use prod", "`use prod`"), ("--local status", "--ssh HOST"), ("-J bastion", "ProxyJump"),
+      ("--local context save prod", "~/.etchrc: context prod --local"),
+      ("--local context prod", "~/.etchrc: context prod --local"),
+      ("context use prod", "`use NAME`"), ("--local status", "--ssh HOST"), ("-J bastion", "ProxyJump"),
       ("--endpoints ssh://cp1 get a", "--ssh cp1"), ("--trace -- true", "monitor &"),
       ("snapshot save a --keep 2", "help recipes"),
     ])
@@ -162,7 +163,7 @@ struct LocalFlagTests {
 
   @Test("Wrong guesses at how to save the flags are corrected")
   func guesses() async throws {
-    try await expectRefusal(["-c", "context add prod --local"], saying: "add `context prod`", "~/.etchrc")
+    try await expectRefusal(["-c", "context add prod --local"], saying: "add `context NAME`", "~/.etchrc")
     try await expectRefusal(["-c", "context list"], saying: "run `use`")
     #expect(try await machine.etch(["context", "list"]).errorText.contains("`etch -c use`"))
     let output = try await machine.etch(["-c", "echo"], variables: ["ETCH_LOCAL": "1", "ETCDCTL_SSH": "cp1"])

@@ -43,7 +43,8 @@ import WAL
     try writeLog([put("a"), put("b"), put("c"), .compaction(.with { $0.revision = 4 })], commit: 1)
     let backup = try Backup("/d", on: disk)
     #expect(try keys(backup) == ["a", "b", "c"])
-    #expect(backup.notes.contains { $0.hasPrefix("applied 3 entries") && $0.contains("`at 2`") }, "\(backup.notes)")
+    #expect(
+      backup.notes.contains { $0.hasPrefix("applied 3 entries") && $0.contains("revision 2 has") }, "\(backup.notes)")
     #expect(backup.state.store.compactedRevision < 2)
   }
 

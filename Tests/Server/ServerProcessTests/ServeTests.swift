@@ -369,6 +369,6 @@ struct ServeTests {
         --listen-client-urls http://127.0.0.1:0 --advertise-client-urls http://127.0.0.1:0
       echo $? c/*
       """)
-    #expect(output.text == "1 c/node-1 c/nodes\n" && output.errorText.contains("`etch --data-dir c`"), "\(output)")
+    #expect(output.text == "1 c/node-1 c/nodes\n" && output.errorText.contains("`etch --data-dir DIR`"), "\(output)")
   }
 }

@@ -421,7 +421,8 @@ struct EditorTests {
     try enter(one, "first", reads: "first")
     try enter(two, "other", reads: "other")
     for line in ["second", "login root", " private"] { try enter(one, line, reads: line) }
-    for line in ["second", "first", "old"] {
+    // A secret is not saved, but a typo in it can be corrected.
+    for line in ["login root", "second", "first", "old"] {
       one.type("\u{1b}[A")
       try expect(one, shows: "demo> \(line)")
     }

@@ -13,7 +13,7 @@ import Testing
 struct ReportTests {
   /// The manual's table. A field in parentheses is one that the examples of a command don't show.
   private static let fields: [String: (shown: Set<String>, all: Set<String>)] = {
-    func names(in text: Substring) -> [String] { text.matches(of: /run: (.+)/).map { String($0.1) } }
+    func names(in text: Substring) -> [String] { text.matches(of: /`([^`]+)`/).map { String($0.1) } }
     var fields: [String: (shown: Set<String>, all: Set<String>)] = [:]
     let section = ManualDocument.named("results.md").markdown.split(separator: "## Fields")[1]
     for row in section.split(separator: "\n") where row.hasPrefix("| `") {
@@ -89,7 +89,7 @@ struct ReportTests {
     let save = "snapshot save \(folder.file("f.db"))\n"
     let (status, _, errors) = try await ScriptTests.run("put /a 1\nput /a 2\nat 2\n" + save)
     #expect(status == ExitStatus.badFeature && !FileManager.default.fileExists(atPath: folder.file("f.db")))
-    let remedy = errors.matches(of: /`([^`]+)`/).map { "\($0.1)\n" }.joined()
+    let remedy = errors.matches(of: /run: (.+)/).map { "\($0.1)\n" }.joined()
     let check = "assert value(/a) = 1\n"
     #expect(try await ScriptTests.run("put /a 1\nput /a 2\nat 2\n" + remedy + save + check).0 == 0)
     #expect(try await ScriptTests.run("put /a 1\nat 2\n" + save).0 == 0)
