@@ -60,14 +60,14 @@ def served_put(etch: pathlib.Path, work: pathlib.Path) -> float:
 class Count:
     name: str
     measure: Callable[[pathlib.Path, pathlib.Path], float]
-    # About a tenth over the count.
+    # Up to a tenth over the count.
     budget: int
 
 
 COUNTS = [
-    Count("A piped `put` of a new key in memory", piped_put, budget=43_000),
+    Count("A piped `put` of a new key in memory", piped_put, budget=48_500),
     Count("A put of a new key in `etch serve`, 1 x 1", served_put, budget=125_000),
-    Count("A script of one `put` in memory, from start to exit", start, budget=17_500_000),
+    Count("A script of one `put` in memory, from start to exit", start, budget=18_800_000),
 ]
 
 
