@@ -28,7 +28,7 @@ KEYS = {
     "/app/flags/new-checkout": "off",
     "/app/flags/search": "on",
     "/app/leader": "web-2",
-    "/app/web.json": '{"listen":"0.0.0.0:8080","host":"shop.example.com","replicas":3,"certificate":"/etc/tls/shop.pem"}',
+    "/app/web.json": '{"listen":"0.0.0.0:8080","host":"shop.example.com","replicas":3,"certificate":"/etc/tls/shop.crt"}',
 }
 
 
