@@ -69,11 +69,11 @@ struct InputLimitTests {
 
   @Test(
     "A file is read or refused, from far above the memory limit down to just below it", .limitsMemory,
-    arguments: TestTier.sample(layouts, every: layouts.count))
+    arguments: Program.isOptimised ? layouts : [layouts[0]])
   func nearTheLimit(layout: Layout) async throws {
     let output = try await runInShell(
       """
-      for ((count = \(layout.count); count > 0; count = count * \(TestTier.count(everyday: 30, merge: 80)) / 100)); do
+      for ((count = \(layout.count); count > 0; count = count * \(Program.isOptimised ? 80 : 30) / 100)); do
         { echo '\(layout.head)'; seq $count | sed 's|.*|\(layout.entry)|'; echo '\(layout.tail)'; } > \(layout.file)
         (ulimit -d 300000; etch --nodes 1 diff --with \(layout.file) --into /app --prune --keys-only >/dev/null 2>errors)
         status=$?
