@@ -1,46 +1,31 @@
 """Jobs that touch many keys at once: what they cost, and what other clients notice."""
 
-import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
-from cluster import Cluster, Member, encoded, prefix_range
-from page import ETCD_CPU, LARGE_JOBS, MANY_KEYS, SHELL_CPU
-from processes import require, run
+import long_operations
+from cluster import Cluster, encoded
+from page import ETCD_CPU, LARGE_JOBS, MANY_KEYS, SECONDS, SHELL_CPU
+from processes import run
 from programs import PREFIX, VALUE
-from rows import Figures, Row, Section, Trial
+from rows import Figures, Row, Section, Trial, once
 
 from .keys import client
 
-SLOWEST_PROBE, SERVER_CPU = "Slowest `/livez`, ms", "Server CPU, s"
-
-
-def probe(member: Member) -> float:
-    """The milliseconds that /livez takes on a new connection."""
-    begun = time.perf_counter()
-    connection = member.connect(120)
-    connection.request("GET", "/livez")
-    status = connection.getresponse().status
-    connection.close()
-    require(status == 200, f"/livez returned {status}")
-    return 1000 * (time.perf_counter() - begun)
+SLOWEST_PROBE, SLOWEST_PING, SERVER_CPU = "Slowest `/livez`, ms", "Slowest PING, ms", "Server CPU, s"
 
 
 def server(section: Section) -> Iterator[list[Row]]:
-    programs, deleted, scanned = section.programs, section.scaled(500_000), section.scaled(600_000)
+    programs, keys, scanned = section.programs, section.scaled(long_operations.KEYS), section.scaled(600_000)
+    measured = {name: once(partial(long_operations.measure, programs, name, keys)) for name in ("etch", "etcd")}
 
-    def delete(name: str) -> Figures:
-        with programs.cluster(name) as cluster, ThreadPoolExecutor() as pool:
-            member = programs.fill(cluster, deleted).leader()
-            deletion = pool.submit(member.call, "kv/deleterange", prefix_range(PREFIX))
-            slowest = probe(member)
-            while not deletion.done():
-                time.sleep(0.005)
-                slowest = max(slowest, probe(member))
-            require(int(deletion.result()["deleted"]) == deleted, "not all keys were deleted")
-            return {SLOWEST_PROBE: slowest}
+    def waits(name: str, operation: str) -> Figures:
+        found = measured[name]()[operation]
+        return {SECONDS: found.operation, SLOWEST_PROBE: 1000 * found.livez, SLOWEST_PING: 1000 * found.ping}
 
-    yield [Row(LARGE_JOBS, f"Deleting {deleted:,} keys", [SLOWEST_PROBE], lambda: delete("etch"), lambda: delete("etcd"))]
+    yield [Row(LARGE_JOBS, f"{operation} with {keys:,} keys (measured once)", [SECONDS, SLOWEST_PROBE, SLOWEST_PING],
+               partial(waits, "etch", operation), partial(waits, "etcd", operation), rounds=1)
+           for operation in long_operations.OPERATIONS]
 
     etch = section.shared("etch", keys=scanned)
 

@@ -90,7 +90,7 @@ extension EtcdNode {
       return then(.failure(error))
     }
     whenLeaseKnown(of: request.id, or: then) { [self] in
-      guard var response = stateMachine.timeToLive(request) else {
+      guard case (var response, let state)? = stateMachine.timeToLive(request) else {
         var gone = LeaseTimeToLiveResponse()
         gone.id = request.id
         gone.ttl = -1
@@ -100,7 +100,14 @@ extension EtcdNode {
         }
       }
       fill(&response.header)
-      then(.success(response))
+      guard let state, response.grantedTtl > 0 else { return then(.success(response)) }
+      let addKeys: @Sendable () -> Void = { [response] in
+        var response = response
+        response.keys = state.keys(of: request.id)
+        then(.success(response))
+      }
+      guard state.store.keyCount(of: request.id) > StateMachine.Core.effortLimit else { return addKeys() }
+      runtime.run(on: .reads, addKeys)
     }
   }
 

@@ -81,7 +81,6 @@ extension StateMachine.Core {
     if let grant = state.leases[request.id] {
       response.grantedTtl = grant.timeToLive
       response.ttl = expiry.remaining(request.id, now: now)?.components.seconds ?? grant.timeToLive
-      if request.keys { response.keys = state.keys(of: request.id) }
     }
     return response
   }

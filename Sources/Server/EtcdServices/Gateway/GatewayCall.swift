@@ -1,3 +1,4 @@
+import Dispatch
 import EtcdAPI
 import GRPCWire
 import GoText
@@ -14,6 +15,11 @@ final class GatewayCall: CallTransport {
   /// The JSON response of a unary call.
   private var reply: ByteBuffer?
   private var hasBegun = false
+  /// The steps that wait while a large message is converted on another thread; nil if none is.
+  private var backlog: [() -> Void]?
+
+  /// Converting more bytes would hold up the other connections of the event loop for many milliseconds.
+  private static let largeMessage = 64 << 10
 
   init(_ method: EtcdMethod, _ answer: Answer) {
     self.method = method
@@ -58,9 +64,40 @@ final class GatewayCall: CallTransport {
   func respond(metadata: [(String, String)]) {}
 
   func send(_ message: UnsafeRawBufferPointer) -> Bool {
-    let json = JSONFromMessage.text(of: message, as: method.response)
+    send(keeping: Array(message))
+  }
+
+  func send(keeping message: [UInt8]) -> Bool {
+    if backlog != nil {
+      backlog?.append { [self] in _ = send(keeping: message) }
+      return false
+    }
+    let name = method.response
+    guard message.count > Self.largeMessage else { return write(Self.json(of: message, as: name)) }
+    backlog = []
+    let bound = NIOLoopBound(self, eventLoop: answer.exchange.eventLoop)
+    DispatchQueue.global().async {
+      let json = Self.json(of: message, as: name)
+      bound.run { $0.resume(with: json) }
+    }
+    return false
+  }
+
+  private static func json(of message: [UInt8], as name: String) -> ByteBuffer {
+    ByteBuffer(bytes: JSONFromMessage.text(of: message, as: name))
+  }
+
+  private func resume(with json: ByteBuffer) {
+    let steps = backlog.take() ?? []
+    _ = write(json)
+    for step in steps { step() }
+    if backlog == nil, answer.exchange.isWritable { answer.exchange.onWritable?() }
+  }
+
+  /// Returns false if nothing more should be sent for now.
+  private func write(_ json: ByteBuffer) -> Bool {
     guard method.streaming != .unary else {
-      reply = ByteBuffer(bytes: json)
+      reply = json
       return true
     }
     if !hasBegun {
@@ -68,9 +105,9 @@ final class GatewayCall: CallTransport {
       answer.begin(200, [Self.contentType, Self.fromGRPC])
     }
     var line = ByteBuffer()
-    line.reserveCapacity(json.count + 13)
+    line.reserveCapacity(json.readableBytes + 13)
     line.writeString("{\"result\":")
-    line.writeBytes(json)
+    line.writeImmutableBuffer(json)
     line.writeString("}\n")
     answer.exchange.write(line)
     return answer.exchange.isWritable
@@ -78,6 +115,10 @@ final class GatewayCall: CallTransport {
 
   func finish(_ status: GRPCStatus, metadata: [(String, String)]) {
     timer?.cancel()
+    if backlog != nil {
+      backlog?.append { [self] in finish(status, metadata: metadata) }
+      return
+    }
     if method.streaming == .unary {
       if status.code == .ok {
         answer(200, [Self.contentType, Self.fromGRPC], reply ?? ByteBuffer())

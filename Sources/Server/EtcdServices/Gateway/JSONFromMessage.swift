@@ -11,9 +11,9 @@ struct JSONFromMessage {
   private(set) var text: [UInt8] = []
 
   /// - Parameter message: the message's full name.
-  static func text(of wire: some Sequence<UInt8>, as message: String) -> [UInt8] {
+  static func text(of wire: [UInt8], as message: String) -> [UInt8] {
     var writer = JSONFromMessage()
-    writer.message(Array(wire)[...], message)
+    writer.message(wire[...], message)
     return writer.text
   }
 
