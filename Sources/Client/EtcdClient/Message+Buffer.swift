@@ -28,12 +28,12 @@ extension TxnResponse {
   /// Field 3, length-delimited.
   private static let responsesTag: UInt64 = 3 << 3 | 2
 
-  /// The answers to the puts of a transaction have the same bytes. This decodes only the first of them, which saves
-  /// a sixth of the instructions of an import.
+  /// The answers to the puts of a transaction have the same bytes, and so have those to its deletions. This decodes only
+  /// the first of each, which saves a sixth of the instructions of an import or a move.
   fileprivate init(_ buffer: ByteBuffer) throws {
     self.init()
     var rest = buffer
-    var previous = ByteBuffer()
+    var recent: [(field: ByteBuffer, response: ResponseOp)] = []
     while rest.readableBytes > 0 {
       guard let head = rest.withUnsafeReadableBytes(FieldHead.init), let field = rest.readSlice(length: head.size)
       else {
@@ -41,12 +41,12 @@ extension TxnResponse {
         try merge(serializedBytes: BufferBytes(rest))
         return
       }
-      if head.tag == Self.responsesTag, field == previous, let last = responses.last {
-        responses.append(last)
-      } else {
-        try merge(serializedBytes: BufferBytes(field))
+      if let index = recent.firstIndex(where: { $0.field == field }) {
+        responses.append(recent[index].response)
+        continue
       }
-      previous = field
+      try merge(serializedBytes: BufferBytes(field))
+      if head.tag == Self.responsesTag, let last = responses.last { recent = recent.suffix(1) + [(field, last)] }
     }
   }
 }

@@ -15,8 +15,14 @@ package struct FlagValues: Sendable {
     case revision(TypedRevision, refusal: ShellError)
   }
 
+  private struct Entry {
+    let name: String
+    var value: Value
+    let word: Word
+  }
+
   /// In the order typed; of a flag given twice, the last counts.
-  private var entries: [(name: String, value: Value, word: Word)] = []
+  private var entries: [Entry] = []
 
   package init() {}
 
@@ -25,19 +31,26 @@ package struct FlagValues: Sendable {
   /// The flag's value, or its default when it was not given.
   package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
 
+  // The same for the flags that every line asks for. Across modules, the generic one looks up its type at each call.
+  package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
+
   /// The flag's value; nil when it was not given.
+  @specialized(where Value == Bool)
+  @specialized(where Value == Duration)
   package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
-    if entries.isEmpty { return nil }
-    return entries.last { $0.name == flag.flag.name }.map { flag.read($0.value) }
+    guard !entries.isEmpty, let position = position(of: flag.flag.name) else { return nil }
+    return flag.read(entries[position].value)
   }
+
+  /// Compares the names in place. A command may ask for a flag once for every key that it prints.
+  private func position(of name: String) -> Int? { entries.indices.last { entries[$0].name == name } }
 
   package func isGiven(_ flag: any CommandFlag) -> Bool { word(of: flag) != nil }
 
   /// The word that the flag's value was typed in.
   package func word(of flag: any CommandFlag) -> Word? {
     if entries.isEmpty { return nil }
-    let name = flag.flag.name
-    return entries.last { $0.name == name }?.word
+    return position(of: flag.flag.name).map { entries[$0].word }
   }
 
   /// The time or `now` that was given in the place of a revision; nil for a number. Ask this before reading the number.
@@ -64,7 +77,9 @@ package struct FlagValues: Sendable {
   /// The same values under other flags; those without one are left out.
   func renamed(_ newFlag: (_ name: String) -> (any CommandFlag)?) -> FlagValues {
     var values = FlagValues()
-    values.entries = entries.compactMap { entry in newFlag(entry.name).map { ($0.flag.name, entry.value, entry.word) } }
+    values.entries = entries.compactMap { entry in
+      newFlag(entry.name).map { Entry(name: $0.flag.name, value: entry.value, word: entry.word) }
+    }
     return values
   }
 
@@ -79,7 +94,7 @@ package struct FlagValues: Sendable {
   }
 
   package mutating func set(_ flag: Flag, to text: [UInt8], word: Word) throws(ShellError) {
-    entries.append((flag.name, try Self.read(text, for: flag, at: word), word))
+    entries.append(Entry(name: flag.name, value: try Self.read(text, for: flag, at: word), word: word))
   }
 
   /// Sets a flag in place of earlier values. Those of a flag given twice add up.
@@ -88,7 +103,9 @@ package struct FlagValues: Sendable {
     try set(flag, to: text, word: word)
   }
 
-  package mutating func switchOn(_ flag: Flag, word: Word) { entries.append((flag.name, .bool(true), word)) }
+  package mutating func switchOn(_ flag: Flag, word: Word) {
+    entries.append(Entry(name: flag.name, value: .bool(true), word: word))
+  }
 
   private static func read(_ bytes: [UInt8], for flag: Flag, at word: Word) throws(ShellError) -> Value {
     let shown = Quoting.shown(bytes)

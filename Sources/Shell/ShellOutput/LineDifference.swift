@@ -21,6 +21,10 @@ package struct LineDifference {
   package static func lines(from old: Data?, to new: Data?) -> [Line] {
     let old = split(old)
     let new = split(new)
+    // Most changes create or delete a key, or replace one line. A search for common lines would take most of their time.
+    if old.isEmpty || new.isEmpty || old.count == 1 && new.count == 1 && old != new {
+      return old.map(Line.removed) + new.map(Line.added)
+    }
     let head = zip(old, new).prefix { $0 == $1 }.count
     let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0 == $1 }.count
     let oldMiddle = old[head..<(old.count - tail)]
@@ -60,7 +64,10 @@ package struct LineDifference {
   }
 
   private static func split(_ text: Data?) -> [Data] {
-    text?.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { Data($0) } ?? []
+    guard let text else { return [] }
+    let newline = UInt8(ascii: "\n")
+    guard text.withUnsafeBytes({ $0.contains(newline) }) else { return [text] }
+    return text.split(separator: newline, omittingEmptySubsequences: false).map { Data($0) }
   }
 
   private static func merged(_ old: [Data], _ new: [Data]) -> [Line] {

@@ -16,6 +16,8 @@ package final class Journal: Sendable {
     var writes: [RecordedWrite] = []
     /// For each value that `undo` has written, the revision that first wrote it.
     var origins: [Version: Int64] = [:]
+    /// No remembered command has written at an earlier revision.
+    var oldestRevision = Int64.max
     var lastSerial = 0
     /// The last write for which an attempt was made to save the previous values.
     var attemptedSerial = 0
@@ -30,6 +32,8 @@ package final class Journal: Sendable {
       while start > 0, let line = writes[start].line, writes[start - 1].line == line { start -= 1 }
       return writes[start...]
     }
+
+    func origin(of kv: KeyValue) -> Int64 { origins[Version(key: kv.key, revision: kv.modRevision)] ?? kv.modRevision }
 
     mutating func releaseUnusedValues() {
       let remembered = (writes.first?.serial ?? 0)...(writes.last?.serial ?? 0)
@@ -110,6 +114,7 @@ package final class Journal: Sendable {
         state.writes.removeFirst(start ?? state.writes.count - Self.depth)
         state.releaseUnusedValues()
       }
+      for commit in write.commits { state.oldestRevision = min(state.oldestRevision, commit.revision) }
       state.lastSerial += 1
       state.writes.append(write)
       state.writes[state.writes.count - 1].serial = state.lastSerial
@@ -124,14 +129,18 @@ package final class Journal: Sendable {
 
   /// Notes that `undo` has restored these values, so that the next one doesn't take them for another client's.
   package func noteRestored(_ steps: [ChangeSet.Step], at revision: Int64) {
-    for kv in steps.flatMap(\.changes).compactMap(\.new) {
-      let origin = origin(of: kv)
-      state.withLock { $0.origins[Version(key: kv.key, revision: revision)] = origin }
+    state.withLock { state in
+      for step in steps {
+        for case let kv? in step.changes.lazy.map(\.new) {
+          let origin = state.origin(of: kv)
+          if origin >= state.oldestRevision { state.origins[Version(key: kv.key, revision: revision)] = origin }
+        }
+      }
     }
   }
 
   /// The revision that wrote this value, not counting `undo`.
   package func origin(of kv: KeyValue) -> Int64 {
-    state.withLock { $0.origins[Version(key: kv.key, revision: kv.modRevision)] } ?? kv.modRevision
+    state.withLock { $0.origin(of: kv) }
   }
 }

@@ -56,10 +56,17 @@ package struct Reversal: Sendable {
     ChangeSet { take in
       var leases = LeaseCache(etcd: etcd)
       var seen: Set<Data> = []
+      let mayRepeatKeys = mayRepeatKeys
       try await eachKey { written in
-        if seen.insert(written.key).inserted { try await take(try await step(for: written, &leases)) }
+        if mayRepeatKeys, !seen.insert(written.key).inserted { return }
+        try await take(try await step(for: written, &leases))
       }
     }
+  }
+
+  /// False for the deletion of one range, whose keys then needn't be remembered.
+  private var mayRepeatKeys: Bool {
+    commits.reduce(0) { $0 + $1.puts.count + $1.deletions.count + $1.deletedRanges.count } > 1
   }
 
   /// Visits the newest writes first. Of one revision, deleted keys come first: a partly undone move must not lose a

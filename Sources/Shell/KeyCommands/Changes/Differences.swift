@@ -12,16 +12,14 @@ struct Differences {
   /// Nobody has asked for the values in a dry run. Scripts may compare their fields, so there only the
   /// key's name decides.
   private let hidesSecrets: Bool
+  private let decodesValues: Bool
 
   init(_ invocation: Invocation, isDryRun: Bool = false) {
     self.invocation = invocation
     hidesSecrets = isDryRun || invocation.flags[DryRun.flag]
-  }
-
-  /// At the prompt, a person also reads the output of `diff … | head`.
-  private var decodesValues: Bool {
-    invocation.decodesValues
-      || invocation.typedPipeline != nil && !invocation.isHex && invocation.session.settings.decodesValues
+    // At the prompt, a person also reads the output of `diff … | head`.
+    let isPipedToPerson = invocation.typedPipeline != nil && !invocation.isHex
+    decodesValues = invocation.decodesValues || isPipedToPerson && invocation.session.settings.decodesValues
   }
 
   /// Without this, a mistyped prefix would look like one without changes.

@@ -134,7 +134,8 @@ struct Plan: Sendable {
   }
 
   func list(_ changes: ChangeSet) async throws -> Outcome {
-    let summary = try await changes.walk { step in step.changes.forEach(show ?? Differences(invocation).showKey) }
+    let differences = Differences(invocation)
+    let summary = try await changes.walk { step in step.changes.forEach(show ?? differences.showKey) }
     showRemarks(of: summary)
     return Outcome(summary: summary)
   }
