@@ -228,7 +228,8 @@ private struct RangeReader {
     var response = try await invocation.etcd.range(names)
     let selected = invocation.filter.keys(in: response.kvs)
     response.count = Int64(selected.count)
-    response.kvs = request.countOnly ? [] : Array(selected.prefix(request.limit > 0 ? Int(request.limit) : .max))
+    let limit = request.limit > 0 ? Int(request.limit) : selected.count
+    response.kvs = request.countOnly ? [] : Array(selected.prefix(limit))
     response.more = !request.countOnly && response.kvs.count < selected.count
     if request.keysOnly { return response }
     let revision = request.revision > 0 ? request.revision : response.header.revision

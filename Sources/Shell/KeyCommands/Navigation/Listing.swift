@@ -90,8 +90,11 @@ struct Listing {
   }
 
   private func longRecords(of entries: [Entry], hasAges: Bool) -> Records {
-    var long = Records(
-      ["size", "revision", "lease"] + (hasAges ? ["age"] : []) + records.names + (showsValues ? ["value"] : []))
+    var names = ["size", "revision", "lease"]
+    if hasAges { names.append("age") }
+    names += records.names
+    if showsValues { names.append("value") }
+    var long = Records(names)
     long.rows = entries.map {
       $0.details + [.key(invocation.format == .simple ? invocation.nameHere($0.key) : $0.key)]
         + (showsValues ? [$0.preview] : [])
