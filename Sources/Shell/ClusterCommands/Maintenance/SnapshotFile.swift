@@ -173,8 +173,7 @@ extension SnapshotFile {
       guard (try? disk.open(database, .read))?.close() != nil else { throw error }
       throw ShellError(
         "\(path) is a data folder, and not a snapshot", plainly: "\(path) is a data directory, not a snapshot file",
-        remedy: "create a snapshot from it first",
-        run: [.system("etch --from-snapshot \(path) snapshot save snapshot.db")])
+        remedy: "create a snapshot from it first, with `etch --from-snapshot DATA-DIR snapshot save NEW-FILE`")
     }
     if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a new snapshot") }
     if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }
