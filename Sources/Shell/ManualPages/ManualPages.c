@@ -12,6 +12,9 @@ static const struct ManualPageFile files[] = {
   {"shell", page {
 #embed "../../etch/etch.docc/shell.md"
     , 0}},
+  {"leases", page {
+#embed "../../etch/etch.docc/leases.md"
+    , 0}},
   {"scripts", page {
 #embed "../../etch/etch.docc/scripts.md"
     , 0}},
@@ -56,6 +59,9 @@ static const struct ManualPageFile files[] = {
     , 0}},
   {"incidents", page {
 #embed "../../etch/etch.docc/incidents.md"
+    , 0}},
+  {"findings", page {
+#embed "../../etch/etch.docc/findings.md"
     , 0}},
   {"error-messages", page {
 #embed "../../etch/etch.docc/error-messages.md"

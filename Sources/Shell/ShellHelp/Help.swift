@@ -10,7 +10,8 @@ extension Command {
       Specify a command, a group of commands such as @keys, or the name of a manual page. Any other text is looked up in
       the glossary and searched for in the commands and the manual, as in `help quorum` or `help certificate expiry`.
       To read one section of a page, add words from its heading, as in `help scripts variables`.
-      To look up an error from etcd, paste its text, as in `help "etcdserver: no leader"`.
+      You can also look up a flag (`help --ssh`), a setting (`help pager`), the code of a health finding
+      (`help slow-disk`), or the pasted text of an error from etcd (`help "etcdserver: no leader"`).
 
       At a terminal, `help` without an argument lists only the most common commands. `help all` lists every command and
       manual page.
@@ -33,7 +34,9 @@ extension Command {
     if isBrief, invocation.words.isEmpty {
       return invocation.report(page: invocation.console.fitted(FirstHelp(session: session).text))
     }
-    let page = HelpPage(table: session.table, layout: layout, listsCommonFlags: !isBrief)
+    let page = HelpPage(
+      table: session.table, layout: layout, listsCommonFlags: !isBrief,
+      serveFlags: session.localNodes.serveFlags)
     invocation.report(page: try page.text(for: invocation.words))
   }
 }

@@ -9,6 +9,7 @@ package struct HelpPage {
   var layout = HelpLayout()
   /// False to omit the flags that every command accepts from a command's page.
   var listsCommonFlags = true
+  var serveFlags: @Sendable () -> [Flag] = { [] }
 
   /// The argument of `help` that asks for the full list.
   package static let all = "all"
@@ -20,6 +21,11 @@ package struct HelpPage {
     if [Self.all, "commands"].contains(query.lowercased()) { return overview() }
     if query.hasPrefix("@") { return try groupPage(String(query.dropFirst()).lowercased(), at: first) }
     if let command = table[query] { return page(command) }
+    let flags = FlagIndex(table: table, layout: layout, serveFlags: serveFlags)
+    if let text = flags.explanation(of: query) { return text }
+    let finding = table.program == .etch ? FindingEntry.named(query)?.text(in: layout) : nil
+    // A code such as `quota` is an ordinary word too.
+    if let finding, query.contains("-") { return finding }
     let family = table.family(first.text)
     if words.count == 1, !family.isEmpty { return definition(of: query) + list(family) }
     if table.program == .etch, let section = KnownError.found(in: query)?.section { return self.text(of: section) }
@@ -29,16 +35,28 @@ package struct HelpPage {
     if !family.isEmpty, !answers.contains(where: \.matchesAllWords) {
       throw CommandTable.notInFamily(first.text, family, first, [words[1]])
     }
-    if answers.isEmpty { throw table.unknownCommand(first) }
-    let rows = answers.map { (label: "help \($0.name)", text: $0.summary) }
-    let related = "Related commands and manual pages:\n" + layout.list(rows)
-    if table.program == .etch, let section = ManualPage.section(titled: query) {
-      return definition(of: query) + self.text(of: section) + "\n" + related
+    let relatedFlags = flags.list(matching: SearchText(query))
+    if answers.isEmpty, relatedFlags == nil { throw table.unknownCommand(first) }
+    let section = table.program == .etch ? ManualPage.section(titled: query).map(text(of:)) : nil
+    var parts = [finding, section, related(answers), relatedFlags].compactMap(\.self)
+    if section == nil, let advice = sectionAdvice(among: answers, for: SearchText(query)) { parts.append(advice) }
+    return definition(of: query) + parts.joined(separator: "\n")
+  }
+
+  private func related(_ answers: [HelpSearch.Answer]) -> String? {
+    if answers.isEmpty { return nil }
+    return "Related commands and manual pages:\n" + layout.list(answers.map { ("help \($0.name)", $0.summary) })
+  }
+
+  /// Names a section only if its heading is about the query. A section that just mentions the words may be about
+  /// anything.
+  private func sectionAdvice(among answers: [HelpSearch.Answer], for query: SearchText) -> String? {
+    for answer in answers {
+      guard let heading = answer.heading, query.share(foundIn: SearchText(heading)) == 1 else { continue }
+      let headingWords = heading.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: " ")
+      return "To read only one section, add words from its heading:\nhelp \(answer.name) \(headingWords)\n"
     }
-    let text = definition(of: query) + related
-    guard let answer = answers.first(where: { $0.heading != nil }), let heading = answer.heading else { return text }
-    let headingWords = heading.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: " ")
-    return text + "\nTo read only one section, add words from its heading:\nhelp \(answer.name) \(headingWords)\n"
+    return nil
   }
 
   func overview() -> String {
@@ -97,10 +115,11 @@ extension Command.Group {
   var manualPages: [String] {
     switch self {
     case .keys: ["shell", "files"]
-    case .navigation, .watches, .leases, .locks: ["shell"]
+    case .navigation, .watches: ["shell"]
+    case .leases, .locks: ["leases"]
     case .revisions: ["time-travel"]
     case .members: ["clusters"]
-    case .health: ["incidents"]
+    case .health: ["incidents", "findings"]
     case .lab: ["fault-lab"]
     case .auth: ["access"]
     case .maintenance: ["clusters", "recovery"]

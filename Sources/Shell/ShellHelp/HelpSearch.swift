@@ -46,7 +46,7 @@ struct HelpSearch {
   /// Applies to pages and commands that mention many subjects without being the place to learn about them.
   private static let secondaryFactor = 0.6
   private static let secondaryPages: Set = [
-    "changes", "benchmarks", "metrics", "results", GlossaryEntry.pageName, KnownError.pageName,
+    "changes", "benchmarks", "results", GlossaryEntry.pageName, KnownError.pageName, FindingEntry.pageName,
   ]
 
   /// Dropped from a query, in this order, as long as other words remain.

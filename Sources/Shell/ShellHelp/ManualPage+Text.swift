@@ -13,14 +13,14 @@ extension ManualPage {
       let wasInList = isInList
       isInList = false
       switch block {
-      case .heading(_, let text): lines = [style.paint(Self.plain(text), TerminalStyle.heading)]
+      case .heading(_, let text): lines = [style.paint(plain(text), TerminalStyle.heading)]
       case .paragraph(let text, let marker):
         let label = marker.map { "  \($0) " } ?? "  "
-        lines = HelpLayout(width: width).paragraph(Self.plain(text), after: label).split(separator: "\n").map(
+        lines = HelpLayout(width: width).paragraph(plain(text), after: label).split(separator: "\n").map(
           String.init)
         isInList = marker != nil
       case .code(_, let code): lines = code.map { $0.isEmpty ? "" : "    " + $0 }
-      case .table(let rows): lines = Self.lines(of: rows, width: width - 2).map { "  " + $0 }
+      case .table(let rows): lines = self.lines(of: rows, width: width - 2).map { "  " + $0 }
       }
       parts.append((parts.isEmpty || wasInList && isInList ? "" : "\n") + lines.joined(separator: "\n") + "\n")
     }
@@ -28,9 +28,10 @@ extension ManualPage {
   }
 
   /// The text without its links: `[Scripts](scripts.md)` -> `Scripts (help scripts)`.
-  private static func plain(_ text: String) -> String {
+  func plain(_ text: String) -> String {
     text.replacing(/\[([^\]]+)\]\(([^)]+)\)/) { link in
-      guard let page = link.2.split(separator: ".").first.flatMap({ named(String($0)) }) else {
+      let file = link.2.hasPrefix("#") ? name : String(link.2.prefix { $0 != "." })
+      guard let page = Self.named(file) else {
         return "\(link.1) (\(link.2))"
       }
       let heading = link.2.drop { $0 != "#" }.dropFirst().replacing("-", with: " ")
@@ -43,12 +44,12 @@ extension ManualPage {
 
   /// Columns as wide as their widest cell. The last one takes the rest of the line and is wrapped. Backticks are
   /// removed, because the columns already set commands apart.
-  private static func lines(of rows: [[String]], width: Int) -> [String] {
+  private func lines(of rows: [[String]], width: Int) -> [String] {
     let cells = rows.map { $0.map { plain($0).replacing("`", with: "") } }
     let rows = cells.filter { row in row.contains { !$0.isEmpty } }
     let widths = (0..<(rows[0].count - 1)).map { column in rows.reduce(0) { max($0, $1[column].columnCount) } + 2 }
     let indent = widths.reduce(0, +)
-    guard width - indent >= narrowestColumn else { return stacked(cells, width: width) }
+    guard width - indent >= Self.narrowestColumn else { return Self.stacked(cells, width: width) }
     return rows.flatMap { row in
       let left = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.columnCount) }.joined()
       return wrapped(row[row.count - 1], at: width - indent).enumerated().map { index, line in

@@ -78,6 +78,8 @@ package enum HelpTopics {
     ("kubeadm tunnel bastion", ["connecting"]),
     ("guarantees durability", ["promises"]),
     ("changelog news", ["changes"]),
+    ("etcdctl etcdutl", ["etcd-tools"]),
+    ("config etchrc", ["contexts"]),
     ("terminology concepts definitions", ["glossary"]),
   ]
 }

@@ -13,7 +13,7 @@ extension Command {
       Runs the same checks as `status`, and also measures read and write latency on each member for five seconds, or
       for the duration that you specify. It then looks for problems with disks, processes, the network, clients, data,
       certificates and configuration. The report lists each problem with a remedy, followed by any checks that could
-      not be run. It also shows when each certificate expires. See `help incidents` for all checks and their thresholds.
+      not be run. It also shows when each certificate expires. See `help findings` for all checks.
 
       The exit status follows the Nagios plugin convention: 0 for healthy, 1 for warnings or degraded, 2 for
       unhealthy, and 3 for unknown. With `-w json`, the output is one object that contains the verdict, the findings,

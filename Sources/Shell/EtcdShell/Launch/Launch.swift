@@ -317,7 +317,7 @@ struct Launch: Sendable {
     let isFamily = !table.family(first).isEmpty
     let command = table[isFamily && words.count > 1 ? "\(first) \(words[1].text)" : first] ?? table[first]
     // Such a command takes its words unchanged.
-    if command?.readsFlags == false { return }
+    if let command, !command.readsFlags || table.asksAboutFlag(command, words.dropFirst()) { return }
     let taken = GlobalFlags.connection + (table.program == .etch ? GlobalFlags.alsoForSingleCommands : [])
     let others = (command?.flags ?? []) + table.commonFlags
     var kept: [Word] = []

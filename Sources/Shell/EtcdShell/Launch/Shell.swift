@@ -14,7 +14,7 @@ import ShellTerminal
 public struct Shell: Sendable {
   let localNodes: LocalNodes
 
-  /// - Parameter serveFlags: returns the flags of `etch serve`, for the completion scripts.
+  /// - Parameter serveFlags: returns the flags of `etch serve`, for help and the completion scripts.
   package init(localNodes: LocalNodes, serveFlags: @escaping @Sendable () -> [Flag] = { [] }) {
     var localNodes = localNodes
     localNodes.serveFlags = serveFlags

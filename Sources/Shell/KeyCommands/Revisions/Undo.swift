@@ -14,8 +14,8 @@ extension Command {
     flags: [isPartial.flag] + Plan.flags,
     details: """
       Restores the keys to their state before the last command that wrote to them. Repeat undo to go further back. At
-      the prompt, undo reverses one whole input line, even if that line ran several commands, and skips commands that
-      changed no keys. It asks for confirmation, except when you undo a single-key write from the previous line.
+      the prompt, `source FILE` counts as one command, and undo skips commands that changed no keys.
+      It asks for confirmation, except when you undo a single-key write from the previous line.
 
       The prompt keeps up to 64 MB of previous values in memory, so undo also works after a compaction. For larger
       writes, and in scripts, undo works only until the next compaction.

@@ -33,7 +33,10 @@ package struct Conventions: Sendable {
   // MARK: A prompt, a script, or a single command
 
   var asksQuestions: Bool { mode == .prompt }
-  var pagesOutput: Bool { mode == .prompt }
+  /// Of single commands, only `etch help` is sure to have a person for its reader.
+  func pagesOutput(of command: Command) -> Bool {
+    mode == .prompt || mode == .oneShot && program == .etch && command.name == "help"
+  }
   /// Advice names the line to type next, and may cost further requests.
   package var givesAdvice: Bool { mode == .prompt }
   /// Ctrl-C ends a command, and not the process.

@@ -83,7 +83,8 @@ extension Session {
     if settings.treatsWarningsAsErrors { try checkLateWarning() }
     let console = other ?? console
     let isPaged =
-      conventions.pagesOutput && settings.isPaging && console.isTerminal && !parsed.isBackground && other == nil
+      console.isTerminal && conventions.pagesOutput(of: parsed.command) && settings.isPaging && !parsed.isBackground
+      && other == nil
       && !script[\.isBeforePrompt]
     let page = isPaged ? Page(on: console) : nil
     // The requests of a transaction aren't known before it has read them.

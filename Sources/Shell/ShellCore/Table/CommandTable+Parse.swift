@@ -110,7 +110,7 @@ extension CommandTable {
     let command = parsed.command
     let first = head.first
     let rest = head.earlyFlags.isEmpty ? words : (head.earlyFlags + words)[...]
-    if command.readsFlags {
+    if command.readsFlags, !asksAboutFlag(command, rest) {
       try checkTyping(of: rest, flags: command.flags + (globals ?? commonFlags))
       try parsed.readArguments(rest, globals: globals ?? commonFlags)
     } else {
@@ -122,6 +122,15 @@ extension CommandTable {
     try parsed.checkWords(first)
     parsed.expandPaths()
     return parsed
+  }
+
+  /// True for `help --ssh`. A flag with a value, as in `help --write-out=json`, still applies to `help`.
+  package func asksAboutFlag(_ command: Command, _ words: ArraySlice<Word>) -> Bool {
+    guard words.count == 1, let word = words.first, word.looksLikeFlag, program == .etch, command.name == "help" else {
+      return false
+    }
+    let isBare = word.text.hasPrefix("--") ? !word.text.contains("=") : word.text.count == 2
+    return isBare && !["--help", "-h", "--"].contains(word.text)
   }
 
   /// True if the word is a command's name, or the first of its two words.

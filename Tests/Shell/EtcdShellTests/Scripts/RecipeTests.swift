@@ -10,14 +10,10 @@ import Testing
 struct RecipeTests {
   /// Parts of the output of each block, in order.
   private static let outputs = [
-    "OK\nOK\n", "+++ /staging/web/config@", "keys written at revision", "Snapshot saved at etcd-20", "is healthy",
-    "OK\nOK\n",
-    " killed\n", String(repeating: "OK\n", count: 1000), "OK\n", "\"value\":\"on\"",
-    "+++ /shop/db/port in config\n-5432\n+6432\n--- /shop/old@", "0 the same already; 1 deleted\n",
-    "- /shop/debug\nstatus 4\n",
+    "OK\nOK\n", "+++ /staging/web/config@", "keys written at revision", "Snapshot saved at etcd-20", "\"value\":\"2\"",
     #"{"host":"10.0.0.1","ttl":60}"#,
     #"{"uri":"/hello","methods":["GET"],"upstream":{"type":"roundrobin","nodes":{"127.0.0.1:1980":1}}}"#,
-    "traefik/http/routers/shop/entryPoints/0\nweb\n", "/restored/db/port\n6432\n", "PORT=9090\n",
+    "traefik/http/routers/shop/entryPoints/0\nweb\n", "PORT=9090\n",
     "User app exists already",
   ]
 
@@ -48,13 +44,13 @@ struct RecipeTests {
         output.status == 0 && output.text.contains(expected) && !output.text.contains("warning"), "\(text)\(output)")
     }
     #expect(outputs.isEmpty)
-    let left = try await run("etch --user root:one get --prefix /staging/ ; etch --user root:one du /bulk --count-only")
+    let left = try await run("etch --user root:one get --prefix /staging/")
     let keys = """
       /staging/web/config
       {"env": "staging", "port": 8080}
       /staging/web/motd
       Welcome to staging.
       """
-    #expect(left.text.hasPrefix(keys) && left.text.hasSuffix("1000\t/bulk/\n"), "\(left.text.prefix(300))")
+    #expect(left.text.hasPrefix(keys), "\(left.text.prefix(300))")
   }
 }

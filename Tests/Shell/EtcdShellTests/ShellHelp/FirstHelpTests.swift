@@ -33,7 +33,7 @@ struct FirstHelpTests {
 
   @Test("help all at a terminal, and help and --help in a pipe, list every command")
   func complete() async throws {
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "all"])
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "all"], environment: ["PAGER": "cat"])
     _ = try terminal.waitForExit()
     var texts = [terminal.output]
     for word in ["help", "--help"] { texts.append(try await Program.run(Program.etch, [word]).text) }

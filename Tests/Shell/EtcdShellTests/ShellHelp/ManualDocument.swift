@@ -12,6 +12,16 @@ struct ManualDocument: Sendable, CustomTestStringConvertible {
 
   var blocks: [MarkdownBlock] { MarkdownBlock.blocks(in: markdown) }
 
+  var wordCount: Int { markdown.split(whereSeparator: \.isWhitespace).count }
+
+  /// The names by which links refer to the headings.
+  var anchors: [String] {
+    blocks.compactMap { block in
+      guard case .heading(_, let text) = block else { return nil }
+      return text.lowercased().replacing(/[^a-z0-9_ -]/, with: "").replacing(" ", with: "-")
+    }
+  }
+
   /// The texts in backticks, except in transcripts.
   var codeSpans: [String] {
     blocks.flatMap { block -> [String] in

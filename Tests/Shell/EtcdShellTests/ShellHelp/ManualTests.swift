@@ -10,12 +10,42 @@ import Testing
 
 @Suite("The manual", .timeLimit(.minutes(5)))
 struct ManualTests {
-  @Test("Every link leads to a file that exists", arguments: ManualDocument.all)
-  func links(document: ManualDocument) {
-    for link in document.markdown.matches(of: /\]\(([^)#]+)[^)]*\)/) where !link.1.hasPrefix("http") {
-      let target = document.file.deletingLastPathComponent().appending(path: String(link.1))
-      #expect(FileManager.default.fileExists(atPath: target.path), "\(link.1)")
+  @Test("Every link leads to a file and a heading that exist", arguments: ManualDocument.all)
+  func links(document: ManualDocument) throws {
+    for link in document.markdown.matches(of: /\]\(([^)#]*)#?([^)]*)\)/) where !link.1.hasPrefix("http") {
+      let directory = document.file.deletingLastPathComponent()
+      let target = link.1.isEmpty ? document.file : directory.appending(path: String(link.1))
+      try #require(FileManager.default.fileExists(atPath: target.path), "\(link.0)")
+      if link.2.isEmpty { continue }
+      #expect(ManualDocument.named(target.lastPathComponent).anchors.contains(String(link.2)), "\(link.0)")
     }
+  }
+
+  @Test("The pages stay short enough to be read")
+  func length() {
+    let generated = ["commands.md", "benchmarks.md", "README.md"]
+    let forContributors = ["architecture.md", "contributing.md"]
+    let forUsers = ManualDocument.all.filter { !(generated + forContributors).contains($0.testDescription) }
+    #expect(forUsers.filter { $0.wordCount > 3000 }.map(\.testDescription) == [])
+    #expect(forUsers.map(\.wordCount).reduce(0, +) <= 32_000)
+    #expect(forContributors.map { ManualDocument.named($0).wordCount }.reduce(0, +) <= 5000)
+  }
+
+  @Test("The examples in the table of exit statuses have those statuses")
+  func exitStatuses() async throws {
+    let folder = TemporaryFolder()
+    _ = try folder.write("{", to: "broken.json")
+    var count = 0
+    for case .table(let rows) in ManualDocument.named("scripts.md").blocks where rows[0][0] == "Status" {
+      for row in rows.dropFirst() {
+        for example in row[2].matches(of: /`([^`]+)`/) {
+          let line = "cd '\(folder.path)' && exec '\(Program.etch)' --nodes 1 \(example.1) </dev/null"
+          #expect(String(try await Program.run("sh", ["-c", line]).status) == row[0], "\(example.1)")
+          count += 1
+        }
+      }
+    }
+    #expect(count >= 8)
   }
 
   @Test("The first page links to all others")

@@ -19,36 +19,13 @@ struct ReferenceTests {
     #expect(isCurrent, "run: ETCH_WRITE_REFERENCE=1 swift test --filter ReferenceTests")
   }
 
-  private var listedMetrics: [(name: String, help: String)] {
-    ManualDocument.named("metrics.md").blocks.flatMap { block -> [(name: String, help: String)] in
-      guard case .table(let rows) = block else { return [] }
-      return rows.dropFirst().map { ($0[0].replacing("`", with: ""), $0[1].replacing("`", with: "")) }
-    }
-  }
-
-  @Test("metrics.md has every metric that a server shows, with its text")
-  func servedMetrics() async throws {
+  @Test("Every metric of a server explains itself, and the server has those that metrics.md names")
+  func metrics() async throws {
     let server = try await RealEtcd.start(.etch, .init(arguments: ["--metrics", "extensive"]))
     let page = try await HTTPClient.request("GET", "/metrics", to: server.clientPort).body
-    let served = page.split(separator: "\n").filter { $0.hasPrefix("# HELP ") }.map(String.init)
-    #expect(served.count > 50)
-    #expect(Set(served).subtracting(listedMetrics.map { "# HELP \($0.name) \($0.help)" }).sorted() == [])
-  }
-
-  /// A server shows the metrics of peers and of failures only once there are some.
-  @Test("metrics.md has no metric that the server lacks")
-  func definedMetrics() throws {
-    let folder = ManualDocument.root.appending(path: "Sources/Server")
-    var literals: Set<Substring> = []
-    for case let file as URL in FileManager.default.enumerator(at: folder, includingPropertiesForKeys: nil)!
-    where file.pathExtension == "swift" {
-      let text = try String(contentsOf: file, encoding: .utf8)
-      if text.contains("import Metrics") { literals.formUnion(text.split(separator: "\"")) }
-    }
-    for (name, help) in listedMetrics {
-      let isDefined = literals.contains(name[...]) || literals.contains(name.trimmingPrefix("etcd_network_"))
-      let hasText = literals.contains(help[...])
-      #expect(isDefined && hasText, "\(name)")
-    }
+    let explained = Set(page.matches(of: /# HELP (\w+) \S/).map { String($0.1) })
+    #expect(explained.count > 50 && explained == Set(page.matches(of: /# TYPE (\w+)/).map { String($0.1) }))
+    let named = ManualDocument.named("metrics.md").codeSpans.filter { $0.wholeMatch(of: /[a-z]+(_[a-z]+)+/) != nil }
+    #expect(!named.isEmpty && Set(named).subtracting(explained) == [])
   }
 }

@@ -10,13 +10,16 @@ import Testing
 @Suite("The manual's tutorials", .timeLimit(.minutes(20)))
 struct TutorialTests {
   @Test("A cluster grows to five nodes and survives the loss of two, which then catch up")
-  func fiveNodes() async throws { try await follow("getting-started.md") }
+  func fiveNodes() async throws {
+    // The tutorial must work when it is pasted. Only a debug build on a busy machine misses etch's own timeouts.
+    try await follow("getting-started.md", patience: Program.isOptimised ? 0 : 120)
+  }
 
   @Test("A server is secured with TLS, users and roles", .needsOpenSSL)
   func access() async throws { try await follow("access.md") }
 
   /// Defines `step COMMAND LINE…`, which expects the lines in any order; `…` matches any text. Only a command that
-  /// shows an error may fail. Client commands are retried, because starting a server or electing a leader takes time.
+  /// shows an error may fail. Client commands are retried for PATIENCE seconds.
   private static let prelude = #"""
     set -e
     trap 'kill -9 $(cat ./*.pid 2>/dev/null) 2>/dev/null || true' EXIT
@@ -30,9 +33,9 @@ struct TutorialTests {
       done
     }
     step() {
-      local deadline=$((SECONDS + 120))
+      local deadline=$((SECONDS + PATIENCE))
       until attempt "$@"; do
-        if [[ $1 != etch* ]] || ((SECONDS > deadline)); then
+        if [[ $1 != etch* ]] || ((SECONDS >= deadline)); then
           printf '%s\n' "$@" 'but the output was:' "$(cat step.out)"
           exit 1
         fi
@@ -41,7 +44,7 @@ struct TutorialTests {
     }
     """#
 
-  private func follow(_ page: String) async throws {
+  private func follow(_ page: String, patience: Int = 120) async throws {
     let directory = TemporaryFolder()
     try FileManager.default.createSymbolicLink(atPath: directory.file("etch"), withDestinationPath: Program.etch)
     var script = ""
@@ -59,7 +62,8 @@ struct TutorialTests {
     try #require(script.contains("\nstep "))
     // A debug build takes seconds to check a password on a busy machine.
     let setup = "cd '\(directory.path)' || exit; export HOME=$PWD PATH=$PWD:$PATH ETCDCTL_COMMAND_TIMEOUT=60s"
-    let file = try directory.write("\(setup)\n\(Self.prelude)\(withFreePorts(script))\n", to: "tutorial.sh")
+    let file = try directory.write(
+      "\(setup)\nPATIENCE=\(patience)\n\(Self.prelude)\(withFreePorts(script))\n", to: "tutorial.sh")
     let output = try await Program.run("bash", [file], timeout: .seconds(900))
     #expect(output.status == 0, "in \(directory.path): \(output)")
   }

@@ -1,0 +1,40 @@
+import ShellCore
+import ShellFlags
+
+/// Looks up flags and settings for `help`: one flag by its name (`help --ssh`), or all with a word (`help timeout`).
+struct FlagIndex {
+  let table: CommandTable
+  let layout: HelpLayout
+  let serveFlags: @Sendable () -> [Flag]
+
+  private var globalFlags: [Flag] { table.program == .etch ? GlobalFlags.groups.flatMap(\.flags) : [] }
+
+  /// Every meaning of a flag, under the commands that accept it. Nil if the text isn't a flag.
+  func explanation(of typed: String) -> String? {
+    guard typed.hasPrefix("-") else { return nil }
+    func isTyped(_ flag: Flag) -> Bool { typed == "--\(flag.name)" || typed == flag.shorthand.map { "-\($0)" } }
+    var uses = globalFlags.filter(isTyped).map { (flag: $0, commands: ["etch"]) }
+    for command in table.commands {
+      guard let flag = command.flags.first(where: isTyped) else { continue }
+      if let index = uses.firstIndex(where: { $0.flag.name == flag.name && $0.flag.summary == flag.summary }) {
+        uses[index].commands.append(command.name)
+      } else {
+        uses.append((flag, [command.name]))
+      }
+    }
+    uses += serveFlags().filter(isTyped).map { ($0, ["etch serve"]) }
+    if uses.isEmpty { return nil }
+    return uses.map { layout.paragraph($0.commands.joined(separator: ", ") + ":") + layout.list(of: [$0.flag]) }
+      .joined(separator: "\n")
+  }
+
+  /// The global flags and the settings whose names have all words of the query; nil if there are none.
+  func list(matching query: SearchText) -> String? {
+    func matches(_ name: String) -> Bool { query.share(foundIn: SearchText(name)) == 1 }
+    var rows: [HelpLayout.Row] = globalFlags.filter { matches($0.name) }.map { ("--\($0.name)", $0.explanation) }
+    if table.program == .etch {
+      rows += Setting.all.filter { matches($0.name) }.map { (":set \($0.name)", $0.summary) }
+    }
+    return rows.isEmpty ? nil : "Related flags and settings:\n" + layout.list(rows)
+  }
+}
