@@ -9,9 +9,12 @@ struct FlagIndex {
 
   private var globalFlags: [Flag] { table.program == .etch ? GlobalFlags.groups.flatMap(\.flags) : [] }
 
-  /// Every meaning of a flag, under the commands that accept it. Nil if the text isn't a flag.
-  func explanation(of typed: String) -> String? {
-    guard typed.hasPrefix("-") else { return nil }
+  /// Every meaning of a flag, under the commands that accept it. Nil if the text isn't a flag, or is also a setting.
+  ///
+  /// A name of several words needs no dashes before it, because etcd's configuration file has none.
+  func explanation(of name: String) -> String? {
+    guard name.contains("-"), !Setting.all.contains(where: { $0.name == name }) else { return nil }
+    let typed = name.hasPrefix("-") ? name : "--\(name)"
     func isTyped(_ flag: Flag) -> Bool { typed == "--\(flag.name)" || typed == flag.shorthand.map { "-\($0)" } }
     var uses = globalFlags.filter(isTyped).map { (flag: $0, commands: ["etch"]) }
     for command in table.commands {
@@ -31,10 +34,9 @@ struct FlagIndex {
   /// The global flags and the settings whose names have all words of the query; nil if there are none.
   func list(matching query: SearchText) -> String? {
     func matches(_ name: String) -> Bool { query.share(foundIn: SearchText(name)) == 1 }
-    var rows: [HelpLayout.Row] = globalFlags.filter { matches($0.name) }.map { ("--\($0.name)", $0.explanation) }
-    if table.program == .etch {
-      rows += Setting.all.filter { matches($0.name) }.map { (":set \($0.name)", $0.summary) }
-    }
-    return rows.isEmpty ? nil : "Related flags and settings:\n" + layout.list(rows)
+    let settings = table.program == .etch ? Setting.all : []
+    var rows: [HelpLayout.Row] = settings.filter { matches($0.name) }.map { (":set \($0.name)", $0.summary) }
+    rows += globalFlags.filter { matches($0.name) }.map { ("--\($0.name)", $0.explanation) }
+    return rows.isEmpty ? nil : "Related settings and flags:\n" + layout.list(rows)
   }
 }

@@ -21,11 +21,14 @@ package struct HelpPage {
     if [Self.all, "commands"].contains(query.lowercased()) { return overview() }
     if query.hasPrefix("@") { return try groupPage(String(query.dropFirst()).lowercased(), at: first) }
     if let command = table[query] { return page(command) }
-    let flags = FlagIndex(table: table, layout: layout, serveFlags: serveFlags)
-    if let text = flags.explanation(of: query) { return text }
     let finding = table.program == .etch ? FindingEntry.named(query)?.text(in: layout) : nil
     // A code such as `quota` is an ordinary word too.
     if let finding, query.contains("-") { return finding }
+    let flags = FlagIndex(table: table, layout: layout, serveFlags: serveFlags)
+    if let text = flags.explanation(of: query) { return text }
+    if words.count == 1, query.hasPrefix("--") {
+      throw ShellError("unknown flag: \(first.shown)", remedy: "use `options` to list the global flags", at: first)
+    }
     let family = table.family(first.text)
     if words.count == 1, !family.isEmpty { return definition(of: query) + list(family) }
     if table.program == .etch, let section = KnownError.found(in: query)?.section { return self.text(of: section) }
@@ -38,7 +41,7 @@ package struct HelpPage {
     let relatedFlags = flags.list(matching: SearchText(query))
     if answers.isEmpty, relatedFlags == nil { throw table.unknownCommand(first) }
     let section = table.program == .etch ? ManualPage.section(titled: query).map(text(of:)) : nil
-    var parts = [finding, section, related(answers), relatedFlags].compactMap(\.self)
+    var parts = [finding, section, relatedFlags, related(answers)].compactMap(\.self)
     if section == nil, let advice = sectionAdvice(among: answers, for: SearchText(query)) { parts.append(advice) }
     return definition(of: query) + parts.joined(separator: "\n")
   }

@@ -19,7 +19,7 @@ extension SnapshotRestore {
         cause: "a member is still running, or another process is using its data: \(path) is locked",
         remedy: """
           stop the member and try again. Do not move its data while it runs, because it could then overwrite the \
-          restored files
+          restored files. If the cluster has other members, stop them all before you restore any; see `help recovery`
           """)
     }
     if names.contains("member"), Self.dataDirectoryEntries.isSuperset(of: names) {

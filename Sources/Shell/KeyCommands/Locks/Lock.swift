@@ -25,8 +25,8 @@ extension Command {
       receives the environment variables ETCD_LOCK_KEY and ETCD_LOCK_REV. Put -- before the program if it has flags.
       Without a program, etch prints the lock's key and holds the lock until you press Ctrl-C.
 
-      If the lock is lost, etch stops the program and its child processes. When you run `etch lock` from your system
-      shell, it only prints a warning, because etcdctl lets the program continue; use `etch --strict lock` to stop it.
+      If the lock is lost, a single `etch lock` command prints a warning and lets the program continue, like etcdctl.
+      With --strict or --warnings-as-errors, at the prompt and in scripts, etch stops the program and its children.
 
       End the command with & to hold the lock in the background; the next command runs as soon as the lock is
       acquired. The lock is released by `unwatch` or when the session ends. A script stops if it loses the lock. If a

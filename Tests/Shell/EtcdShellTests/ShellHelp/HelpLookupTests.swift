@@ -34,6 +34,9 @@ struct HelpLookupTests {
       let text = try help("--\(name)")
       for flag in uses { #expect(text.contains(flag.summary), "--\(name)") }
     }
+    #expect(try help("command-timeout") == help("--command-timeout"))
+    let error = #expect(throws: ShellError.self) { try help("--bogus") }
+    #expect(error?.message == "unknown flag: --bogus")
     #expect(try help("-y").contains("--yes"))
   }
 

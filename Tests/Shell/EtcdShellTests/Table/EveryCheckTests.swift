@@ -23,7 +23,8 @@ struct EveryCheckTests {
       return values.map { "--\(flag.name)=\($0)" }
     }
     let ends = flag == "--atomic" ? [" &"] : [" &", " |", " >", " < setup.etch out.a", " out.a out.b out.c"]
-    if flag.isEmpty { flags += ["--bogus", "-w table", "-w protobuf"] }
+    // A lone flag after `help` is a topic, which only the run looks up.
+    if flag.isEmpty { flags += [command.name == "help" ? "--bogus=1" : "--bogus", "-w table", "-w protobuf"] }
     return examples + (flag.isEmpty ? [command.name] : []) + ends.map { line + $0 }
       + (command.readsFlags ? flags.map { command.adding($0, to: line) } : [])
   }
