@@ -112,9 +112,11 @@ def operations(programs: Programs, cluster: Cluster, keys: int) -> Iterator[Call
 
 
 def measure(programs: Programs, server: str, keys: int) -> dict[str, Waits]:
-    with programs.cluster(server) as cluster:
+    # etcd gives up on a request after five seconds and two election timeouts, which a delete of all keys can exceed.
+    member = Member([*programs.server(server), "--election-timeout", 30_000], programs.folder() / "member")
+    with Cluster([member]) as cluster:
         steps = zip(OPERATIONS, operations(programs, cluster, keys), strict=True)
-        return {name: waits_during(operation, cluster.members[0]) for name, operation in steps}
+        return {name: waits_during(operation, member) for name, operation in steps}
 
 
 def main() -> None:
