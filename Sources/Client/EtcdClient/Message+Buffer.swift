@@ -29,7 +29,7 @@ extension TxnResponse {
   private static let responsesTag: UInt64 = 3 << 3 | 2
 
   /// The answers to the puts of a transaction have the same bytes, and so have those to its deletions. This decodes only
-  /// the first of each, which saves a sixth of the instructions of an import or a move.
+  /// the first of each, which saves a sixth of the instructions of an import.
   fileprivate init(_ buffer: ByteBuffer) throws {
     self.init()
     var rest = buffer
