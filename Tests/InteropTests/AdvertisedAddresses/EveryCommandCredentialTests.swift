@@ -35,6 +35,7 @@ struct EveryCommandCredentialTests {
     let own = cluster.members[0]
     // These examples would name other hosts, wait for input, or spoil the cluster for later commands.
     let replacements = [
+      "at": ["at -1", "at now"],
       "auth disable": ["auth disable", "auth enable"], "await": ["await /none --timeout 10ms"],
       "connect": ["connect \(own.url) --user root:secret"], "context": ["context dev --endpoints \(own.url)"],
       "exit": [], "fg": [], "login": ["login root:secret"], "make-mirror": ["make-mirror \(own.url) --prefix /none/"],
@@ -118,8 +119,9 @@ struct EveryCommandCredentialTests {
       for line in lines(for: cluster) where mode != .singleCommand || line.command.place != .session {
         let before = recorder.calls.count
         if let prompt, !line.keepsRunning {
-          prompt.type(line.text + (line.command.name == "user passwd" ? "\rpassword" : "") + "\recho 'fini''shed'\r")
-          try prompt.wait(for: "finished", seconds: 60)
+          // The mark must be one that neither the typed line nor a notice of the prompt can contain.
+          prompt.type(line.text + (line.command.name == "user passwd" ? "\rpassword" : "") + "\recho 'LINE_''DONE'\r")
+          try prompt.wait(for: "LINE_DONE", seconds: 60)
         } else {
           try await runAlone(line, in: mode, on: cluster)
         }
