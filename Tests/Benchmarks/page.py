@@ -53,7 +53,8 @@ TABLES = {
                "[reading history](time-travel.md#limits).",
     FAR: "These tests reach an etcd server through a relay that adds 50 ms to each round trip, without limiting bandwidth. Each "
          "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` "
-         "commands.",
+         "commands. Round trips are the time divided by 50 ms. For Tab, most of that time is etcd's, which counts every key "
+         "in a range even if only the first is requested.",
     HEALTH: "These tests run against a three-member etcd cluster. CPU time includes the cluster's idle load. The time for "
             "`health` includes its five-second sampling period.",
     INSTRUCTIONS: "These are user-space instruction counts from a single run under valgrind. `Tests/Benchmarks/instructions.py` "

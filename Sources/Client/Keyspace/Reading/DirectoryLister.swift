@@ -47,6 +47,8 @@ package struct DirectoryLister {
   private static let gapsMax = 100
   /// The number of digits at the end of a name that are expected to count up.
   private static let digitsMax = 3
+  /// Above this many keys in a gap, counting them once more takes etcd longer than answering 80 more requests.
+  private static let manyKeys = 50_000
 
   private let etcd: any Etcd
   package let prefix: Data
@@ -183,7 +185,7 @@ package struct DirectoryLister {
   }
 
   /// Splits the keys after a directory by the letter or digit at which its name differs from the previous entry, and by
-  /// the digits at its end: directories are often numbered.
+  /// the digits at its end: directories are often numbered. Among many keys, the last two digits are split at once.
   private func rest(of gap: Gap, after entry: Data, previous: Data?) -> [Gap] {
     var rest: [Gap] = []
     var from = KeyRange.end(ofPrefix: entry)
@@ -206,6 +208,8 @@ package struct DirectoryLister {
         let end = Data(name[..<position] + [next + 1])
         if !Self.isBefore(end, gap.end) { break }
         add(upTo: end)
+        guard position == number.dropFirst().first, gap.count ?? 0 > Self.manyKeys else { continue }
+        for digit in "123456789".utf8 where Self.isBefore(end + [digit], gap.end) { add(upTo: end + [digit]) }
       }
     }
     if Self.isBefore(from, gap.end) { add(upTo: gap.end) }

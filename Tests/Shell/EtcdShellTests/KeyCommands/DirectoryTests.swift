@@ -77,6 +77,15 @@ import Testing
     #expect(try await etcd.roundTrips(toList: "/registry/") <= 5)
   }
 
+  @Test("Among many keys, etcd counts those of numbered directories only twice")
+  func numbered() async throws {
+    let names = (0..<100).map { String(format: "/shard-%02d/", $0) }
+    let etcd = StubEtcd(keys: names.flatMap { name in (0..<520).map { name + "\($0)" } })
+    #expect(try await list(etcd, "/") == names)
+    #expect(etcd.countedKeys < 2 * 52_000)
+    #expect(try await etcd.roundTrips(toList: "/") <= 4)
+  }
+
   @Test("A directory of ten thousand keys is read once")
   func wide() async throws {
     let etcd = StubEtcd(keys: (0..<10_000).map { "/k\($0)" })
