@@ -13,14 +13,16 @@ package struct KeyChanges {
   private struct Side {
     var pages: FilteredScan
     var page: ArraySlice<KeyValue> = []
+    var isAtEnd = false
 
-    mutating func first() async throws(EtcdError) -> KeyValue? {
-      while page.isEmpty {
-        guard let next = try await pages.next() else { return nil }
-        page = next[...]
-      }
-      return page.first
+    var needsPage: Bool { page.isEmpty && !isAtEnd }
+
+    mutating func readPage() async throws(EtcdError) {
+      page = try await pages.next()?[...] ?? []
+      isAtEnd = page.isEmpty
     }
+
+    mutating func take(_ key: Data) -> KeyValue? { page.first?.key == key ? page.removeFirst() : nil }
   }
 
   private let etcd: any Etcd
@@ -49,13 +51,10 @@ package struct KeyChanges {
     while true {
       var changes: [KeyChange] = []
       while changes.count < batch.count {
-        let before = try await old.first()
-        let after = try await new.first()
-        guard let key = Data.first(of: before?.key, after?.key) else { break }
-        if before?.key == key { old.page.removeFirst() }
-        if after?.key == key { new.page.removeFirst() }
-        let change = KeyChange(
-          key: key, old: before?.key == key ? before : nil, new: after?.key == key ? after : nil)
+        if old.needsPage { try await old.readPage() }
+        if new.needsPage { try await new.readPage() }
+        guard let key = Data.first(of: old.page.first?.key, new.page.first?.key) else { break }
+        let change = KeyChange(key: key, old: old.take(key), new: new.take(key))
         if change.old?.modRevision != change.new?.modRevision { changes.append(change) }
       }
       if changes.isEmpty { return nil }

@@ -79,7 +79,7 @@ package struct ChangeWriter: Sendable {
       try await flush()
     }
     pending.add(step)
-    for change in step.changes { pendingKeys.insert(change.key) }
+    for (run, change) in step.changes.enumerated() { pendingKeys.insert(change.key, inRun: run) }
   }
 
   /// Writes all steps that were added.
@@ -152,20 +152,28 @@ package struct ChangeWriter: Sendable {
   }
 }
 
-/// A set that hashes nothing while its keys arrive in ascending order, as those of a store or an export do. That saves
-/// a tenth of the instructions of an import.
+/// A set that hashes nothing while its keys arrive in ascending runs. A store or an export gives one run, and a move
+/// gives two: the new names and the old ones. That saves a tenth of the instructions of an import.
 private struct KeySet {
   private var hashed: Set<Data> = []
   private var unhashed: [Data] = []
-  private var greatest = Data()
+  private var runs: [(least: Data, greatest: Data)] = []
 
-  mutating func insert(_ key: Data) {
+  /// - Parameter run: at most one more than any run before.
+  mutating func insert(_ key: Data, inRun run: Int) {
     unhashed.append(key)
-    if greatest.lexicographicallyPrecedes(key) { greatest = key }
+    if run == runs.count { return runs.append((key, key)) }
+    if runs[run].greatest.lexicographicallyPrecedes(key) {
+      runs[run].greatest = key
+    } else if key.lexicographicallyPrecedes(runs[run].least) {
+      runs[run].least = key
+    }
   }
 
   mutating func contains(_ key: Data) -> Bool {
-    if greatest.lexicographicallyPrecedes(key) { return false }
+    if runs.allSatisfy({ $0.greatest.lexicographicallyPrecedes(key) || key.lexicographicallyPrecedes($0.least) }) {
+      return false
+    }
     hashed.formUnion(unhashed)
     unhashed.removeAll(keepingCapacity: true)
     return hashed.contains(key)

@@ -6,8 +6,8 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-/// Reports changes of keys, for `diff` and for dry runs.
-struct Differences {
+/// Reports changes of keys, for `diff` and for dry runs. A struct would copy the invocation for each change.
+final class Differences: Sendable {
   private let invocation: Invocation
   /// Nobody has asked for the values in a dry run. Scripts may compare their fields, so there only the
   /// key's name decides.

@@ -83,6 +83,21 @@ struct FarImportTests {
     #expect(writer.writtenCount == 80 && etcd.counts.mostUnderWay == 16)
   }
 
+  @Test("never names a key twice in a transaction, wherever it stands in a step")
+  func repeatedInPairs() async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let node = try EtcdNode.boot()
+    var writer = ChangeWriter(etcd: node) { _, _ in }
+    var expected: [Data: Data] = [:]
+    for step in 0..<300 {
+      let keys = (10..<30).shuffled(using: &random).prefix(2).map { "\($0)".data }
+      for key in keys { expected[key] = "\(step)".data }
+      try await writer.add(ChangeSet.Step(changes: keys.map { KeyChange(key: $0, new: KeyValue($0, "\(step)".data)) }))
+    }
+    try await writer.flush()
+    #expect(try await node.pairs(of: Array(expected.keys)).mapValues(\.value) == expected)
+  }
+
   enum Obstacle: CaseIterable { case none, largeNeighbours, forbiddenNeighbours, compaction }
 
   @Test("finds what reads of single keys find", arguments: Obstacle.allCases)
