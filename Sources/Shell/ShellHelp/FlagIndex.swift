@@ -11,8 +11,12 @@ struct FlagIndex {
 
   /// Every meaning of a flag, under the commands that accept it. Nil if the text isn't a flag, or is also a setting.
   ///
-  /// A name of several words needs no dashes before it, because etcd's configuration file has none.
+  /// A name of several words needs no dashes before it, because etcd's configuration file has none. An `ETCD_` or
+  /// `ETCDCTL_` variable stands for its flag.
   func explanation(of name: String) -> String? {
+    if let (_, variable) = name.wholeMatch(of: /ETCD(?:CTL)?_([A-Z_]+)/)?.output {
+      return explanation(of: "--" + variable.lowercased().replacing("_", with: "-"))
+    }
     guard name.contains("-"), !Setting.all.contains(where: { $0.name == name }) else { return nil }
     let typed = name.hasPrefix("-") ? name : "--\(name)"
     func isTyped(_ flag: Flag) -> Bool { typed == "--\(flag.name)" || typed == flag.shorthand.map { "-\($0)" } }

@@ -34,7 +34,7 @@ struct HelpLookupTests {
       let text = try help("--\(name)")
       for flag in uses { #expect(text.contains(flag.summary), "--\(name)") }
     }
-    #expect(try help("command-timeout") == help("--command-timeout"))
+    for name in ["command-timeout", "ETCDCTL_COMMAND_TIMEOUT"] { #expect(try help(name) == help("--command-timeout")) }
     let error = #expect(throws: ShellError.self) { try help("--bogus") }
     #expect(error?.message == "unknown flag: --bogus")
     #expect(try help("-y").contains("--yes"))
@@ -45,6 +45,12 @@ struct HelpLookupTests {
   func singleCommand(flag: String) async throws {
     let output = try await Program.run(Program.etch, ["help", flag])
     #expect(output.status == 0 && output.text.contains(":\n  \(flag)="), "\(output)")
+  }
+
+  @Test("The settings that `member add` prints", arguments: ["NAME", "INITIAL_CLUSTER", "INITIAL_CLUSTER_STATE"])
+  func variable(name: String) async throws {
+    let output = try await Program.run(Program.etch, ["help", "ETCD_\(name)"])
+    #expect(output.text.contains("etch serve:\n  --\(name.lowercased().replacing("_", with: "-"))="), "\(output)")
   }
 
   @Test("A flag with a value still applies to help")
