@@ -36,7 +36,7 @@ struct EveryCommandCredentialTests {
     // These examples would name other hosts, wait for input, or spoil the cluster for later commands.
     let replacements = [
       "at": ["at -1", "at now"],
-      "auth disable": ["auth disable", "auth enable"], "await": ["await /none --timeout 10ms"],
+      "auth disable": ["auth disable", "auth enable --yes"], "await": ["await /none --timeout 10ms"],
       "connect": ["connect \(own.url) --user root:secret"], "context": ["context dev --endpoints \(own.url)"],
       "exit": [], "fg": [], "login": ["login root:secret"], "make-mirror": ["make-mirror \(own.url) --prefix /none/"],
       "member add": ["member add node-d \(own.peerURL)"], "member remove": ["member remove node-c"],
