@@ -213,8 +213,8 @@ def encryption_keys() -> None:
 
 def quiet_health() -> None:
     """Depends on the machine's speed."""
-    reports = [json.loads(as_ops(cp1, "sudo etch --local health -w json 2>/dev/null")) for _ in range(20)]
-    # The warning about an old release of etcd is right.
+    reports = [json.loads(as_ops(cp1, "sudo etch --local health -w json 2>/dev/null || [ $? = 1 ]")) for _ in range(20)]
+    # The warning about an old release of etcd is right, and so is its status 1.
     noisy = [found for report in reports if (found := [each for each in report["findings"] if each["code"] != "faulty-release"])]
     print(f"{len(noisy)} of {len(reports)} runs had a note", *noisy, sep="\n")
     assert len(noisy) <= 2 and all(each["severity"] == "note" for found in noisy for each in found)
