@@ -44,7 +44,7 @@ struct FirstHelpTests {
 
   @Test("A command's page has the common flags only in a pipe, and options has every flag")
   func commonFlags() async throws {
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "undo"])
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "undo"], environment: ["PAGER": "cat"])
     _ = try terminal.waitForExit()
     #expect(terminal.output.contains("--partial") && !terminal.output.contains("--hex"))
     #expect(try await Program.run(Program.etch, ["help", "undo"]).text.contains("--hex"))
