@@ -331,7 +331,8 @@ def version_skew():
     old = chance.choice(cluster.members)
     old.program = [given.old_etcd]
     cluster.start()
-    expect("health 0.1s", "mixed-versions", old, text="3.5.1")
+    # Among members that run etch, the finding is about those.
+    expect("health 0.1s", "mixed-versions", *([] if given.etcd_is_etch else [old]), text="3.5.1")
     expect("health 0.1s", "faulty-release", old)
     old.kill()
     old.program = [given.etcd]
