@@ -47,7 +47,7 @@ package struct DirectoryLister {
   private static let gapsMax = 100
   /// The number of digits at the end of a name that are expected to count up.
   private static let digitsMax = 3
-  /// Above this many keys in a gap, counting them once more takes etcd longer than answering 80 more requests.
+  /// Above this many keys in a gap, it is worth about 80 more requests to keep etcd from counting them once more.
   private static let manyKeys = 50_000
 
   private let etcd: any Etcd
