@@ -11,12 +11,8 @@ struct FlagIndex {
 
   /// Every meaning of a flag, under the commands that accept it. Nil if the text isn't a flag, or is also a setting.
   ///
-  /// A name of several words needs no dashes before it, because etcd's configuration file has none. An `ETCD_` or
-  /// `ETCDCTL_` variable stands for its flag.
+  /// A name of several words needs no dashes before it, because etcd's configuration file has none.
   func explanation(of name: String) -> String? {
-    if let (_, variable) = name.wholeMatch(of: /ETCD(?:CTL)?_([A-Z_]+)/)?.output {
-      return explanation(of: "--" + variable.lowercased().replacing("_", with: "-"))
-    }
     guard name.contains("-"), !Setting.all.contains(where: { $0.name == name }) else { return nil }
     let typed = name.hasPrefix("-") ? name : "--\(name)"
     func isTyped(_ flag: Flag) -> Bool { typed == "--\(flag.name)" || typed == flag.shorthand.map { "-\($0)" } }
@@ -31,8 +27,19 @@ struct FlagIndex {
     }
     uses += serveFlags().filter(isTyped).map { ($0, ["etch serve"]) }
     if uses.isEmpty { return nil }
-    return uses.map { layout.paragraph($0.commands.joined(separator: ", ") + ":") + layout.list(of: [$0.flag]) }
-      .joined(separator: "\n")
+    return uses.map(entry).joined(separator: "\n")
+  }
+
+  /// The flag that an environment variable sets: a global flag for `ETCDCTL_…`, and one of the server's for `ETCD_…`.
+  func explanation(ofVariable name: String) -> String? {
+    if let flag = GlobalFlags.withVariable.first(where: { $0.variable == name }) { return entry(flag, ["etch"]) }
+    guard name.hasPrefix("ETCD_") else { return nil }
+    let flag = serveFlags().first { $0.variable.trimmingPrefix("ETCDCTL_") == name.trimmingPrefix("ETCD_") }
+    return flag.map { entry($0, ["etch serve"]) }
+  }
+
+  private func entry(_ flag: Flag, _ commands: [String]) -> String {
+    layout.paragraph(commands.joined(separator: ", ") + ":") + layout.list(of: [flag])
   }
 
   /// The global flags and the settings whose names have all words of the query; nil if there are none.

@@ -25,7 +25,8 @@ package struct HelpPage {
     // A code such as `quota` is an ordinary word too.
     if let finding, query.contains("-") { return finding }
     let flags = FlagIndex(table: table, layout: layout, serveFlags: serveFlags)
-    if let text = flags.explanation(of: query) { return text }
+    if let text = flags.explanation(of: query) ?? flags.explanation(ofVariable: query) { return text }
+    if query.hasPrefix("ETCH_"), let section = ManualPage.section(describingCode: query) { return text(of: section) }
     if words.count == 1, query.hasPrefix("--") {
       throw ShellError("unknown flag: \(first.shown)", remedy: "use `options` to list the global flags", at: first)
     }

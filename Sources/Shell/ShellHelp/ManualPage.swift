@@ -61,6 +61,17 @@ package struct ManualPage: Sendable {
     return matches.count == 1 ? named(matches[0].name)?.section(matching: query) : nil
   }
 
+  /// The first section that has this name between backticks.
+  static func section(describingCode name: String) -> ManualPage? {
+    for page in all {
+      guard let section = page.sections.first(where: { $0.texts.contains { $0.contains("`\(name)`") } }) else {
+        continue
+      }
+      return page.section(matching: SearchText(section.heading)) ?? page
+    }
+    return nil
+  }
+
   /// The section whose heading matches the query best and has all of its words, with its subsections.
   func section(matching query: SearchText) -> ManualPage? {
     let lines = markdown.split(separator: "\n", omittingEmptySubsequences: false)

@@ -34,7 +34,7 @@ struct HelpLookupTests {
       let text = try help("--\(name)")
       for flag in uses { #expect(text.contains(flag.summary), "--\(name)") }
     }
-    for name in ["command-timeout", "ETCDCTL_COMMAND_TIMEOUT"] { #expect(try help(name) == help("--command-timeout")) }
+    #expect(try help("command-timeout") == help("--command-timeout"))
     let error = #expect(throws: ShellError.self) { try help("--bogus") }
     #expect(error?.message == "unknown flag: --bogus")
     #expect(try help("-y").contains("--yes"))
@@ -52,6 +52,19 @@ struct HelpLookupTests {
     let output = try await Program.run(Program.etch, ["help", "ETCD_\(name)"])
     #expect(output.text.contains("etch serve:\n  --\(name.lowercased().replacing("_", with: "-"))="), "\(output)")
   }
+
+  @Test("A variable leads to a flag only if it sets that flag")
+  func flagVariables() throws {
+    for flag in GlobalFlags.groups.flatMap(\.flags) + table.commands.flatMap(\.flags) {
+      let isRead = GlobalFlags.withVariable.contains { $0.name == flag.name }
+      let index = FlagIndex(table: table, layout: HelpLayout()) { [] }
+      #expect((index.explanation(ofVariable: flag.variable) != nil) == isRead, "\(flag.variable)")
+    }
+    #expect(try help("ETCDCTL_COMMAND_TIMEOUT") == help("--command-timeout"))
+  }
+
+  @Test(arguments: ["ETCH_ENDPOINTS", "ETCH_HISTORY", "ETCH_LOCAL_ROOT", "ETCH_MEMBER_HOST", "ETCH_MEMBER_NAME"])
+  func ownVariable(name: String) throws { #expect(try help(name).contains(name)) }
 
   @Test("A flag with a value still applies to help")
   func ownFlags() throws {
