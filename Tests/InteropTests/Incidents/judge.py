@@ -56,7 +56,9 @@ class Incident:
             is_twice = len(needs) > 1 and needs[0] & needs[1] & {"quota", "snapshots"}
             if not is_twice and not any(pair <= self.needs for pair in EXCLUSIVE):
                 break
-        self.size = chance.choice([3, 3, 3, 5] + ([] if "peers" in self.needs else [1]))
+        # A process can have only one tracer.
+        needs_peers = "peers" in self.needs or sum("strace" in one for one in needs) > 1
+        self.size = chance.choice([3, 3, 3, 5] + ([] if needs_peers else [1]))
         self.view = chance.choice(["all", "all", "one", "one", "forwarded"] if "tls" not in self.needs else ["all", "one"])
 
     def stage(self):
@@ -168,10 +170,11 @@ class Incident:
             is_link = finding["code"] in ("slow-link", "link-down") and any(name in finding["text"] for name in names)
             return finding.get("member") in names | {None, self.cluster.endpoints[0]} or is_link
 
+        expected = SYMPTOMS.union(CIRCUMSTANCES, *(TROUBLES[name].spreads for name in self.names))
         for finding in findings:
             code = finding["code"]
             is_vague = code == "member-down" and "start it" not in finding.get("remedy", "")
-            if code not in SYMPTOMS | CIRCUMSTANCES | (OF_THE_MACHINE if given.busy else set()) and not any(
+            if code not in expected | (OF_THE_MACHINE if given.busy else set()) and not any(
                 concerns(finding, members) and (is_vague or code in TROUBLES[name].codes | TROUBLES[name].effects)
                 for name, members in self.staged
             ) and not (is_vague and not any(self.before.values())):

@@ -20,7 +20,9 @@ class Trouble:
     # The codes that name it rightly, and others that it makes true.
     codes: set
     effects: set
-    # What the cluster must have: peers, relays, tls, logins, etcd (real members), and a quota or room.
+    # The codes that it makes true of the other members too.
+    spreads: set
+    # What the cluster must have: peers, relays, tls, logins, etcd (real members), a quota or room, and a member for strace.
     needs: set
     # Faults are staged in this order, since the early ones need a cluster that works.
     turn: int
@@ -28,10 +30,10 @@ class Trouble:
     settles: float
 
 
-def trouble(codes, needs="", effects="", turn=2, settles=0.0):
+def trouble(codes, needs="", effects="", spreads="", turn=2, settles=0.0):
     def add(function):
         TROUBLES[function.__name__.replace("_", "-")] = Trouble(
-            function, set(codes.split()), set(effects.split()), set(needs.split()), turn, settles)
+            function, set(codes.split()), set(effects.split()), set(spreads.split()), set(needs.split()), turn, settles)
 
     return add
 
@@ -106,7 +108,7 @@ def short_of_descriptors(member, chance):
         connection.getresponse().read()
 
 
-@trouble("defragmenting", needs="etcd", settles=1)
+@trouble("defragmenting", needs="etcd strace", settles=1)
 def defragmenting(member, chance):
     member.inject("rename,renameat,renameat2", "delay_enter=100s")
 
@@ -126,17 +128,17 @@ def started_empty(member, chance):
 
 # MARK: Disks
 
-@trouble("slow-disk")
+@trouble("slow-disk", needs="strace")
 def slow_disk(member, chance):
     member.inject("fdatasync,fsync", f"delay_exit={chance.randrange(200, 600)}ms")
 
 
-@trouble("hung-disk", settles=3)
+@trouble("hung-disk", needs="strace", settles=3)
 def hung_disk(member, chance):
     member.inject("fdatasync,fsync", "delay_enter=100s")
 
 
-@trouble("member-down no-answer", settles=1, turn=1)
+@trouble("member-down no-answer", needs="strace", settles=1, turn=1)
 def failing_disk(member, chance):
     member.inject("fdatasync,fsync", "error=EIO")
     with contextlib.suppress(Exception):
@@ -274,17 +276,21 @@ def changed_value(member, chance):
 
 # MARK: Certificates
 
-@trouble("certificate-expired", needs="tls")
+# Both ends of a connection log a failed handshake.
+HANDSHAKES = "rejected-connections"
+
+
+@trouble("certificate-expired", needs="tls", spreads=HANDSHAKES)
 def server_certificate_expired(member, chance):
     member.cluster.certify(f"{member.name}-server", -1)
 
 
-@trouble("certificate-expired", needs="peers tls", effects="link-down member-cut-off")
+@trouble("certificate-expired", needs="peers tls", effects="link-down member-cut-off", spreads=HANDSHAKES)
 def peer_certificate_expired(member, chance):
     member.cluster.certify(f"{member.name}-peer", -1)
 
 
-@trouble("certificate-unfit", needs="peers tls", effects="link-down member-cut-off")
+@trouble("certificate-unfit", needs="peers tls", effects="link-down member-cut-off", spreads=HANDSHAKES)
 def certificate_from_tomorrow(member, chance):
     member.cluster.certify(f"{member.name}-{chance.choice(['server', 'peer'])}", 90, age=-1)
 
@@ -295,20 +301,20 @@ def certificate_ends_soon(member, chance):
 
 
 # etch goes on with the files that it has read before.
-@trouble("certificate-unfit", needs="etcd peers tls")
+@trouble("certificate-unfit", needs="etcd peers tls", spreads=HANDSHAKES)
 def certificate_without_its_key(member, chance):
     cluster = member.cluster
     cluster.certify("stranger", 90)
     (cluster.desk / "stranger.crt").replace(cluster.desk / f"{member.name}-{chance.choice(['server', 'peer'])}.crt")
 
 
-@trouble("certificate-unfit", needs="peers tls")
+@trouble("certificate-unfit", needs="peers tls", spreads=HANDSHAKES)
 def unfit_peer_certificate(member, chance):
     extensions = chance.choice(["subjectAltName=DNS:elsewhere", "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=clientAuth"])
     member.cluster.certify(f"{member.name}-peer", 90, extensions=extensions)
 
 
-@trouble("other-authority", needs="peers tls", effects="link-down member-cut-off", settles=3)
+@trouble("other-authority", needs="peers tls", effects="link-down member-cut-off", spreads=HANDSHAKES, settles=3)
 def peer_certificate_of_another_authority(member, chance):
     member.cluster.authority("other")
     member.cluster.certify(f"{member.name}-peer", 90, "other")
