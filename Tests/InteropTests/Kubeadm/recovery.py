@@ -101,7 +101,9 @@ def restore_with_mistakes() -> None:
     """The check fails after each mistake, and passes once the rest of the procedure has been followed."""
     as_ops(cp1, "sudo etch --local snapshot save backup.db")
     steps = actions(as_ops(cp1, f"sudo etch snapshot restore backup.db --member cp1 --data-dir {DATA}", fails=True), cp1, nodes)
-    first, second, third = restores = [step for step in steps if "snapshot restore" in step.line]
+    restores = [step for step in steps if "snapshot restore" in step.line]
+    # etch prints the members in another order if the snapshot lacks their names, as etcd 3.5.1's can.
+    first, second, third = sorted(restores, key=lambda step: step.node.name)
     check = steps[-1].line.replace("--within 2m", "--within 2s")
     is_refused(cp1, check, "cluster(id) is")
     # The data is moved aside under a running member.
