@@ -6,7 +6,8 @@ import Testing
 @testable import GRPCWire
 
 /// Malicious clients. Each is tolerated or disconnected, and others are still served.
-@Suite(.timeLimit(.minutes(3))) struct HostileClientTests {
+/// The time limit allows for the thread sanitizer, under which sending 200 MB takes minutes.
+@Suite(.timeLimit(.minutes(10))) struct HostileClientTests {
   /// Serves a normal client before and after `attack`.
   private func underAttack(
     limits: ServerLimits = ServerLimits(), calls: [String: Method] = [:],

@@ -150,19 +150,20 @@ struct FileWritingTests {
 
   @Test("> keeps the old file if the output is incomplete, and otherwise writes it in place")
   func redirection() async throws {
+    // The limit leaves room for the file of 512 KiB that the thread sanitizer writes at startup.
     let output = try await runInShell(
       """
-      seq 40000 > value; run() { etch --nodes 1 -c 'put /a < value' -c "$1" > /dev/null; }
+      seq 120000 > value; run() { etch --nodes 1 -c 'put /a < value' -c "$1" > /dev/null; }
       mkdir out; echo previous > out/f; ln out/f link
       for command in 'export /' 'get --prefix /' 'snapshot save -'; do
-        (trap '' XFSZ; ulimit -f 100; run "$command > out/f" 2>&1 | grep -o 'cannot write.*'); cat out/f
+        (trap '' XFSZ; ulimit -f 600; run "$command > out/f" 2>&1 | grep -o 'cannot write.*'); cat out/f
       done
       run 'get /a > out/f && echo more >> out/f'; tail -n 2 link; ls -A out
       chmod 555 out; run 'ls / > out/f'; run 'ls / >> out/f'; chmod 755 out; cat link
-      run 'diff /a /b --exit-code > out/f' 2> /dev/null; grep -c 40000 link
+      run 'diff /a /b --exit-code > out/f' 2> /dev/null; grep -c 120000 link
       """)
     let kept = String(repeating: "cannot write out/f: File too large\nprevious\n", count: 3)
-    #expect(output.text == kept + "40000\nmore\nf\n/a\n/a\n1\n")
+    #expect(output.text == kept + "120000\nmore\nf\n/a\n/a\n1\n")
   }
 
   @Test("Without sh, the error says so, and edit uses TMPDIR")
