@@ -76,12 +76,12 @@ extension EditLoop {
     let binding: KeyBinding
     switch key {
     case .scalar("\u{1a}"): binding = .suspend
-    case .scalar(let scalar) where decoder.isInSequence && scalar.isASCII: return wchar_t(bitPattern: scalar.value)
+    case .scalar(let scalar) where decoder.isInSequence && scalar.isASCII: return wchar_t(scalar.value)
     case .scalar("\u{5}") where suggestedRest != nil, .end where suggestedRest != nil,
       .right where suggestedRest != nil:
       binding = .acceptSuggestion
     case .scalar(let scalar):
-      return (0x80..<0xa0).contains(scalar.value) ? nil : wchar_t(bitPattern: scalar.value)
+      return (0x80..<0xa0).contains(scalar.value) ? nil : wchar_t(scalar.value)
     case .paste(let text):
       pasted = text
       binding = .insertPaste

@@ -79,7 +79,7 @@ extension EditLoop {
 
   func scalars(_ text: UnsafePointer<wchar_t>, count: Int) -> [Unicode.Scalar] {
     UnsafeBufferPointer(start: text, count: count)
-      .map { Unicode.Scalar(UInt32(bitPattern: $0)) ?? "\u{fffd}" }
+      .map { Unicode.Scalar(wide: $0) ?? "\u{fffd}" }
   }
 
   func measure() {

@@ -3,7 +3,7 @@ import CEditline
 
 extension EditLoop {
   func keepForUndo(before character: wchar_t) {
-    guard let key = Unicode.Scalar(UInt32(bitPattern: character)) else { return }
+    guard let key = Unicode.Scalar(wide: character) else { return }
     undoStack.keep(before: key, isInSequence: decoder.isInSequence) { lineState }
   }
 

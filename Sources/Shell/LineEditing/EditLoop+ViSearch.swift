@@ -33,7 +33,7 @@ extension EditLoop {
       pendingViSearch = search
       var character: wchar_t = 0
       guard el_wgetc(line, &character) == 1 else { return UInt8(CC_EOF) }
-      switch Unicode.Scalar(UInt32(bitPattern: character)) {
+      switch Unicode.Scalar(wide: character) {
       case "\r", "\n":
         if search.pattern.isEmpty { search.pattern = lastViSearch.pattern }
         lastViSearch = search

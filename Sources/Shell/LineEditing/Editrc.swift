@@ -47,7 +47,7 @@ enum Editrc {
 
   private static func text(_ word: UnsafePointer<wchar_t>) -> String {
     let characters = UnsafeBufferPointer(start: word, count: wcslen(word))
-    return String(decoding: characters.map { UInt32(bitPattern: $0) }, as: UTF32.self)
+    return String(decoding: characters.map { UInt32(truncatingIfNeeded: $0) }, as: UTF32.self)
   }
 
   /// Replaces keys in `bind "^[[A" ed-search-prev-history` and `bind -k up ed-search-prev-history`, and

@@ -131,4 +131,9 @@ enum KeyBinding: UInt8, CaseIterable {
 /// Converts a text to libedit's format: code points with a terminating zero.
 func wide(_ text: String) -> [wchar_t] { wide(text.unicodeScalars) }
 
-func wide(_ text: some Sequence<Unicode.Scalar>) -> [wchar_t] { text.map { wchar_t(bitPattern: $0.value) } + [0] }
+func wide(_ text: some Sequence<Unicode.Scalar>) -> [wchar_t] { text.map { wchar_t($0.value) } + [0] }
+
+extension Unicode.Scalar {
+  /// Converts one of libedit's characters. `wchar_t` is signed on most systems, but unsigned on arm64 Linux.
+  init?(wide character: wchar_t) { self.init(UInt32(truncatingIfNeeded: character)) }
+}

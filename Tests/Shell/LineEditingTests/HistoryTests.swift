@@ -51,7 +51,7 @@ struct HistoryTests {
     var text = String.UnicodeScalarView()
     var next = wide
     while next.pointee != 0 {
-      text.append(Unicode.Scalar(UInt32(bitPattern: next.pointee))!)
+      text.append(Unicode.Scalar(wide: next.pointee)!)
       next += 1
     }
     return String(text)

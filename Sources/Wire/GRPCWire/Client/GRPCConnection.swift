@@ -253,7 +253,7 @@ extension NetworkAddress {
     #endif
     // Without these options, a dead connection is only noticed later.
     _ = channel.setOption(.socketOption(.so_keepalive), value: 1)
-    for (option, value) in [(idleTime, 30), (TCP_KEEPINTVL, 10), (TCP_KEEPCNT, 3)] as [(CInt, Int)] {
+    for (option, value) in [(idleTime, 30), (TCP_KEEPINTVL, 10), (TCP_KEEPCNT, 3)] as [(CInt, SocketOptionValue)] {
       _ = channel.setOption(.tcpOption(.init(rawValue: option)), value: value)
     }
   }

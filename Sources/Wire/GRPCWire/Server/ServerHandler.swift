@@ -36,7 +36,8 @@ final class ServerHandler: CodecHandler {
     self.context = context
     // By default the kernel takes megabytes of a large response, and the events of a watch have to wait behind them. Sockets
     // in the file system lack this option.
-    try? context.channel.syncOptions?.setOption(.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: 128 << 10)
+    try? context.channel.syncOptions?.setOption(
+      .tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: SocketOptionValue(128 << 10))
     startHandshakeTimer()
     if context.channel.isActive { flush() }
   }
