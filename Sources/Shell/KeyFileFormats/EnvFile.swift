@@ -127,7 +127,14 @@ struct EnvFile {
 extension EnvFile {
   /// Lines that a shell can also read, without running or expanding anything.
   static func text(of keys: [KeyValue]) -> [UInt8] {
-    keys.flatMap { Array($0.key) + "=".utf8 + quoted(Array($0.value)) + [newline] }
+    var text: [UInt8] = []
+    for kv in keys {
+      text += kv.key
+      text += "=".utf8
+      text += quoted(Array(kv.value))
+      text.append(newline)
+    }
+    return text
   }
 
   /// True if the name is a valid shell variable name.

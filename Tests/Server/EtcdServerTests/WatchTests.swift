@@ -25,7 +25,8 @@ import Testing
       let response = try #require(try await watch.responses.next())
       seen += response.values
     }
-    #expect(seen == (0..<5000).map(String.init))
+    let written = (0..<5000).map { "\($0)" }
+    #expect(seen == written)
     // Once the reader has caught up, it gets new events again.
     _ = try await node.put(PutRequest("k", "last"))
     let last = try #require(try await watch.responses.next())

@@ -51,6 +51,7 @@ import Testing
   func hashRevisions(releases: [String], revisions: [[String]]) async throws {
     let captured = CapturedSession(Members(base: try EtcdNode.boot(), endpoints: releases))
     let rows = try await run("endpoint hashkv", in: captured).split(separator: "\n")
-    #expect(rows.map { $0.split(separator: ", ").dropFirst(2).map(String.init) } == revisions)
+    let printed: [[String]] = rows.map { $0.split(separator: ", ").dropFirst(2).map(String.init) }
+    #expect(printed == revisions)
   }
 }

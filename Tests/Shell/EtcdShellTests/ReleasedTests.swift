@@ -26,9 +26,10 @@ import Testing
     table.commands.flatMap { command in
       let name = "\(program) \(command.name)"
       let counts = command.minimumWords...min(command.maximumWords, command.parameters.count)
-      return counts.map { name + String(repeating: " WORD", count: $0) }
-        + (command.maximumWords == .max ? ["\(name) WORD..."] : [])
-        + command.aliases.map { "\(program) \($0)" } + lines(of: command.flags, after: name)
+      var forms = counts.map { name + String(repeating: " WORD", count: $0) }
+      if command.maximumWords == .max { forms.append("\(name) WORD...") }
+      forms += command.aliases.map { "\(program) \($0)" }
+      return forms + lines(of: command.flags, after: name)
     }
   }
 

@@ -50,7 +50,7 @@ struct TokenizerTests {
     try statements(Array(text.utf8)).map { $0.words.map(\.text) }
   }
 
-  @Test(arguments: [
+  private static let splitLines: [(text: String, words: [[String]])] = [
     (#"put a b"#, [["put", "a", "b"]]),
     ("  put\ta   b  \n\n\nget a\n", [["put", "a", "b"], ["get", "a"]]),
     (#"put 'a b' "c d""#, [["put", "a b", "c d"]]),
@@ -100,7 +100,9 @@ struct TokenizerTests {
     ),
     ("put {'x\ny'} [\\\n1]", [["put", "{x\ny}", "[1]"]]),
     ("put 'a' '<<EOF' \\<<EOF", [["put", "a", "<<EOF", "<<EOF"]]),
-  ])
+  ]
+
+  @Test(arguments: splitLines)
   func splits(_ input: String, into expected: [[String]]) throws {
     #expect(try Self.words(input) == expected)
   }

@@ -48,7 +48,8 @@ import Testing
       revisions += batch.encoded { $0.map { UInt8($0.record.modRevision) } }
     }
     #expect(counts == expected)
-    #expect(revisions == (0..<count).map { UInt8($0 + 2) })
+    let written: [UInt8] = (0..<count).map { UInt8($0 + 2) }
+    #expect(revisions == written)
     #expect(table.isCurrent(id, at: store.revision))
   }
 

@@ -55,7 +55,8 @@ package struct ValueChange {
     let shown = parts.prefix(parts.count > Self.partsMax ? Self.partsMax - 1 : Self.partsMax).map(painted)
     let line = noted(head + (shown.isEmpty ? "" : " " + shown.joined(separator: ", ")) + tail)
     if joinsParts, shown.count == parts.count, fits(line) { return [line] }
-    var lines = [head + tail] + shown.flatMap { ("  " + $0).split(separator: "\n").map(String.init) }
+    var lines = [head + tail]
+    for part in shown { lines += "  \(part)".split(separator: "\n").map(String.init) }
     if shown.count < parts.count {
       lines.append(style.paint("  … and \(parts.count - shown.count) more", TerminalStyle.dim))
     }

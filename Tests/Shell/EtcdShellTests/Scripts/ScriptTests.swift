@@ -41,10 +41,8 @@ struct ScriptTests {
     let (status, output, errors) = try await Self.run("get nothing\nbogus\nput $'\\q' x\nput b 2\n", keepsGoing: true)
     #expect(status == 4)
     #expect(output == "OK\n")
-    #expect(
-      errors.split(separator: "\n").filter { $0.hasPrefix("script:") }.map { $0.prefix(10) } == [
-        "script:1:5", "script:2:1", "script:3:7",
-      ])
+    let positions = errors.split(separator: "\n").filter { $0.hasPrefix("script:") }.map { $0.prefix(10) }
+    #expect(positions == ["script:1:5", "script:2:1", "script:3:7"])
   }
 
   /// Runs a file with these bytes.
