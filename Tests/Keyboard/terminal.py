@@ -1,17 +1,14 @@
 """A program on a pseudo-terminal, and as much of a screen as it takes to see where the program is."""
 
 import codecs
-import fcntl
-import os
 import pathlib
 import re
-import select
-import signal
-import struct
-import subprocess
-import termios
+import sys
 import time
 from collections.abc import Callable
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Harness"))
+from pseudo_terminal import PseudoTerminal  # noqa: E402
 
 COLUMNS, ROWS = 80, 24
 # Seconds. Only a program that hangs takes so long, even on an overloaded machine.
@@ -123,40 +120,24 @@ class Screen:
             self.rows[self.row][self.column - 1] = character
 
 
-class Terminal:
+class Terminal(PseudoTerminal):
+    """After `resize`, only the program has the new size. The screen keeps its own."""
+
     def __init__(self, command: list[str], variables: dict[str, str], folder: pathlib.Path) -> None:
         self.screen = Screen()
         self.typed: list[str] = []
-        self.outside, self.inside = os.openpty()
-        self.resize(COLUMNS, ROWS)
-        # Ctrl-C would discard output that has not been read yet, and with it the sequences that restore the screen.
-        settings = termios.tcgetattr(self.inside)
-        settings[3] |= termios.NOFLSH
-        termios.tcsetattr(self.inside, termios.TCSANOW, settings)
-        self.first_settings = self.settings
-        self.process = subprocess.Popen(
-            command, env=variables, cwd=folder, stdin=self.inside, stdout=self.inside, stderr=self.inside,
-            start_new_session=True, preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
-
-    @property
-    def settings(self) -> object:
-        return termios.tcgetattr(self.outside)
-
-    def resize(self, columns: int, rows: int) -> None:
-        """Only the program learns of the new size. The screen keeps its own."""
-        fcntl.ioctl(self.inside, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
+        super().__init__(command, COLUMNS, ROWS, variables, folder)
 
     def type(self, keys: str) -> None:
-        """The program gets all keys in one read."""
         self.typed.append(keys)
-        os.write(self.outside, keys.encode())
+        self.send(keys)
 
     def reaches(self, condition: Callable[[], object], seconds: float) -> bool:
         end = time.monotonic() + seconds
         while not condition():
             left = end - time.monotonic()
-            if select.select([self.outside], [], [], max(0, min(left, 0.2)))[0]:
-                self.screen.take(os.read(self.outside, 1 << 16))
+            if output := self.receive(max(0, min(left, 0.2))):
+                self.screen.take(output)
             elif self.process.poll() is not None and not condition():
                 raise Violation(f"etch ended with status {self.process.returncode}")
             if left <= 0:
@@ -172,13 +153,6 @@ class Terminal:
 
     def await_end(self) -> int:
         self.await_that(lambda: self.process.poll() is not None, "the end of the program")
-        while select.select([self.outside], [], [], 0)[0]:
-            self.screen.take(os.read(self.outside, 1 << 16))
+        while output := self.receive(0):
+            self.screen.take(output)
         return self.process.returncode
-
-    def close(self) -> None:
-        if self.process.returncode is None:
-            os.killpg(self.process.pid, signal.SIGKILL)
-            self.process.wait()
-        os.close(self.inside)
-        os.close(self.outside)

@@ -6,9 +6,7 @@ import hashlib
 import json
 import os
 import pathlib
-import pty
 import re
-import select
 import signal
 import subprocess
 import sys
@@ -19,6 +17,7 @@ import traceback
 import control_plane
 from control_plane import MEMBERS, PASSWORD
 from machines import PATIENCE, STAGE, shell, wait_until
+from pseudo_terminal import PseudoTerminal
 
 
 def etch(host: str, *words: str, fails: bool = False, stdin: str = "") -> str:
@@ -34,36 +33,23 @@ def expect(text: str, *parts: str) -> None:
         assert part in text, f"{part!r} is missing from:\n{text}"
 
 
-class Terminal:
+class Terminal(PseudoTerminal):
     def __init__(self, *words: str) -> None:
-        self.pid, self.descriptor = pty.fork()
-        if self.pid == 0:
-            os.execvpe("etch", ["etch", "--command-timeout=60s", *words], {**os.environ, "TERM": "xterm", "NO_COLOR": "1"})
-        termios.tcsetwinsize(self.descriptor, (50, 200))
+        super().__init__(["etch", "--command-timeout=60s", *words], columns=200, rows=50)
         self.text = ""
         self.position = 0
 
-    def __enter__(self) -> "Terminal":
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        os.kill(self.pid, signal.SIGKILL)
-        os.waitpid(self.pid, 0)
-        os.close(self.descriptor)
-
     def read(self) -> str:
-        with contextlib.suppress(OSError):
-            if select.select([self.descriptor], [], [], 0)[0]:
-                self.text += os.read(self.descriptor, 1 << 16).decode(errors="replace")
+        self.text += self.receive().decode(errors="replace")
         return self.text[self.position:]
 
     def after(self, text: str, keys: str = "") -> None:
         wait_until(lambda: text in self.read(), lambda: f"{text!r} is missing from {self.read()!r}")
         self.position = self.text.index(text, self.position) + len(text)
-        os.write(self.descriptor, keys.encode())
+        self.send(keys)
 
     def wait_for_exit(self) -> None:
-        wait_until(lambda: os.waitid(os.P_PID, self.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT), self.read)
+        wait_until(lambda: self.process.poll() is not None, self.read)
 
 
 def ssh_processes() -> dict[int, list[str]]:
@@ -173,7 +159,7 @@ def questions() -> None:
     with Terminal("--ssh", "behind-asks", "--local") as terminal:
         terminal.after("password:", "\x03")
         terminal.wait_for_exit()
-        assert termios.tcgetattr(terminal.descriptor)[3] & termios.ECHO
+        assert termios.tcgetattr(terminal.outside)[3] & termios.ECHO
     assert not re.search("Failed (password|none)", machines["cp1"].log("sshd"))
 
 
