@@ -62,7 +62,8 @@ struct PruneTests {
   func largeValue() async throws {
     let refused = try await after(
       "import %f.env --into /app --prune", ["f.env": "a=5\nz=" + String(repeating: "x", count: 1_600_000)])
-    #expect(refused.keys == SpellingTests.untouched && refused.errors.contains("Error: "))
+    #expect(refused.keys == SpellingTests.untouched)
+    #expect(refused.errors.contains("etcdserver: request is too large: /app/z has 1600000 bytes"))
   }
 
   @Test("Deletions that need a transaction of their own wait until all other changes are made")

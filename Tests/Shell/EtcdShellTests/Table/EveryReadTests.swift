@@ -11,6 +11,11 @@ import Testing
 
 @Suite("A server that omits keys from ranges", .timeLimit(.minutes(10)))
 struct EveryReadTests {
+  /// The commands whose lines must meet the fault. Otherwise they would pass without being tested.
+  private static let rangeReaders: Set = [
+    "cp", "diff", "du", "export", "find", "get", "grep", "import", "keys", "ls", "mv", "revert", "tree",
+  ]
+
   /// A stage on a remote server that has this key, but leaves it out.
   private static func stage(omitting key: String?, mode: Session.Mode) async throws -> (Stage, OmittingEtcd) {
     let node = try EtcdNode.boot()
@@ -28,7 +33,9 @@ struct EveryReadTests {
     // At the prompt, further lines would come from the stage's user, who only ever answers yes.
     var lines = command.examples.filter { mode != .prompt || !$0.contains("\n") }
     if command.keyParameter != nil, command.hasSwitch("prefix") {
-      lines.append(command.line("--prefix", key: "/app/", target: "/copy/"))
+      // No change arrives for `await`.
+      lines.append(
+        command.line("--prefix", key: "/app/", target: "/copy/").replacing("--timeout 10s", with: "--timeout 100ms"))
     }
     let (correct, correctServer) = try await Self.stage(omitting: nil, mode: mode)
     let (faulty, server) = try await Self.stage(omitting: "/app/lost/port", mode: mode)
@@ -37,8 +44,9 @@ struct EveryReadTests {
       let omissions = server.omissionCount
       let (expected, outcome) = (await correct.run(line), await faulty.run(line))
       let after = try await server.contents()
-      guard server.omissionCount > omissions else { continue }
-      if outcome.errors.contains("the read is incomplete") {
+      if server.omissionCount == omissions {
+        #expect(!outcome.errors.contains("the read is incomplete"), "\(line)")
+      } else if outcome.errors.contains("the read is incomplete") {
         #expect(outcome.status != 0 && after == before, "\(line)")
         // The following lines build on this one.
         if try await after != correctServer.contents() { break }
@@ -47,6 +55,7 @@ struct EveryReadTests {
         #expect(try await after == correctServer.contents(), "\(line)")
       }
     }
+    if Self.rangeReaders.contains(name) { #expect(server.omissionCount > 0, "no line reads the omitted key") }
     await correct.session.end()
     await faulty.session.end()
   }
