@@ -65,7 +65,7 @@ struct ManualTests {
     let ownFlags = (GlobalFlags.program + GlobalFlags.all).map(\.name)
     let table = CommandTable.standard
     let anyFlag = Set(serverFlags + ownFlags + table.commands.flatMap(\.flags).map(\.name))
-    for span in document.codeSpans {
+    for span in document.codeSpans where !span.contains("swift test") {
       var words = span.split(separator: " ").map(String.init)
       var known = anyFlag
       if words.first == "etch" {
@@ -78,7 +78,8 @@ struct ManualTests {
         #expect(command != nil || words.count == 1, "\(span)")
         if let command { known = Set(command.flags.map(\.name) + ownFlags) }
       }
-      for word in words {
+      // The flags after `--` belong to another program.
+      for word in words.prefix(while: { $0 != "--" }) {
         guard let flag = word.wholeMatch(of: /--([a-z0-9-]+)(=.*)?/) else { continue }
         let isKnown = known.contains(String(flag.1))
         #expect(isKnown, "\(span)")
