@@ -1,4 +1,4 @@
-// swift-tools-version: 6.1
+// swift-tools-version: 6.3
 
 import PackageDescription
 
@@ -24,8 +24,8 @@ let package = Package(
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
     .package(url: "https://github.com/apple/swift-nio-http2", from: "1.46.0"),
-    // Only patches are taken, because `CBoringSSL` uses its BoringSSL, which isn't a product.
-    .package(url: "https://github.com/apple/swift-nio-ssl", .upToNextMinor(from: "2.37.2")),
+    // Pinned, because `CBoringSSL` uses its private copy of BoringSSL, which even a patch release may change.
+    .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
     // Without its default traits, the package needs only FoundationEssentials, which makes the program start faster.
     .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
     .package(url: "https://github.com/apple/swift-crypto", from: "4.5.0"),
@@ -35,8 +35,8 @@ let package = Package(
     // Also needed by swift-nio.
     .package(url: "https://github.com/apple/swift-collections.git", from: "1.1.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.13.0"),
-    // Only patches are taken, because `Documents` uses the C module of this package, which isn't a product.
-    .package(url: "https://github.com/jpsim/Yams", .upToNextMinor(from: "6.2.2")),
+    // Pinned, because `Documents` uses the C module of this package, which isn't a product.
+    .package(url: "https://github.com/jpsim/Yams", exact: "6.2.2"),
   ],
   targets: [
     wing(
@@ -53,7 +53,7 @@ let package = Package(
     ),
     wing(
       "Storage",
-      .target(name: "DiskIO", dependencies: ["Platform"]),
+      .target(name: "DiskIO", dependencies: ["Platform", "CPlatform"]),
       .target(name: "WAL", dependencies: ["Platform", "DiskIO", "ProtobufWire"]),
       .target(name: "BoltFile", dependencies: ["DiskIO", "Platform", crypto])
     ),
@@ -117,7 +117,8 @@ let package = Package(
           "JSONSyntax", "Metrics", "ProtobufWire", nioCore, nioPosix, nioSSL, logging, protobuf,
         ]),
       .target(
-        name: "EmbeddedCluster", dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", logging]),
+        name: "EmbeddedCluster",
+        dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", "Platform", "Raft", logging, protobuf]),
       .target(
         name: "ServerProcess",
         dependencies: [
@@ -241,7 +242,8 @@ let package = Package(
       // Separate from TestSupport, so that the simulation can be built without Swift Testing.
       .target(name: "DiskSimulation", dependencies: ["DiskIO"], path: "Tests/DiskSimulation"),
       .target(
-        name: "TestSupport", dependencies: ["EtcdAPI", "DiskIO", "DiskSimulation", logging], path: "Tests/TestSupport"),
+        name: "TestSupport", dependencies: ["EtcdAPI", "DiskIO", "DiskSimulation", crypto, cryptoExtras, logging],
+        path: "Tests/TestSupport"),
       .executableTarget(name: "LoadBench", dependencies: ["Platform"], path: "Tests/Benchmarks/LoadBench"),
       .executableTarget(
         name: "Simulation", dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", "DiskSimulation"],
@@ -249,20 +251,11 @@ let package = Package(
       .testTarget(name: "TestSupportTests", dependencies: ["DiskIO", "TestSupport"]),
       .testTarget(name: "SimulationTests", dependencies: ["Simulation", "EtcdServer", "EtcdAPI", "TestSupport"]),
       .testTarget(
-        name: "InteropTests",
+        name: "EndToEndTests",
         dependencies: [
-          "etch", "EtcdShell", "ShellCore", "Keyspace", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity",
-          "GRPCWire", "TestSupport", "Connections", "ShellPrompt", nioCore, nioPosix, nioSSL, x509, protobuf,
-        ],
-        exclude: [
-          "Kubernetes/objects.yaml",
-          "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",
-          "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Released", "Tours",
-          "Guides/README.md",
-          "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
-          "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
-          "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm",
-        ]),
+          "etch", "Documents", "EtcdAPI", "GRPCWire", "EtcdServer", "Keyspace", "EtcdClient", "Connections",
+          "ShellCore", "EtcdShell", "TestSupport", protobuf, nioCore, nioPosix,
+        ], exclude: ["Released"]),
     ],
     tests(
       "Support",
@@ -276,48 +269,51 @@ let package = Package(
     tests(
       "Storage",
       .testTarget(name: "DiskIOTests", dependencies: ["DiskIO", "TestSupport"]),
-      .testTarget(name: "WALTests", dependencies: ["WAL", "TestSupport"]),
-      .testTarget(name: "BoltFileTests", dependencies: ["BoltFile", "TestSupport"])
+      .testTarget(name: "WALTests", dependencies: ["WAL", "TestSupport", "Platform", "DiskIO"]),
+      .testTarget(name: "BoltFileTests", dependencies: ["BoltFile", "TestSupport", "DiskIO"])
     ),
     tests(
       "Wire",
       .testTarget(name: "EtcdAPITests", dependencies: ["EtcdAPI", "TestSupport", protobuf]),
       .testTarget(
-        name: "GRPCWireTests", dependencies: ["GRPCWire", "TestSupport", nioCore, nioPosix, nioHPACK, nioSSL])
+        name: "GRPCWireTests",
+        dependencies: ["GRPCWire", "TestSupport", "Platform", nioCore, nioPosix, nioHPACK, nioSSL])
     ),
     tests(
       "State",
       .testTarget(name: "MVCCTests", dependencies: ["MVCC", "TestSupport"]),
       .testTarget(name: "AccessControlTests", dependencies: ["AccessControl", "EtcdAPI", "TestSupport"]),
-      .testTarget(name: "EtcdStateTests", dependencies: ["EtcdState", "EtcdAPI", "MVCC", "TestSupport", protobuf])
+      .testTarget(name: "EtcdStateTests", dependencies: ["EtcdState", "EtcdAPI", "TestSupport"])
     ),
     tests(
       "Consensus",
       .testTarget(name: "RaftTests", dependencies: ["Raft", "EtcdAPI", "TestSupport"], exclude: ["Transcripts"]),
       .testTarget(
-        name: "ReplicationTests", dependencies: ["Replication", "Raft", "EtcdState", "EtcdAPI", "TestSupport"])
+        name: "ReplicationTests", dependencies: ["Replication", "Raft", "EtcdAPI", "TestSupport"])
     ),
     tests(
       "Server",
       .testTarget(
         name: "EtcdServerTests",
-        dependencies: ["EtcdServer", "Recovery", "EtcdClient", "TestSupport", crypto, cryptoExtras]),
+        dependencies: [
+          "EtcdServer", "Recovery", "EtcdClient", "TestSupport", "ProtobufWire", "DiskIO", "WAL", "EtcdAPI", "MVCC",
+          "EtcdState", crypto, cryptoExtras, protobuf,
+        ]),
       .testTarget(
         name: "PeerTransportTests",
         dependencies: [
-          "PeerTransport", "EtcdServer", "EtcdState", "TransportSecurity", "GRPCWire", "EtcdAPI", "DiskIO",
-          "TestSupport", nioCore, nioPosix, nioHTTP1, nioSSL, logging, protobuf,
+          "PeerTransport", "EtcdServer", "EtcdState", "TransportSecurity", "EtcdAPI", "DiskIO", "TestSupport", nioCore,
+          nioPosix, nioSSL,
         ]),
       .testTarget(
         name: "EtcdServicesTests",
         dependencies: [
           "etch", "EtcdServices", "JSONSyntax", "EtcdServer", "EtcdClient", "TransportSecurity", "EtcdAPI", "GRPCWire",
-          "TestSupport",
-          nioCore, nioPosix, nioSSL, crypto, logging, protobuf,
+          "TestSupport", "DiskIO", nioCore, nioPosix, nioSSL, crypto, protobuf,
         ]),
       .testTarget(
         name: "EmbeddedClusterTests",
-        dependencies: ["EmbeddedCluster", "EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", "TestSupport", protobuf]),
+        dependencies: ["EmbeddedCluster", "EtcdServer", "EtcdAPI", "DiskIO", "TestSupport"]),
       .testTarget(
         name: "ServerProcessTests",
         dependencies: ["etch", "ServerProcess", "Documents", "EtcdServer", "EtcdAPI", "TestSupport", logging],
@@ -362,6 +358,32 @@ let package = Package(
   swiftLanguageModes: [.v6]
 )
 
+// The tests against other programs. Plain `swift test` leaves them out, so that it runs the same tests on every machine.
+let interopTests = Target.testTarget(
+  name: "InteropTests",
+  dependencies: [
+    "etch", "EtcdShell", "ShellCore", "Keyspace", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity", "GRPCWire",
+    "TestSupport", "Connections", "ShellPrompt", "Platform", "DiskIO", "BoltFile", "AccessControl", "EtcdState",
+    "EtcdServer", "Recovery", "PeerTransport", "EtcdServices", "LineEditing", "ShellLanguage", "ShellOutput",
+    "ShellTerminal", "ClusterCommands", "ShellHelp", "EndToEndTests", "GRPCWireTests", "EtcdServerTests",
+    "PeerTransportTests", "EtcdServicesTests", "ServerProcessTests", "EtcdClientTests", "LineEditingTests",
+    "EtcdShellTests", nioCore, nioPosix, nioSSL, x509, protobuf, crypto, cryptoExtras,
+  ],
+  exclude: [
+    "Kubernetes/objects.yaml",
+    "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",
+    "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Tours",
+    "Guides/README.md",
+    "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
+    "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
+    "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm",
+  ])
+switch Context.environment["ETCH_TEST_TIER"] ?? "" {
+case "", "everyday": break
+case "merge", "release": package.targets.append(interopTests)
+case let tier: fatalError("ETCH_TEST_TIER is '\(tier)'; use everyday, merge or release")
+}
+
 /// The modules in one folder of `Sources`, listed from the bottom layer up: a module may import only those above it in this
 /// file.
 func wing(_ name: String, _ modules: Target...) -> [Target] {
@@ -382,7 +404,10 @@ func optimisations(of module: String) -> [SwiftSetting] {
   // These small modules work byte by byte. Unoptimised, they slow down most tests, and take seconds to hash a password.
   let optimisedInDebug = ["AccessControl", "BoltFile", "DiskIO", "Metrics", "MVCC", "ShellLanguage", "WAL"]
   if optimisedInDebug.contains(module) {
-    settings.append(.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
+    // File by file, the compiler would optimise the same generic functions again for each file. With threads, it still
+    // writes one object per file, as SwiftPM expects.
+    let flags = ["-O", "-whole-module-optimization", "-num-threads", "2", "-assert-config", "Debug"]
+    settings.append(.unsafeFlags(flags, .when(configuration: .debug)))
   }
   return settings
 }

@@ -18,7 +18,7 @@ struct DiscoveryTests {
       [
         "--map-root-user", "--mount", "sh", "-c", #"mount --bind "$0" /etc/resolv.conf && exec "$@""#, settings,
         program,
-      ] + arguments, environment: RealEtcd.environment.merging(variables) { $1 })
+      ] + arguments, environment: variables)
   }
 
   @Test("The nodes are those that the domain's records name")
@@ -71,7 +71,7 @@ private final class NameServer: Sendable {
     do {
       return NameServer(try await bootstrap.bind(host: "127.0.0.1", port: 53).get())
     } catch {
-      try Test.cancel("this user can't be a DNS server on 127.0.0.1:53: \(error)")
+      try Peers.skip("this system doesn't allow a DNS server on 127.0.0.1:53: \(error)")
     }
   }
 

@@ -51,7 +51,7 @@ import Testing
     #expect(try await Contents.read(from: real).withoutAlarms == expected.withoutAlarms)
   }
 
-  @Test("A data folder of etcd is served by etch, then by etcd again", arguments: RealEtcd.installed)
+  @Test("A data folder of etcd is served by etch, then by etcd again", arguments: RealEtcd.releases)
   func theirFolder(release: RealEtcd.Release) async throws {
     let folder = TemporaryFolder()
     let server = try await start(release, on: folder.file("data"))
@@ -91,7 +91,7 @@ import Testing
       [
         "snapshot", "restore", snapshot, "--data-dir", folder, "--name", "node-a", "--initial-cluster",
         "node-a=\(RealEtcd.twinPeerURL)", "--initial-advertise-peer-urls", RealEtcd.twinPeerURL,
-      ], environment: RealEtcd.environment)
+      ])
     #expect(restored.status == 0, "\(restored)")
   }
 }

@@ -13,8 +13,7 @@ struct FirstContactTests {
     let server = try await RealEtcd.start(.v35)
     server.stop()
     async let output = Program.run(
-      RealEtcd.program("etcdctl", .etch)!, ["--endpoints", server.clientURL] + words,
-      environment: RealEtcd.environment)
+      RealEtcd.program("etcdctl", .etch)!, ["--endpoints", server.clientURL] + words, environment: .defaultTimeouts)
     try await server.restart()
     let result = try await output
     #expect(result.status == 0, "\(result)")
@@ -22,7 +21,7 @@ struct FirstContactTests {
 
   @Test("Under its own name, the program fails at once, and says why")
   func etch() async throws {
-    let output = try await InteropTests.etch(
+    let output = try await TestSupport.etch(
       "--endpoints", "127.0.0.1:\(FreePort.pick())", "--command-timeout=1h", "get", "a")
     #expect(output.status == 1)
     #expect(output.errorText.contains("connection refused"), "\(output)")

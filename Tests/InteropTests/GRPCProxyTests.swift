@@ -19,7 +19,7 @@ import Testing
         "-c",
         #""$0" grpc-proxy start --endpoints "$1" --listen-addr "$2" --advertise-client-url "$2" >"$3" 2>&1 & read -r line; kill -9 $!"#,
         RealEtcd.program("etcd")!, server.clientAddress, address, folder.file("log"),
-      ], environment: RealEtcd.environment, timeout: .seconds(120))
+      ], timeout: .seconds(120))
     defer { _ = try? proxy.end() }
     let etcd = try RemoteEtcd(.init(endpoints: [address]))
     try await eventually { (try? await etcd.put(PutRequest("/a", "1"))) != nil }

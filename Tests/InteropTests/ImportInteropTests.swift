@@ -22,13 +22,12 @@ import Testing
     // Without the last lines, in case the import ends before the signal arrives.
     let most = try folder.write(lines.dropLast(1000).joined(), to: "most")
     let shell = try Conversation(
-      Program.etch, ["--endpoints", etcd.clientURL, "--dial-timeout=60s", "--command-timeout=60s", "import", most],
-      environment: RealEtcd.environment)
+      Program.etch, ["--endpoints", etcd.clientURL, "import", most])
     try await eventually { try await count() >= 2000 }
     _ = try shell.end(by: SIGKILL)
     #expect(try await count() < 30_000)
 
-    let output = try await etcd.etch("--command-timeout=60s", "import", file)
+    let output = try await etcd.etch("import", file)
     #expect(output.status == 0 && output.text.hasPrefix("30000 keys: "), "\(output)")
     let exported = try await etcd.etch("export", "/k/")
     let keys = exported.text.split(separator: "\n").map { line in

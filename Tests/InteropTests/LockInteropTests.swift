@@ -18,8 +18,7 @@ import Testing
           for _ in 0..<3 {
             outputs.append(
               try await Program.run(
-                program, ["--endpoints", etcd.clientURL, "lock", "/lock", "--", "sh", "-c", work],
-                environment: RealEtcd.environment))
+                program, ["--endpoints", etcd.clientURL, "lock", "/lock", "--", "sh", "-c", work]))
           }
           return outputs
         }
@@ -42,8 +41,7 @@ import Testing
     ] {
       for program in [Program.etch, etcdctl] {
         let output = try await Program.run(
-          program, ["--endpoints", etcd.clientURL, "lock", "/lock", "--ttl", "5", "--"] + words,
-          environment: RealEtcd.environment)
+          program, ["--endpoints", etcd.clientURL, "lock", "/lock", "--ttl", "5", "--"] + words)
         #expect(output.status == status, "\(words): \(output)")
       }
     }

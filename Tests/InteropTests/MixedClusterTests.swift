@@ -2,6 +2,7 @@ import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
+@testable import EndToEndTests
 
 /// Runs clusters with members of etch and etcd.
 @Suite(.needsEtcd35, .timeLimit(.minutes(5))) struct MixedClusterTests {
@@ -31,13 +32,13 @@ import Testing
     }
 
     func etch(_ arguments: String...) async throws -> Program.Output {
-      try await InteropTests.etch(["--endpoints", client] + arguments)
+      try await TestSupport.etch(["--endpoints", client] + arguments)
     }
   }
 
   /// The programs of the first member and of the joining one. A cluster of version 3.5 accepts no member of 3.4.
   private static let pairs: [(RealEtcd.Release, RealEtcd.Release)] =
-    [(.etch, RealEtcd.newest)] + RealEtcd.installed.map { ($0, .etch) }
+    [(.etch, RealEtcd.newest)] + RealEtcd.releases.map { ($0, .etch) }
 
   @Test("A member of the other program joins, leads, and catches up with a snapshot", arguments: pairs)
   func joining(first: RealEtcd.Release, second: RealEtcd.Release) async throws {
@@ -83,7 +84,7 @@ import Testing
 
   @Test(
     "A token of either program is valid at the other, until the password changes",
-    arguments: Set(RealEtcd.installed + [RealEtcd.newest]))
+    arguments: Set(RealEtcd.releases + [RealEtcd.newest]))
   func tokens(release: RealEtcd.Release) async throws {
     let pair = try await MixedPair(with: release)
     let root = pair.etcd.root

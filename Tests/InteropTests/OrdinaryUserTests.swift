@@ -7,8 +7,7 @@ import Testing
   func client() async throws {
     let server = try await RealEtcd.start(.etch)
     let output = try await Program.run(
-      "unshare", ["--map-root-user", Program.etch, "--endpoints", server.clientURL, "put", "a", "1"],
-      environment: RealEtcd.environment)
+      "unshare", ["--map-root-user", Program.etch, "--endpoints", server.clientURL, "put", "a", "1"])
     #expect(output.text == "OK\n", "\(output)")
   }
 }

@@ -21,7 +21,7 @@ import Testing
   ) async throws -> Program.Output {
     try await Program.run(
       "sh", ["-c", #"cd "$0" && exec "$@""#, folder.path, program] + arguments,
-      environment: RealEtcd.environment.merging(variables) { $1 })
+      environment: variables)
   }
 
   /// The first column of a section in etcdctl's help.
@@ -119,7 +119,7 @@ import Testing
   func interactive() async throws {
     let etcd = try await RealEtcd.start(.v35)
     _ = try await etcd.etcdctl("put", "a", "1")
-    let variables = RealEtcd.environment.merging(["ETCDCTL_ENDPOINTS": etcd.clientURL, "ETCDCTL_WATCH_KEY": "a"]) { $1 }
+    let variables = ["ETCDCTL_ENDPOINTS": etcd.clientURL, "ETCDCTL_WATCH_KEY": "a"]
     func lines(_ text: String) -> ([UInt8]) -> Bool { { $0 == Array(text.utf8) } }
 
     let watch = try Conversation(try link("etcdctl"), ["watch", "-i"], environment: variables, timeout: .seconds(10))

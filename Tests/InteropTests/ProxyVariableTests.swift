@@ -6,9 +6,9 @@ import Testing
 @Suite("HTTPS_PROXY and NO_PROXY", .needsEtcd35, .timeLimit(.minutes(2)))
 struct ProxyVariableTests {
   private func run(
-    _ program: String, _ arguments: [String], _ variables: [String: String]
+    _ program: String, _ arguments: [String], _ variables: TestEnvironment.Changes
   ) async throws -> Program.Output {
-    try await Program.run(program, arguments, environment: RealEtcd.environment.merging(variables) { $1 })
+    try await Program.run(program, arguments, environment: variables)
   }
 
   @Test("They choose the same way as for etcdctl")
@@ -58,13 +58,13 @@ struct ProxyVariableTests {
       ("http://ann:s3cret/@\(proxy.address)", put, "HTTPS_PROXY is not the URL of a proxy"),
       ("socks5://ann:s3cret@\(proxy.address)", put, "HTTPS_PROXY is not the URL of a proxy"),
     ] {
-      let output = try await run(Program.etch, ["--debug"] + arguments, ["HTTPS_PROXY": url])
+      let output = try await run(Program.etch, ["--debug"] + arguments, .defaultTimeouts.adding(["HTTPS_PROXY": url]))
       #expect(output.status != 0 && output.errorText.contains(cause), "\(url): \(output)")
       #expect(!(output.text + output.errorText).contains("s3cret"))
     }
   }
 
-  @Test("The certificate must name the endpoint; the proxy's address doesn't count", .needsOpenSSL)
+  @Test("The certificate must name the endpoint; the proxy's address doesn't count")
   func certificate() async throws {
     let certificates = TestCertificates.shared
     let server = try await RealEtcd.start(.v35, .init(server: certificates.server))
@@ -73,7 +73,7 @@ struct ProxyVariableTests {
       "--endpoints", "https://\(unknownHost):\(server.clientPort)", "--cacert", certificates.authority.certificate,
       "put", "a", "1",
     ]
-    let refused = try await run(Program.etch, put, ["HTTPS_PROXY": proxy.address])
+    let refused = try await run(Program.etch, put, .defaultTimeouts.adding(["HTTPS_PROXY": proxy.address]))
     #expect(refused.errorText.contains("is valid for localhost, 127.0.0.1, not for"), "\(refused)")
     let named = try await run(Program.etch, ["--server-name", "localhost"] + put, ["HTTPS_PROXY": proxy.address])
     #expect(named.text == "OK\n", "\(named)")

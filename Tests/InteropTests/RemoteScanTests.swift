@@ -40,7 +40,7 @@ struct RemoteScanTests {
     await etcd.close()
   }
 
-  @Test("outlives a compaction, until an unread key changes", arguments: RealEtcd.installed)
+  @Test("outlives a compaction, until an unread key changes", arguments: RealEtcd.releases)
   func compaction(release: RealEtcd.Release) async throws {
     let server = try await RealEtcd.start(release)
     let etcd = try RemoteEtcd(RemoteEtcd.Configuration(endpoints: [server.clientAddress]))

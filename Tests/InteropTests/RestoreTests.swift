@@ -33,7 +33,7 @@ import Testing
     await client.close()
 
     let backup = folder.file("backup.db")
-    let saved = try await etcd.etch("--command-timeout", "2m", "snapshot", "save", backup)
+    let saved = try await etcd.etch("snapshot", "save", backup)
     #expect(saved.status == 0 && saved.errorText.contains("CORRUPT alarm") == (alarm == .corrupt), "\(saved)")
     for (directory, flags) in [("plain", []), ("guided", ["--member", etcd.name])] {
       let output = try await etch(["snapshot", "restore", backup, "--data-dir", folder.file(directory)] + flags)
@@ -41,7 +41,7 @@ import Testing
       #expect(output.errorText.contains("Clear the snapshot's alarm") == !flags.isEmpty)
     }
     guard alarm == .nospace else { return }
-    let plan = try await etcd.etch("--command-timeout", "2m", "member", "restart", "--dry-run")
+    let plan = try await etcd.etch("member", "restart", "--dry-run")
     #expect(plan.status == 0 && plan.errorText.contains("refusing writes because of a NOSPACE alarm"), "\(plan)")
   }
 

@@ -16,7 +16,7 @@ struct ReverseProxyTests {
     let server = try await RealEtcd.start()
     let proxy = try await start(kind, before: server.clientPort)
     let watch = try Conversation(
-      Program.etch, ["--endpoints", proxy.clientURL, "watch", "/w", "--rev", "1"], environment: RealEtcd.environment)
+      Program.etch, ["--endpoints", proxy.clientURL, "watch", "/w", "--rev", "1"])
     for value in ["before", "after"] {
       _ = try await server.etcdctl("put", "/w", value)
       let event = try watch.answer { $0.reversed().starts(with: "\(value)\n".utf8.reversed()) }

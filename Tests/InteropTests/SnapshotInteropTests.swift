@@ -19,7 +19,7 @@ import Testing
     return path
   }
 
-  @Test("snapshot status prints the same as etcdutl in every format", .needsEtcd35, arguments: RealEtcd.installed)
+  @Test("snapshot status prints the same as etcdutl in every format", .needsEtcd35, arguments: RealEtcd.releases)
   func status(release: RealEtcd.Release) async throws {
     let folder = TemporaryFolder()
     let path = try await saved(release, in: folder)

@@ -5,7 +5,7 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct SyncTests {
   @Test("A put is acknowledged only after the system has synced its record", .needsProgram("strace"))
   func syncBeforeAnswer() async throws {
-    if try await Program.run("strace", ["true"]).status != 0 { try Test.cancel("processes may not be traced here") }
+    if try await Program.run("strace", ["true"]).status != 0 { try Peers.skip("this system doesn't allow tracing") }
     let folder = TemporaryFolder()
     let output = try await Program.run(
       "strace",

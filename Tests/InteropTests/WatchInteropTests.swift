@@ -78,6 +78,6 @@ import Testing
       kill "$WATCH_PID"
       """
     return try await Program.run(
-      "bash", ["-c", script, program, etcd.clientURL], environment: RealEtcd.environment)
+      "bash", ["-c", script, program, etcd.clientURL])
   }
 }

@@ -31,9 +31,10 @@ public final class Conversation {
   ///
   /// - Parameters:
   ///   - program: a path, or a name looked up in PATH.
-  ///   - environment: this process's own if nil.
+  ///   - environment: changes to the ``TestEnvironment``.
   public init(
-    _ program: String, _ arguments: [String], environment: [String: String]? = nil, timeout: Duration = testTimeout
+    _ program: String, _ arguments: [String], environment: TestEnvironment.Changes = [:],
+    timeout: Duration = testTimeout
   ) throws {
     Program.ignoreBrokenPipes
     self.timeout = timeout

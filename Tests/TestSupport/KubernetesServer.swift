@@ -38,7 +38,7 @@ public final class KubernetesServer: Sendable {
         "--service-account-issuer=https://127.0.0.1", "--service-cluster-ip-range=10.0.0.0/24",
         "--disable-admission-plugins=ServiceAccount", "--feature-gates=CBORServingAndStorage=true",
         "--encryption-provider-config=\(try folder.write(encryption, to: "encryption"))",
-      ] + flags, environment: Program.environment, folder: folder)
+      ] + flags, folder: folder)
   }
 
   deinit { process.end(with: SIGKILL) }

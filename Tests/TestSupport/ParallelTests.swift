@@ -17,8 +17,7 @@ public enum ParallelTests {
   fileprivate static func prepare() {
     // Only now is it safe to set a variable: later, another thread may be reading them.
     setenv(widthVariable, "\(width)", 1)
-    // For the examples of `edit`, when they run in this process.
-    setenv("VISUAL", ScriptedEditor.forExamples, 1)
+    TestEnvironment.isolateThisProcess()
     TaskThreads.start(count: width + ProcessInfo.processInfo.activeProcessorCount)
   }
 }

@@ -1,15 +1,18 @@
 import Foundation
 import Testing
 
-/// Independent programs to compare with. Tests that need a missing one are skipped.
+/// Independent programs to compare with. Tests that need a missing one are skipped, and `.ci/run` then fails.
 public enum Peers {
-  /// Whether missing peers fail tests instead, as in CI.
-  public static let areRequired = ProcessInfo.processInfo.environment["ETCH_REQUIRE_PEERS"] != nil
-
   /// Skips the running test if a peer is missing. Prefer a trait if the test's arguments don't decide what it needs.
   public static func need(_ isThere: Bool, orElse missing: Comment) throws {
-    if isThere { return }
-    if areRequired { throw Program.Failure("\(missing)") }
+    if !isThere { try skip(missing) }
+  }
+
+  /// Skips the running test, and prints the reason for `.ci/check-skips`.
+  public static func skip(_ missing: Comment) throws -> Never {
+    // Swift Testing doesn't report a cancelled case of a parameterised test.
+    let name = Test.current.map { $0.displayName ?? $0.name } ?? ""
+    FileHandle.standardError.write(Data("➜ Test case of \"\(name)\" skipped: \"\(missing)\"\n".utf8))
     try Test.cancel(missing)
   }
 }
@@ -17,19 +20,20 @@ public enum Peers {
 extension Trait where Self == ConditionTrait {
   /// Skips a test, with a message, if a peer is missing.
   public static func needs(_ isThere: @autoclosure @escaping @Sendable () -> Bool, orElse missing: Comment) -> Self {
-    .enabled(missing) { Peers.areRequired || isThere() }
+    .enabled(missing) { isThere() }
   }
 
-  /// For tests that take ``RealEtcd/installed`` as arguments.
+  /// For tests that take ``RealEtcd/releases`` as arguments.
   public static var needsEtcd: Self {
-    .needs(!RealEtcd.installed.isEmpty, orElse: "neither etcd 3.4 nor etcd 3.5 is installed")
+    .needs(RealEtcd.is34Installed || RealEtcd.is35Installed, orElse: "neither etcd 3.4 nor etcd 3.5 is installed")
   }
+
+  public static var needsRoot: Self { .enabled(if: geteuid() == 0, "needs root") }
 
   public static var needsEtcd35: Self { .needs(RealEtcd.is35Installed, orElse: RealEtcd.Release.v35.missing) }
 
   public static var needsEtcd34: Self { .needs(RealEtcd.is34Installed, orElse: RealEtcd.Release.v34.missing) }
 
-  /// The openssl command creates the tests' certificates.
   public static var needsOpenSSL: Self { .needsProgram("openssl") }
 
   public static var needsNghttpd: Self { .needsProgram("nghttpd", package: "nghttp2-server") }
@@ -41,7 +45,7 @@ extension Trait where Self == ConditionTrait {
       Program.isInstalled(name), orElse: "\(name)\(package.map { " (package \($0))" } ?? "") is not installed")
   }
 
-  /// A user namespace removes root's privileges. Containers often don't allow one, so it doesn't count as a missing peer.
+  /// A user namespace removes root's privileges. Containers often don't allow one.
   public static var needsUserNamespaces: Self {
     .enabled("unshare cannot make a user namespace here") { Program.hasUserNamespaces }
   }

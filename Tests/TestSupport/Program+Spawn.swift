@@ -14,19 +14,21 @@ extension Program {
 
   /// Starts a program with the given standard descriptors. It inherits no others.
   public static func spawn(
-    _ program: String, _ arguments: [String], environment: [String: String]? = nil,
+    _ program: String, _ arguments: [String], environment: TestEnvironment.Changes = [:],
     stdio: (input: Int32, output: Int32, error: Int32)
   ) throws -> pid_t {
-    try spawn(program, arguments, environment: environment ?? Self.environment, inNewSession: false) { actions in
+    try spawn(program, arguments, environment: environment, inNewSession: false) { actions in
       posix_spawn_file_actions_adddup2(actions, stdio.input, 0)
       posix_spawn_file_actions_adddup2(actions, stdio.output, 1)
       posix_spawn_file_actions_adddup2(actions, stdio.error, 2)
     }
   }
 
+  /// Every child process of a test is started here.
+  ///
   /// - Parameter connect: adds the actions that give the program its standard descriptors.
   static func spawn(
-    _ program: String, _ arguments: [String], environment: [String: String], inNewSession: Bool,
+    _ program: String, _ arguments: [String], environment: TestEnvironment.Changes, inNewSession: Bool,
     connect: (UnsafeMutablePointer<SpawnActions>) -> Void
   ) throws -> pid_t {
     #if canImport(Darwin)
@@ -37,9 +39,8 @@ extension Program {
     posix_spawn_file_actions_init(&actions)
     posix_spawnattr_init(&attributes)
     var argv = ([program] + arguments).map { strdup($0) } + [nil]
-    // No test may depend on the etcd configuration of the machine that runs it.
-    let environment = environment.merging(["ETCH_LOCAL_ROOT": "/dev/null"]) { given, _ in given }
-    var envp = environment.map { strdup("\($0.key)=\($0.value)") } + [nil]
+    let variables = TestEnvironment.variables(forArguments: arguments, with: environment)
+    var envp = variables.map { strdup("\($0.key)=\($0.value)") } + [nil]
     defer {
       posix_spawn_file_actions_destroy(&actions)
       posix_spawnattr_destroy(&attributes)

@@ -29,23 +29,14 @@ public enum Program {
     public init(_ description: String) { self.description = description.shortened() }
   }
 
-  /// This process's variables, without the personal settings that would change what a program under test does.
-  /// `swift test` itself sets NO_COLOR when its output isn't a terminal.
-  public static var environment: [String: String] {
-    let personal: Set = ["NO_COLOR", "PAGER", "LESS", "VISUAL", "EDITOR", "EDITRC", "TMUX", "NOTIFY_SOCKET"]
-    return ProcessInfo.processInfo.environment.filter { name, _ in
-      !personal.contains(name) && !name.hasPrefix("ETCD") && !name.uppercased().hasSuffix("_PROXY")
-    }
-  }
-
   /// Runs a program to its end, without blocking the cooperative thread pool.
   ///
   /// - Parameters:
   ///   - program: a path, or a name looked up in PATH.
-  ///   - environment: ``environment`` if nil.
+  ///   - environment: changes to the ``TestEnvironment``.
   ///   - timeout: the program is then killed, and the error contains its output.
   public static func run(
-    _ program: String, _ arguments: [String], environment: [String: String]? = nil, input: [UInt8] = [],
+    _ program: String, _ arguments: [String], environment: TestEnvironment.Changes = [:], input: [UInt8] = [],
     timeout: Duration = testTimeout
   ) async throws -> Output {
     try await withCheckedThrowingContinuation { continuation in
@@ -61,7 +52,7 @@ public enum Program {
 
   /// ``run(_:_:environment:input:timeout:)`` on the calling thread.
   public static func runBlocking(
-    _ program: String, _ arguments: [String], environment: [String: String]? = nil, input: [UInt8] = [],
+    _ program: String, _ arguments: [String], environment: TestEnvironment.Changes = [:], input: [UInt8] = [],
     timeout: Duration = testTimeout
   ) throws -> Output {
     let conversation = try Conversation(program, arguments, environment: environment, timeout: timeout)
@@ -92,7 +83,7 @@ public enum Program {
 
   /// The directories in PATH with an executable of this name, in order.
   public static func directories(holding name: String) -> [String] {
-    (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
+    TestEnvironment.searchPath.split(separator: ":").map(String.init)
       .filter { FileManager.default.isExecutableFile(atPath: "\($0)/\(name)") }
   }
 

@@ -36,9 +36,9 @@ public final class PseudoTerminal: Sendable {
     var status: Int32?
   }
 
-  /// Starts a program. `environment` is added to the test's own; nil removes a variable.
+  /// Starts a program, with changes to the ``TestEnvironment``.
   public static func run(
-    _ program: String, arguments: [String] = [], environment: [String: String?] = [:], columns: Int = 80,
+    _ program: String, arguments: [String] = [], environment: TestEnvironment.Changes = [:], columns: Int = 80,
     rows: Int = 24
   ) throws -> PseudoTerminal {
     var master: Int32 = 0
@@ -49,9 +49,7 @@ public final class PseudoTerminal: Sendable {
       throw Failure(description: "openpty: \(String(cString: strerror(errno)))")
     }
     defer { close(slave) }
-    var variables = Program.environment
-    variables["TERM"] = "xterm-256color"
-    for (name, value) in environment { variables[name] = value }
+    let variables = environment.merging(["TERM": "xterm-256color"]) { given, _ in given }
     do {
       let processID = try Program.spawn(program, arguments, environment: variables, inNewSession: true) { actions in
         // A session leader without a terminal gets the first one it opens as its controlling terminal.
@@ -94,6 +92,15 @@ public final class PseudoTerminal: Sendable {
       // Keep reading while writing. Otherwise the program could block on its output, and both would wait forever.
       receive(milliseconds: count > 0 ? 0 : 5)
     }
+  }
+
+  /// Enters a line at the prompt of etch or a system shell, and returns the output once the line has finished.
+  @discardableResult
+  public func run(_ line: String) throws -> String {
+    // No message contains this mark, and the quotes keep it out of the echo of the typed keys.
+    let id = UUID().uuidString.prefix(8)
+    type("\(line)\recho 'END-''\(id)'\r")
+    return try wait(for: "END-\(id)")
   }
 
   /// Presses Tab until the cursor's row contains a text. As for a user, an answer that comes late needs another Tab.

@@ -119,7 +119,7 @@ public final class RealEtcd: Sendable {
   public func spawn() throws {
     let program = RealEtcd.program("etcd", release)
     try Peers.need(program != nil, orElse: release.missing)
-    let running = try RunningProcess(program!, arguments, environment: Self.environment, folder: folder)
+    let running = try RunningProcess(program!, arguments, folder: folder)
     process.withLock { $0 = running }
   }
 
@@ -151,13 +151,4 @@ public final class RealEtcd: Sendable {
     }
     return arguments + options.arguments
   }
-
-  /// This process's environment without the variables that etcd and etcdctl read.
-  public static let environment: [String: String] = {
-    var variables = Program.environment
-    variables["ETCDCTL_API"] = "3"
-    // Debian builds etcd with the defaults of an old Go, which accept more certificates than etcd's own builds do.
-    variables["GODEBUG"] = "rsa1024min=1,x509negativeserial=0"
-    return variables
-  }()
 }

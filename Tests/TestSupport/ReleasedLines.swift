@@ -5,12 +5,12 @@ import Testing
 public enum ReleasedLines {
   /// Fails for each line of the file that is not among `current`.
   ///
-  /// With ETCH_WRITE_RELEASED in the environment, as before a release, it adds the new ones to the file.
+  /// With ETCH_TEST_RECORD=release, as before a release, it adds the new ones to the file.
   public static func check(_ current: [String], file: URL, sourceLocation: SourceLocation = #_sourceLocation) throws {
     let released = try String(contentsOf: file, encoding: .utf8).split(separator: "\n").map(String.init)
     let missing = Set(released).subtracting(current)
     #expect(missing.sorted() == [], "released, and no longer there", sourceLocation: sourceLocation)
-    if ProcessInfo.processInfo.environment["ETCH_WRITE_RELEASED"] != nil {
+    if Recording.release.isOn {
       let lines = Set(released).union(current).sorted()
       try (lines.joined(separator: "\n") + "\n").write(to: file, atomically: true, encoding: .utf8)
     }

@@ -42,7 +42,7 @@ public final class ReverseProxy: Sendable {
         ["-e", "stderr", "-p", folder.path, "-c", try folder.write(Self.nginx(port, server, settings), to: "conf")]
       case .haproxy: ["-db", "-f", try folder.write(Self.haproxy(port, server, settings), to: "conf")]
       }
-    process = try RunningProcess(kind.rawValue, arguments, environment: Program.environment, folder: folder)
+    process = try RunningProcess(kind.rawValue, arguments, folder: folder)
   }
 
   deinit { process.end(with: SIGKILL) }

@@ -22,7 +22,9 @@ struct RunningProcess: Sendable {
   /// Starts a program.
   ///
   /// - Parameter folder: for the log, which replaces that of an earlier run.
-  init(_ program: String, _ arguments: [String], environment: [String: String], folder: TemporaryFolder) throws {
+  init(_ program: String, _ arguments: [String], environment: TestEnvironment.Changes = [:], folder: TemporaryFolder)
+    throws
+  {
     self.program = program
     self.folder = folder
     let logFile = open(folder.file("log"), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)

@@ -2,11 +2,7 @@ import Foundation
 
 /// An editor that applies a sed script to its file. `sed -i` won't do, because GNU and BSD sed disagree about its syntax.
 public enum ScriptedEditor {
-  private static let folder: TemporaryFolder = {
-    let folder = TemporaryFolder("etch-editors")
-    AtExit.remove(folder.path)
-    return folder
-  }()
+  private static let folder = TemporaryFolder.lasting("etch-editors")
 
   /// The editor for the examples of `edit`.
   public static let forExamples = command(sed: "s/8080/8081/")

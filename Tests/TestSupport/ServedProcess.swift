@@ -13,13 +13,14 @@ public final class ServedProcess: Sendable {
   ///
   /// - Parameter isServe: whether to start `etch serve`, with the flags after it.
   public static func start(
-    _ arguments: [String], environment: [String: String] = [:], program: String = Program.etch, isServe: Bool = true
+    _ arguments: [String], environment: TestEnvironment.Changes = [:], program: String = Program.etch,
+    isServe: Bool = true
   ) async throws -> ServedProcess {
     let peers = arguments.contains("--listen-peer-urls") ? [] : ["--listen-peer-urls", "http://127.0.0.1:0"]
     let folder = TemporaryFolder("etch-serve-log")
     let running = try RunningProcess(
       program, (isServe ? ["serve"] : []) + arguments + peers,
-      environment: RealEtcd.environment.merging(environment) { $1 }, folder: folder)
+      environment: environment, folder: folder)
     let process = ServedProcess(running, folder)
     try await running.waitUntilServing()
     return process

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Certificates for TLS tests, created once per process with the `openssl` command: pairs of `NAME.pem` and `NAME.key`.
+/// Certificates for TLS tests, created once per process: pairs of `NAME.pem` and `NAME.key`.
 public struct TestCertificates: Sendable {
   private let folder: TemporaryFolder
 
@@ -46,17 +46,12 @@ public struct TestCertificates: Sendable {
   /// Like ``server``, but only for signing code.
   public var wrongUsage: Pair { pair("wrongusage") }
 
-  public enum KeyKind: String, Sendable, CaseIterable {
-    case p384 = "ec_paramgen_curve:P-384"
+  public enum KeyKind: Sendable, CaseIterable {
+    case p384
     /// The kind that etcd's `--auto-tls` generates.
-    case p521 = "ec_paramgen_curve:P-521"
-    case rsa = "rsa_keygen_bits:2048"
-    case ed25519 = ""
-
-    fileprivate var options: [String] {
-      let algorithm = self == .rsa ? "RSA" : self == .ed25519 ? "ED25519" : "EC"
-      return ["-algorithm", algorithm] + (rawValue.isEmpty ? [] : ["-pkeyopt", rawValue])
-    }
+    case p521
+    case rsa
+    case ed25519
   }
 
   public struct Pair: Sendable {
@@ -89,125 +84,48 @@ public struct TestCertificates: Sendable {
   }
 
   private init() throws {
-    folder = TemporaryFolder("etch-certificates")
-    AtExit.remove(folder.path)
-    try folder.write(Self.configuration(folder: folder.path), to: "openssl.cnf")
-    for authority in ["authority", "otherauthority"] {
-      try makeKey(authority)
-      try openssl(
-        "req", "-x509", "-new", "-key", folder.file("\(authority).key"), "-subj", "/CN=etch test \(authority)",
-        "-days", "30", "-config", folder.file("openssl.cnf"), "-extensions", "authority", "-out",
-        folder.file("\(authority).pem"))
+    folder = TemporaryFolder.lasting("etch-certificates")
+    let authority = try save("authority", IssuedCertificate(authority: "etch test authority"))
+    let other = try save("otherauthority", IssuedCertificate(authority: "etch test otherauthority"))
+    let intermediate = try save("intermediate", IssuedCertificate(authority: "intermediate", by: authority))
+    let year2020 = Date(timeIntervalSince1970: 1_577_836_800)...Date(timeIntervalSince1970: 1_609_459_200)
+    // Generating it takes long in a debug build, so two certificates share it.
+    let rsaKey = try IssuedCertificate.Key(.rsa)
+
+    @discardableResult
+    func issue(
+      _ name: String, _ extensions: IssuedCertificate.Extension..., by issuer: IssuedCertificate? = nil,
+      key: IssuedCertificate.Key? = nil, validity: ClosedRange<Date>? = nil
+    ) throws -> IssuedCertificate {
+      try save(name, IssuedCertificate(name, extensions, by: issuer ?? authority, key: key, validity: validity))
     }
-    let (start, end) = ("20200101000000Z", "20210101000000Z")
-    try makeCertificate("server", extensions: "server")
-    try makeCertificate("client", extensions: "client")
-    try makeCertificate("expired", extensions: "server", dates: ["-startdate", start, "-enddate", end])
-    try makeCertificate("wrongname", extensions: "elsewhere")
-    try makeCertificate("localhost", extensions: "localhost")
-    try makeCertificate("intermediate", extensions: "authority")
-    try makeCertificate("issued", extensions: "server", authority: "intermediate")
-    try makeCertificate("underscore", extensions: "underscore")
-    try makeCertificate("enciphering", .rsa, extensions: "enciphering")
-    try makeCertificate("anyusage", extensions: "anyusage")
-    try makeCertificate("strangeanyusage", extensions: "anyusage", authority: "otherauthority")
-    try makeCertificate("wrongusage", extensions: "wrongusage")
-    for kind in KeyKind.allCases { try makeCertificate("server-\(kind)", kind, extensions: "server") }
-    try makeCertificate("strangeclient", extensions: "client", authority: "otherauthority")
-    try makeCertificate("expiredclient", extensions: "client", dates: ["-startdate", start, "-enddate", end])
-    try makeCertificate("namedclient", extensions: "namedclient")
-    try makeCertificate("revokedclient", extensions: "client")
-    // The authority's database contains only the certificate made last.
-    try revoke("revokedclient")
+    let loopback = IssuedCertificate.Extension.names("localhost", address: [127, 0, 0, 1])
+    try issue("server", .serverAndClient, loopback)
+    try issue("expired", .serverAndClient, loopback, validity: year2020)
+    try issue("wrongname", .serverAndClient, .names("elsewhere.example", address: [127, 9, 9, 9]))
+    try issue("localhost", .serverAndClient, .names("localhost"))
+    try issue("issued", .serverAndClient, loopback, by: intermediate)
+    try issue("underscore", .serverAndClient, .names("my_etcd"))
+    try issue("enciphering", .keyEncipherment, .serverAndClient, loopback, key: rsaKey)
+    try issue("anyusage", .anyUsage, loopback)
+    try issue("strangeanyusage", .anyUsage, loopback, by: other)
+    try issue("wrongusage", .codeSigning, loopback)
+    for kind in KeyKind.allCases {
+      try issue("server-\(kind)", .serverAndClient, loopback, key: kind == .rsa ? rsaKey : .init(kind))
+    }
+    try issue("client", .client)
+    try issue("strangeclient", .client, by: other)
+    try issue("expiredclient", .client, validity: year2020)
+    try issue("namedclient", .client, .names("client.example", "*.clients.example", address: [127, 0, 0, 1]))
+
+    let list = try authority.revocationList(of: issue("revokedclient", .client))
+    try Data(Encoded.pem("X509 CRL", list).utf8).write(to: URL(filePath: revocationList))
+    try Data(list).write(to: URL(filePath: binaryRevocationList))
   }
 
-  private func makeKey(_ name: String, _ kind: KeyKind? = nil) throws {
-    let options = kind?.options ?? ["-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"]
-    try openssl(["genpkey"] + options + ["-out", folder.file("\(name).key")])
-  }
-
-  private func makeCertificate(
-    _ name: String, _ kind: KeyKind? = nil, extensions: String, authority: String = "authority",
-    dates: [String] = ["-days", "30"]
-  ) throws {
-    try makeKey(name, kind)
-    try openssl(
-      "req", "-new", "-key", folder.file("\(name).key"), "-subj", "/CN=\(name)", "-config",
-      folder.file("openssl.cnf"), "-out", folder.file("\(name).csr"))
-    try folder.write("", to: "index.txt")
-    try openssl(
-      [
-        "ca", "-batch", "-notext", "-config", folder.file("openssl.cnf"), "-extensions", extensions, "-create_serial",
-        "-cert", folder.file("\(authority).pem"), "-keyfile", folder.file("\(authority).key"), "-in",
-        folder.file("\(name).csr"), "-out", folder.file("\(name).pem"),
-      ] + dates)
-  }
-
-  private func revoke(_ name: String) throws {
-    let authority = [
-      "-config", folder.file("openssl.cnf"), "-cert", folder.file("authority.pem"), "-keyfile",
-      folder.file("authority.key"),
-    ]
-    try openssl(["ca", "-revoke", folder.file("\(name).pem")] + authority)
-    try openssl(["ca", "-gencrl", "-crldays", "30", "-out", revocationList] + authority)
-    try openssl("crl", "-in", revocationList, "-outform", "DER", "-out", binaryRevocationList)
-  }
-
-  private func openssl(_ arguments: String...) throws { try openssl(arguments) }
-
-  private func openssl(_ arguments: [String]) throws {
-    let output = try Program.runBlocking("openssl", arguments)
-    guard output.status == 0 else { throw Program.Failure("openssl \(arguments.joined(separator: " ")): \(output)") }
-  }
-
-  private static func configuration(folder: String) -> String {
-    """
-    [ca]
-    default_ca = maker
-    [maker]
-    database = \(folder)/index.txt
-    new_certs_dir = \(folder)
-    serial = \(folder)/serial
-    default_md = sha256
-    policy = anything
-    unique_subject = no
-    [anything]
-    commonName = supplied
-    [req]
-    distinguished_name = name
-    [name]
-    [authority]
-    basicConstraints = critical, CA:TRUE
-    keyUsage = critical, keyCertSign, cRLSign
-    subjectKeyIdentifier = hash
-    [server]
-    extendedKeyUsage = serverAuth, clientAuth
-    subjectAltName = DNS:localhost, IP:127.0.0.1
-    [elsewhere]
-    extendedKeyUsage = serverAuth, clientAuth
-    subjectAltName = DNS:elsewhere.example, IP:127.9.9.9
-    [localhost]
-    extendedKeyUsage = serverAuth, clientAuth
-    subjectAltName = DNS:localhost
-    [underscore]
-    extendedKeyUsage = serverAuth, clientAuth
-    subjectAltName = DNS:my_etcd
-    [enciphering]
-    keyUsage = critical, keyEncipherment
-    extendedKeyUsage = serverAuth, clientAuth
-    subjectAltName = DNS:localhost, IP:127.0.0.1
-    [anyusage]
-    extendedKeyUsage = anyExtendedKeyUsage
-    subjectAltName = DNS:localhost, IP:127.0.0.1
-    [wrongusage]
-    extendedKeyUsage = critical, codeSigning
-    subjectAltName = DNS:localhost, IP:127.0.0.1
-    [client]
-    extendedKeyUsage = clientAuth
-    [namedclient]
-    extendedKeyUsage = clientAuth
-    subjectAltName = DNS:client.example, DNS:*.clients.example, IP:127.0.0.1
-
-    """
+  private func save(_ name: String, _ certificate: IssuedCertificate) throws -> IssuedCertificate {
+    try folder.write(Encoded.pem("CERTIFICATE", certificate.der), to: "\(name).pem")
+    chmod(try folder.write(certificate.key.privatePEM + "\n", to: "\(name).key"), 0o600)
+    return certificate
   }
 }

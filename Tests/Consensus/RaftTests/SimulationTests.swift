@@ -3,10 +3,9 @@ import TestSupport
 import Testing
 
 @Suite struct SimulationTests {
-  /// `ETCH_TEST_SEED=7 RAFT_SEEDS=1` repeats one seed; `RAFT_SEEDS=5000` tries more.
   static let seeds: Range<UInt64> = {
     let first = TestSeed.make()
-    return first..<first + UInt64(TestTier.count(everyday: 3, merge: 40, variable: "RAFT_SEEDS"))
+    return first..<first + UInt64(TestTier.count(everyday: 3, merge: 40))
   }()
 
   @Test(arguments: seeds)
@@ -16,8 +15,7 @@ import Testing
       for _ in 0..<30_000 { try cluster.step() }
       try cluster.heal()
     } catch {
-      Issue.record("seed \(seed): \(error)\n\(cluster)")
+      Issue.record("seed \(seed): \(error)\nafter \(cluster.summary)\n\(cluster)")
     }
-    if ProcessInfo.processInfo.environment["RAFT_COUNTS"] != nil { print("seed \(seed): \(cluster.summary)") }
   }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Each file in Transcripts is a test: lines after `> ` are commands, and the lines below them are what happened.
@@ -19,7 +20,7 @@ import Testing
         actual.append(line)
       }
     }
-    if ProcessInfo.processInfo.environment["ETCH_WRITE_TRANSCRIPTS"] != nil {
+    if Recording.output.isOn {
       try actual.joined(separator: "\n").write(to: file, atomically: true, encoding: .utf8)
     }
     #expect(actual == text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))

@@ -28,9 +28,12 @@ struct CertificateFormTests {
     return .init(certificate: pair.certificate, key: try folder.write(text, to: "key"))
   }
 
-  private func put(to server: RealEtcd, showing pair: TestCertificates.Pair) async throws -> Program.Output {
+  private func put(to server: RealEtcd, showing pair: TestCertificates.Pair, environment: TestEnvironment.Changes = [:])
+    async throws -> Program.Output
+  {
     try await server.etch(
-      "--cacert", certificates.authority.certificate, "--cert", pair.certificate, "--key", pair.key, "put", "a", "1")
+      "--cacert", certificates.authority.certificate, "--cert", pair.certificate, "--key", pair.key, "put", "a", "1",
+      environment: environment)
   }
 
   @Test("They work on both sides", arguments: Form.allCases, [RealEtcd.Release.v35, .etch])
@@ -42,7 +45,7 @@ struct CertificateFormTests {
       [
         "--endpoints", server.clientURL, "--cacert", certificates.authority.certificate, "--cert", pair.certificate,
         "--key", pair.key, "put", "a", "1",
-      ], environment: RealEtcd.environment)
+      ])
     #expect(theirs.text == "OK\n", "\(theirs)")
     let ours = try await put(to: server, showing: pair)
     #expect(ours.text == "OK\n", "\(ours)")
@@ -56,7 +59,7 @@ struct CertificateFormTests {
       (certificates.wrongUsage, "lacks the extended key usage clientAuth"),
       (certificates.strangeAnyUsage, "is signed by 'etch test otherauthority'"),
     ] {
-      let output = try await put(to: server, showing: pair)
+      let output = try await put(to: server, showing: pair, environment: .defaultTimeouts)
       #expect(output.status != 0 && output.errorText.contains(cause), "\(output)")
     }
   }
@@ -90,7 +93,7 @@ struct CertificateFormTests {
       (certificates.strangeAnyUsage, "which is not trusted here"),
     ] {
       let server = try await RealEtcd.start(.v35, .init(server: pair))
-      let output = try await put(to: server, showing: certificates.client)
+      let output = try await put(to: server, showing: certificates.client, environment: .defaultTimeouts)
       #expect(output.status != 0 && output.errorText.contains(cause), "\(output)")
     }
   }

@@ -2,11 +2,10 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Generated chains, with real etcd as the judge. `ETCH_CERTIFICATE_CHAINS=1000` tries each trait alone, and that many random
-/// chains.
+/// Generated chains, with real etcd as the judge. The release tier also tries each trait alone.
 @Suite("Certificates that etcd judges", .needsOpenSSL)
 struct CertificateJudgeTests {
-  private static let count = ProcessInfo.processInfo.environment["ETCH_CERTIFICATE_CHAINS"].flatMap(Int.init)
+  private static let isThorough = TestTier.current == .release
 
   /// Each batch of chains meets one of these sets of flags.
   private static let limits = [
@@ -19,15 +18,19 @@ struct CertificateJudgeTests {
     ],
   ]
 
-  @Test("etch admits the chains that etcd admits, and no others", .timeLimit(.minutes(Self.count == nil ? 5 : 600)))
+  @Test(
+    "etch admits the chains that etcd admits, and no others",
+    .timeLimit(.minutes(TestTier.count(merge: 5, release: 120))))
   func sameVerdicts() async throws {
     // Go's rules have become stricter since etcd 3.5.1.
-    if RealEtcd.latest == .v35 { try Test.cancel("set \(RealEtcd.Release.newest.folderVariable) to a recent etcd") }
+    try Peers.need(RealEtcd.latest != .v35, orElse: RealEtcd.Release.newest.missing)
     var random = SeededGenerator(seed: TestSeed.make())
-    var chains = Self.count == nil ? [] : TestChain.withSingleTraits().map(\.chain)
-    for _ in 0..<(Self.count ?? 20) { chains.append(TestChain(number: chains.count + 1, using: &random)) }
+    var chains = Self.isThorough ? TestChain.withSingleTraits().map(\.chain) : []
+    for _ in 0..<TestTier.count(merge: 20, release: 100) {
+      chains.append(TestChain(number: chains.count + 1, using: &random))
+    }
     var tally: [String: Int] = [:]
-    let size = Self.count == nil ? 10 : 25
+    let size = Self.isThorough ? 25 : 10
     for start in stride(from: 0, to: chains.count, by: size) {
       let plain = TestChain(number: 0xfffe, intermediates: 1)
       let batch = [plain] + chains.dropFirst(start).prefix(size)

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import TransportSecurity
+@testable import EndToEndTests
 
 @Suite("A chain expires with its earliest certificate", .needsOpenSSL, .timeLimit(.minutes(5)))
 struct ChainExpiryTests {

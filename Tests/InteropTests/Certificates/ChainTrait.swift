@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// One way in which a chain can differ from a plain one.
 ///

@@ -68,8 +68,7 @@ struct ChainTrial {
     case .server:
       return try await sendsRequest(to: index, "etcdctl") { port in
         [
-          "--endpoints", "https://\(host):\(port)", "--cacert", files.trusted, "--dial-timeout", "60s",
-          "--command-timeout", "60s", "get", "a",
+          "--endpoints", "https://\(host):\(port)", "--cacert", files.trusted, "get", "a",
         ]
       }
     case .dialledPeer:
@@ -122,7 +121,7 @@ struct ChainTrial {
     let timer = loop.scheduleTask(in: .seconds(60)) { verdict.fail(Program.Failure("\(program) did not connect")) }
     defer { timer.cancel() }
     let client = try Conversation(
-      RealEtcd.program(program, release)!, arguments(listener.localAddress!.port!), environment: RealEtcd.environment)
+      RealEtcd.program(program, release)!, arguments(listener.localAddress!.port!))
     defer { _ = try? client.end(by: SIGKILL) }
     return try await verdict.futureResult.get()
   }

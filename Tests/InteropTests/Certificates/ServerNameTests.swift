@@ -7,18 +7,20 @@ import Testing
   func serverName() async throws {
     let certificates = TestCertificates.shared
     let etcd = try await RealEtcd.start(.v35, .init(server: certificates.wrongName))
-    func put(_ flags: [String], _ variables: [String: String] = [:]) async throws -> Program.Output {
+    func put(_ flags: [String], _ variables: TestEnvironment.Changes = [:]) async throws -> Program.Output {
       try await Program.run(
         Program.etch,
         ["--endpoints", etcd.clientURL, "--cacert", certificates.authority.certificate] + flags + ["put", "a", "1"],
-        environment: RealEtcd.environment.merging(variables) { $1 })
+        environment: variables)
     }
-    let refused = try await put([])
+    let refused = try await put([], .defaultTimeouts)
     #expect(refused.status != 0)
     #expect(refused.errorText.contains("pass that name with --server-name"), "\(refused)")
     #expect(try await put(["--server-name", "elsewhere.example"]).text == "OK\n")
     #expect(try await put([], ["ETCDCTL_SERVER_NAME": "elsewhere.example"]).text == "OK\n")
-    #expect(try await put(["--server-name", "nowhere.example"]).errorText.contains("not for 'nowhere.example'"))
+    #expect(
+      try await put(["--server-name", "nowhere.example"], .defaultTimeouts).errorText.contains(
+        "not for 'nowhere.example'"))
   }
 
   @Test("--server-name may be one of the certificate's IP addresses, as behind a port forward")
@@ -31,7 +33,8 @@ import Testing
     let leaf = try folder.write(Encoded.pem("CERTIFICATE", signed.shown[0]), to: "leaf.pem")
     let etcd = try await RealEtcd.start(.etch, .init(server: .init(certificate: leaf, key: signed.keyFile)))
     #expect(try await etcd.etch("--cacert", root, "--server-name", "127.0.0.9", "put", "a", "1").text == "OK\n")
-    let refused = try await etcd.etch("--cacert", root, "--server-name", "127.0.0.8", "put", "a", "1")
+    let refused = try await etcd.etch(
+      "--cacert", root, "--server-name", "127.0.0.8", "put", "a", "1", environment: .defaultTimeouts)
     #expect(refused.errorText.contains("not for '127.0.0.8'"), "\(refused)")
   }
 }

@@ -3,12 +3,12 @@ import TestSupport
 import Testing
 
 /// Servers whose certificates are verified by the machine's own authorities, without `--cacert`.
-@Suite("The authorities of the system", .needsEtcd35, .needsOpenSSL, .timeLimit(.minutes(2)))
+@Suite("The authorities of the system", .needsEtcd35, .timeLimit(.minutes(2)))
 struct SystemAuthorityTests {
   private let certificates = TestCertificates.shared
 
-  private func etch(_ arguments: [String], _ variables: [String: String]) async throws -> Program.Output {
-    try await Program.run(Program.etch, arguments, environment: RealEtcd.environment.merging(variables) { $1 })
+  private func etch(_ arguments: [String], _ variables: TestEnvironment.Changes) async throws -> Program.Output {
+    try await Program.run(Program.etch, arguments, environment: variables)
   }
 
   @Test("SSL_CERT_FILE and SSL_CERT_DIR name them, as for etcdctl")
@@ -23,7 +23,7 @@ struct SystemAuthorityTests {
       let output = try await etch(["--endpoints", server.clientURL, "put", "a", "1"], variables)
       #expect(output.text == "OK\n", "\(variables): \(output)")
     }
-    let unknown = try await etch(["--endpoints", server.clientURL, "put", "a", "1"], [:])
+    let unknown = try await etch(["--endpoints", server.clientURL, "put", "a", "1"], .defaultTimeouts)
     #expect(unknown.errorText.contains("which is not trusted here"), "\(unknown)")
   }
 
@@ -36,8 +36,7 @@ struct SystemAuthorityTests {
       """#
     let files = [certificates.otherAuthority.certificate, certificates.authority.certificate]
     let output = try await Program.run(
-      "unshare", ["--map-root-user", "--mount", "sh", "-c", script, Program.etch] + files + [server.clientURL],
-      environment: RealEtcd.environment)
+      "unshare", ["--map-root-user", "--mount", "sh", "-c", script, Program.etch] + files + [server.clientURL])
     #expect(output.text == "OK\n", "\(output)")
   }
 
@@ -48,8 +47,7 @@ struct SystemAuthorityTests {
       exec "$0" "$@"
       """#
     return try await Program.run(
-      "unshare", ["--map-root-user", "--mount", "sh", "-c", script, Program.etch] + arguments,
-      environment: RealEtcd.environment)
+      "unshare", ["--map-root-user", "--mount", "sh", "-c", script, Program.etch] + arguments)
   }
 
   @Test("If there are none, the error says so", .needsUserNamespaces)

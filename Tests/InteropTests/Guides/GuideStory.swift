@@ -10,7 +10,6 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
   static let hazards = stories(in: "hazards")
 
   let name: String
-  let isSlow: Bool
   private let path: String
   private let needs: [String]
   /// The value of `$RELEASE`, for a story that runs once for each of several.
@@ -26,7 +25,7 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
         let releases: [String?]? = text.firstMatch(of: /\n# Releases: (.*)/)?.1.split(separator: " ").map { String($0) }
         return (releases ?? [nil]).map { release in
           GuideStory(
-            name: name, isSlow: text.contains("\n# Slow\n"), path: path, needs: needs + [release].compactMap(\.self),
+            name: name, path: path, needs: needs + [release].compactMap(\.self),
             pastRelease: release)
         }
       }
@@ -37,15 +36,11 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
 
   /// Runs the story with the programs of a release, or skips it if it needs something that is missing.
   func tell(with release: RealEtcd.Release) async throws {
-    for need in needs where !Self.isThere(need) {
-      if need == "mounts" || need == "etcd-3.7" || need == "etcd-newest" && RealEtcd.hasNoNewest {
-        try Test.cancel("\(name) needs \(need)")
-      }
-      try Peers.need(false, orElse: "\(name) needs \(need)")
-    }
-    let folders = RealEtcd.installed.map { ($0.folderVariable, RealEtcd.folder(of: $0)!) }
+    for need in needs { try Peers.need(Self.isThere(need), orElse: "the story needs \(need)") }
+    let folders = RealEtcd.releases.map { ($0.folderVariable, RealEtcd.folder(of: $0) ?? "") }
     let settings = [("RELEASE", pastRelease ?? ""), ("ETCH_TEST_FIRST_PORT", "\(FreePort.pick(count: 21))")]
-    let environment = RealEtcd.environment.merging(folders + settings) { $1 }
+    // The stories repeat commands that fail while members are down.
+    let environment = TestEnvironment.Changes.defaultTimeouts.merging((folders + settings).map { ($0, $1) }) { $1 }
     let arguments = [Self.folder.appending(path: "tell").path, path, RealEtcd.folder(of: release)!]
     try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in
       let thread = Thread {
@@ -64,7 +59,7 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
     switch need {
     case "etcd-3.4": RealEtcd.is34Installed
     case "etcd-3.5": RealEtcd.is35Installed
-    case "etcd-3.7": RealEtcd.installed.contains(.v37)
+    case "etcd-3.7": RealEtcd.releases.contains(.v37)
     case "etcd-newest": RealEtcd.newest == .newest
     case "curl", "openssl": Program.isInstalled(need)
     case "mounts": Program.hasUserNamespaces

@@ -2,10 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Stages incidents on real processes, with `incidents.py`. With ETCH_INCIDENTS=all in the environment, all of them run,
+/// Stages incidents on real processes, with `incidents.py`. In the release tier, all of them run,
 /// also on etch's own members, and so do 150 incidents of `judge.py` and the runs on sound clusters. That takes about an hour.
 @Suite(.serialized, .timeLimit(.minutes(60)), .needsProgram("python3"), .needsOpenSSL) struct IncidentTests {
-  private static let runsAll = ProcessInfo.processInfo.environment["ETCH_INCIDENTS"] == "all"
   /// A sample. These wait for conditions, and judge no times.
   private static let quick = [
     "nospace", "member-cut-off", "two-clusters", "diverged-data", "quorum-lost-for-good", "prefix-deleted",
@@ -13,7 +12,7 @@ import Testing
 
   private func run(_ script: String, on release: RealEtcd.Release, _ arguments: [String]) async throws {
     let etcd = RealEtcd.program("etcd", release)
-    try Peers.need(etcd != nil, orElse: "\(release) is not installed")
+    try Peers.need(etcd != nil, orElse: release.missing)
     let path = URL(filePath: #filePath).deletingLastPathComponent().appending(path: script).path
     let output = try await Program.run(
       "python3", ["-B", path, "--etch", Program.etch, "--etcd", etcd!] + arguments, timeout: .seconds(3000))
@@ -33,7 +32,7 @@ import Testing
     func expiredClientCertificate() async throws { try await incident(name: "client-certificate-expired") }
   #endif
 
-  @Test("So it is for all incidents", .enabled(if: runsAll), arguments: [RealEtcd.Release.newest, .etch])
+  @Test("So it is for all incidents", .releaseTier, arguments: [RealEtcd.Release.newest, .etch])
   func allIncidents(release: RealEtcd.Release) async throws {
     let old = try #require(RealEtcd.program("etcd", .v35))
     try await run("incidents.py", on: release, ["--seed", "\(TestSeed.make())", "--old-etcd", old])
@@ -46,11 +45,11 @@ import Testing
     try await run("judge.py", on: RealEtcd.newest, ["--busy", "--kinds", kinds, "\(TestSeed.make() % 1_000_000)", "2"])
   }
 
-  @Test("So are many", .enabled(if: runsAll), arguments: [RealEtcd.Release.v34, .newest, .etch])
+  @Test("So are many", .releaseTier, arguments: [RealEtcd.Release.v34, .newest, .etch])
   func allJudged(release: RealEtcd.Release) async throws {
     try await run("judge.py", on: release, ["--jobs", "4", "\(TestSeed.make() % 1_000_000)", "50"])
   }
 
-  @Test("A sound cluster raises no alarm", .enabled(if: runsAll), arguments: [RealEtcd.Release.v34, .newest, .etch])
+  @Test("A sound cluster raises no alarm", .releaseTier, arguments: [RealEtcd.Release.v34, .newest, .etch])
   func sound(release: RealEtcd.Release) async throws { try await run("sound.py", on: release, []) }
 }

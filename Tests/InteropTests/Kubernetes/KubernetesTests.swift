@@ -73,7 +73,7 @@ private struct Cluster {
   }
 
   func etch(_ arguments: String..., sed: String? = nil, input: String = "") async throws -> Program.Output {
-    var environment = Program.environment
+    var environment: [String: String] = [:]
     if let sed { environment["VISUAL"] = ScriptedEditor.command(sed: sed) }
     let output = try await Program.run(
       Program.etch, ["--endpoints", server.etcd.clientURL] + arguments, environment: environment,

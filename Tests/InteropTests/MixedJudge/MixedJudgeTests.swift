@@ -4,10 +4,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Sends random requests to a cluster of etch and etcd, and compares the members after each. ETCH_MIXED_REQUESTS sets
-/// their number.
+/// Sends random requests to a cluster of etch and etcd, and compares the members after each.
 @Suite(.needsEtcd35, .timeLimit(.minutes(60))) struct MixedJudgeTests {
-  private static let count = ProcessInfo.processInfo.environment["ETCH_MIXED_REQUESTS"].flatMap(Int.init) ?? 200
+  private static let count = TestTier.count(merge: 200)
 
   @Test("After each random request, etch and etcd have the same keys, leases, alarms, users, roles and tokens")
   func randomRequests() async throws {

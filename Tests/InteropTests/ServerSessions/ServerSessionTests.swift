@@ -26,11 +26,10 @@ import Testing
 
   private func compare(_ session: TerminalSession, _ etcdctl: String) async throws {
     async let expected = run(session, etcdctl, isOurs: false)
-    async let actual = run(session, etcdctl, isOurs: !Comparison.isControl)
-    if Comparison.isShown { print("\n=== \(session.name)\n" + session.shown(with: try await expected)) }
+    async let actual = run(session, etcdctl, isOurs: true)
     let report = session.differences(
       ("etcd", try await expected), ("etch", try await actual),
-      except: Comparison.isControl ? [] : KnownDifference.ofServer)
+      except: KnownDifference.ofServer)
     #expect(report.isEmpty, "\(report)")
   }
 

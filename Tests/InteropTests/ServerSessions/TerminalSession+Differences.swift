@@ -33,14 +33,6 @@ extension TerminalSession {
     return report
   }
 
-  /// The session with its output, as in a terminal.
-  func shown(with outcomes: [Outcome]) -> String {
-    zip(steps, outcomes).map { step, outcome in
-      let status = outcome.status == 0 ? "" : "[exit status \(outcome.status)]\n"
-      return step.text + "\n" + outcome.stdout + outcome.stderr + status
-    }.joined()
-  }
-
   /// The lines from the first difference to the last.
   private static func compare(
     _ what: String, _ left: (name: String, text: String), _ right: (name: String, text: String)

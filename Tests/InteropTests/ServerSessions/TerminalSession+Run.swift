@@ -44,13 +44,13 @@ extension TerminalSession {
     try FileManager.default.createDirectory(atPath: folder.file("work"), withIntermediateDirectories: true)
     try FileManager.default.createSymbolicLink(
       atPath: folder.file("bin/etcdctl"), withDestinationPath: side.etcdctl)
-    var environment = RealEtcd.environment
-    environment["PATH"] = "\(folder.file("bin")):\(environment["PATH"] ?? "")"
+    // The sessions pass timeout flags, which etcdctl rejects together with their variables.
+    var environment = TestEnvironment.Changes.defaultTimeouts
+    environment["PATH"] = "\(folder.file("bin")):\(TestEnvironment.searchPath)"
     environment["ETCDCTL_ENDPOINTS"] = side.servers[0].clientURL
     environment["ENDPOINT"] = side.servers[0].clientURL
     if side.servers.count > 1 { environment["OTHER"] = side.servers[1].clientURL }
     environment["TMPDIR"] = folder.path
-    environment["LC_ALL"] = "C.UTF-8"
     let shell = try Conversation("bash", ["--norc"], environment: environment, timeout: Self.timeout)
     // Without job control, background jobs ignore interrupts.
     try shell.write("set -m; cd \(folder.file("work"))\n")

@@ -60,5 +60,5 @@ enum TranscriptRun {
   }
 
   /// Includes an editor that needs no input.
-  private static let environment = RealEtcd.environment.merging(["VISUAL": ScriptedEditor.forExamples]) { $1 }
+  private static let environment = ["VISUAL": ScriptedEditor.forExamples]
 }

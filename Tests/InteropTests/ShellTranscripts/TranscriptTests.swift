@@ -62,7 +62,7 @@ import Testing
     let (etcd, mirror) = (try await RealEtcd.startTwin(release), try await RealEtcd.startTwin(release))
     func begin(_ words: String...) throws -> Conversation {
       try Conversation(
-        Program.etch, ["--endpoints", etcd.clientURL] + words, environment: RealEtcd.environment)
+        Program.etch, ["--endpoints", etcd.clientURL] + words)
     }
     let election = try begin("elect", "seat", "me")
     _ = try election.answer { $0.suffix(4).elementsEqual("\nme\n".utf8) }
@@ -167,7 +167,7 @@ import Testing
     let value = Array("two\nlines, and bytes: ".utf8) + [0, 0xff, 0x0a]
     for program in [Program.etch, try #require(RealEtcd.program("etcdctl", release))] {
       let put = try await Program.run(
-        program, ["--endpoints", etcd.clientURL, "put", "k", "--prev-kv"], environment: RealEtcd.environment,
+        program, ["--endpoints", etcd.clientURL, "put", "k", "--prev-kv"],
         input: value)
       #expect(put.status == 0, "\(put)")
       let got = try await etcd.etcdctl("get", "k", "--print-value-only")

@@ -8,13 +8,13 @@ import Testing
 @testable import EtcdServer
 @testable import Recovery
 
-/// Damages one file of a backup, and reads it with and without salvaging. ETCH_SALVAGE_CASES sets the number of cases.
+/// Damages one file of a backup, and reads it with and without salvaging.
 @Suite(.timeLimit(.minutes(60))) struct BackupDamageTests {
-  private static let count = ProcessInfo.processInfo.environment["ETCH_SALVAGE_CASES"].flatMap(Int.init) ?? 60
+  private static let count = TestTier.count(everyday: 20, merge: 60)
 
   private enum Damage: CaseIterable { case flip, zero, noise, move, zeroPage, cut }
 
-  private struct Source {
+  struct Source {
     var name: String
     var path: String
     var files: [String: [UInt8]]
@@ -25,7 +25,7 @@ import Testing
   }
 
   /// Puts, deletions, transactions that succeed and fail, values larger than a page, and a compaction.
-  private struct Writer {
+  struct Writer {
     var keys: [Data: Data] = [:]
     var written: Set<[Data]> = []
     var generator = SeededGenerator(seed: 26)
@@ -64,7 +64,7 @@ import Testing
     }
   }
 
-  private func snapshot(of etcd: any Etcd) async throws -> [UInt8] {
+  func snapshot(of etcd: any Etcd) async throws -> [UInt8] {
     let parts = try await etcd.snapshot(SnapshotRequest(), at: etcd.endpoints[0])
     var bytes: [UInt8] = []
     while let part = try await parts.next() { bytes += part.blob }
@@ -72,7 +72,7 @@ import Testing
   }
 
   /// The log is shortened to what was written, and some zeros.
-  private func files(of folder: String, on disk: any Disk) throws -> [String: [UInt8]] {
+  func files(of folder: String, on disk: any Disk) throws -> [String: [UInt8]] {
     var files = ["/d/member/snap/db": try disk.read("\(folder)/member/snap/db")]
     for name in try disk.list("\(folder)/member/wal") where name.hasSuffix(".wal") {
       let bytes = try disk.open("\(folder)/member/wal/\(name)", .read).read(300_000, at: 0)
@@ -98,32 +98,12 @@ import Testing
     return sources
   }
 
-  private func sourcesOfEtcd() async throws -> [Source] {
-    let real = try await RealEtcd.start(RealEtcd.newest, .init(arguments: ["--unsafe-no-fsync"]))
-    let etcd = try RemoteEtcd(.init(endpoints: [real.clientURL]))
-    var writer = Writer()
-    try await writer.write(460, to: etcd)
-    let saved = try await snapshot(of: etcd)
-    await etcd.close()
-    real.stop()
-    let folder = try files(of: real.dataDirectory, on: PosixDisk())
-    return [
-      writer.source("etcd's folder", "/d", folder), writer.source("etcd's snapshot", "/s", ["/s": saved]),
-      writer.source("etcd's database", "/s", ["/s": folder["/d/member/snap/db"]!]),
-    ]
-  }
-
   @Test("Damaged files of etch are refused, and salvaged without a value that was never written")
   func ofEtch() async throws {
     for source in try await sourcesOfEtch() { try await judge(source) }
   }
 
-  @Test("Damaged files of etcd are salvaged, with all keys on sound pages", .needsEtcd35)
-  func ofEtcd() async throws {
-    for source in try await sourcesOfEtcd() { try await judge(source) }
-  }
-
-  private func judge(_ source: Source) async throws {
+  func judge(_ source: Source) async throws {
     #expect(try read(source, source.files, salvages: false).keys == source.keys, "\(source.name)")
     let places = source.path == "/s" ? Self.places(of: source.keys, in: source.files["/s"]!) : [:]
     let seed = Self.count > 60 ? TestSeed.make() : 26

@@ -12,11 +12,11 @@ import Testing
 ///             ab C d ef        double  ab cd cd ef      move  ab ab ef
 ///
 /// The node must start with all data, or refuse and name the file. Only if everything after a place is missing does this
-/// look like an interrupted write, and the node starts with an earlier state. ETCH_DAMAGE_CASES sets the number of cases.
+/// look like an interrupted write, and the node starts with an earlier state.
 @Suite(.timeLimit(.minutes(60))) struct DamagedFolderTests {
   private enum Damage: CaseIterable { case flip, zero, cut, double, move }
 
-  private static let count = TestTier.count(everyday: 40, merge: 200, variable: "ETCH_DAMAGE_CASES")
+  private static let count = TestTier.count(everyday: 40, merge: 200)
 
   /// A folder, and the keys at each revision that it has had.
   private struct Original {

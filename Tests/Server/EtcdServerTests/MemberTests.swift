@@ -7,41 +7,12 @@ import Testing
 @testable import EtcdServer
 
 @Suite("The members in a data folder", .timeLimit(.minutes(3))) struct MemberTests {
-  private func members(of node: EtcdNode) async throws -> [Member] {
+  func members(of node: EtcdNode) async throws -> [Member] {
     try await node.memberList(MemberListRequest()).members
   }
 
-  private func keys(of node: EtcdNode) async throws -> [String] {
+  func keys(of node: EtcdNode) async throws -> [String] {
     try await node.range(RangeRequest("\0", "\0")).kvs.map { String(decoding: $0.key, as: UTF8.self) }
-  }
-
-  @Test(
-    "With --force-new-cluster, one member of an etcd cluster continues alone, with all acknowledged writes",
-    .needsEtcd35)
-  func forcedAlone() async throws {
-    let cluster = try await RealEtcd.startCluster(of: 2)
-    for number in 0..<30 { #expect(try await cluster[0].etcdctl("put", "k\(10 + number)", "v").status == 0) }
-    // A linearizable read succeeds once the member has caught up.
-    #expect(try await cluster[1].etcdctl("get", "k39").text == "k39\nv\n")
-    for member in cluster { member.stop() }
-
-    var configuration = NodeConfiguration(.folder(cluster[1].dataDirectory))
-    #expect { try EtcdNode.boot(configuration) } throws: { error in
-      (error as? EtcdError)?.message.contains("a cluster of several members") == true
-    }
-    configuration.forcesNewCluster = true
-    let node = try EtcdNode.boot(configuration)
-    #expect(try await keys(of: node) == (10..<40).map { "k\($0)" })
-    let alone = try await members(of: node)
-    #expect(alone.map(\.name) == ["node-b"])
-    #expect(alone[0].peerUrls == [cluster[1].peerURL])
-    await node.close()
-
-    configuration.forcesNewCluster = false
-    let again = try EtcdNode.boot(configuration)
-    #expect(try await members(of: again) == alone)
-    #expect(try await keys(of: again).count == 30)
-    await again.close()
   }
 
   @Test("A follower that is forced to be alone after a crash keeps the last write before a pause")

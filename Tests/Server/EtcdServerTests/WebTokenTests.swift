@@ -8,7 +8,7 @@ import Testing
 @testable import EtcdServer
 
 @Suite(.timeLimit(.minutes(5))) struct WebTokenTests {
-  private static let keys: [(method: String, privateKey: String, publicKey: String)] = {
+  static let keys: [(method: String, privateKey: String, publicKey: String)] = {
     let rsa = try! _RSA.Signing.PrivateKey(keySize: .bits2048)
     let rsaPair = (rsa.pemRepresentation, rsa.publicKey.pemRepresentation)
     let p256 = P256.Signing.PrivateKey()
@@ -21,7 +21,7 @@ import Testing
     ]
   }()
 
-  private let folder = TemporaryFolder()
+  let folder = TemporaryFolder()
 
   private func tokens(_ method: String, privateKey: String?, publicKey: String? = nil, ttl: String = "10m") throws
     -> WebTokens
@@ -87,21 +87,7 @@ import Testing
     #expect(ours.verify(try token("[]"), now: 5) == nil)
   }
 
-  @Test(
-    "Signatures of OpenSSL are accepted, but not in part", .needsOpenSSL, arguments: ["HS", "RS", "PS"],
-    [256, 384, 512])
-  func openSSL(kind: String, bits: Int) async throws {
-    let (key, file) = (Self.keys[0].privateKey, folder.file("key"))
-    try key.write(toFile: file, atomically: true, encoding: .utf8)
-    let padding = kind == "PS" ? ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] : []
-    let arguments = ["dgst", "-sha\(bits)", "-binary"] + (kind == "HS" ? ["-hmac", key] : ["-sign", file]) + padding
-    let theirs = Data(try await Program.run("openssl", arguments, input: Array("a.b".utf8)).stdout)
-    let ours = try WebTokenSignature(.init(rawValue: "\(kind)\(bits)")!, privateKey: Data(key.utf8), publicKey: nil)
-    #expect(ours.verify(theirs, of: Data("a.b".utf8)))
-    for part in [theirs.dropLast(), Data()] { #expect(!ours.verify(part, of: Data("a.b".utf8))) }
-  }
-
-  @Test("The public key may be in a certificate, as in etcd", .needsOpenSSL)
+  @Test("The public key may be in a certificate, as in etcd")
   func certificate() throws {
     let pair = TestCertificates.shared.server
     let issuer = try WebTokens(["sign-method": "ES256", "priv-key": pair.key, "pub-key": pair.certificate])

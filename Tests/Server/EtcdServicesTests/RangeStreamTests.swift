@@ -6,8 +6,6 @@ import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(2))) struct RangeStreamTests {
-  private static let servers = [RealEtcd.Release.etch] + RealEtcd.installed.filter { $0 == .v37 }
-
   /// Every target and order, with and without a limit, a filter, and values.
   private static let requests = RangeRequest.SortTarget.allCases.flatMap { target in
     RangeRequest.SortOrder.allCases.flatMap { order in
@@ -34,8 +32,10 @@ import Testing
     return parts
   }
 
-  @Test("A stream has the response of Range, unless it has an order or a filter", arguments: servers)
-  func combinations(release: RealEtcd.Release) async throws {
+  @Test("A stream has the response of Range, unless it has an order or a filter")
+  func combinations() async throws { try await checkCombinations(on: .etch) }
+
+  func checkCombinations(on release: RealEtcd.Release) async throws {
     let server = try await RealEtcd.start(release, .init(arguments: ["--unsafe-no-fsync"]))
     let etcd = try RemoteEtcd(.init(endpoints: [server.clientURL]))
     let peer = try await RawPeer.connect(server.clientAddress)

@@ -42,7 +42,7 @@ struct ServedNode {
       throw Program.Failure("\(release) is not installed")
     }
     return try await Program.run(
-      program, ["--endpoints", address] + arguments, environment: ["ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"])
+      program, ["--endpoints", address] + arguments)
   }
 
   func stop() async throws {

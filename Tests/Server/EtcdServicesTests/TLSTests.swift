@@ -2,18 +2,17 @@ import EtcdAPI
 import EtcdClient
 import EtcdServices
 import Foundation
-import GRPCWire
 import NIOSSL
 import TestSupport
 import Testing
 import TransportSecurity
 
-@Suite("TLS on client ports", .needsOpenSSL, .timeLimit(.minutes(3)))
+@Suite("TLS on client ports", .timeLimit(.minutes(3)))
 struct TLSTests {
-  private let certificates = TestCertificates.shared
+  let certificates = TestCertificates.shared
 
   /// A server with its log.
-  private struct Secured {
+  struct Secured {
     let served: ServedNode
     let log: LogLines
     let scheme: String
@@ -31,7 +30,7 @@ struct TLSTests {
     var url: String { "\(scheme)://\(served.address)" }
   }
 
-  private func settings(_ pair: TestCertificates.Pair? = nil, _ change: (inout TLSSettings) -> Void = { _ in })
+  func settings(_ pair: TestCertificates.Pair? = nil, _ change: (inout TLSSettings) -> Void = { _ in })
     -> TLSSettings
   {
     let pair = pair ?? certificates.server
@@ -40,14 +39,14 @@ struct TLSTests {
     return settings
   }
 
-  private func mutual(_ change: (inout TLSSettings) -> Void = { _ in }) -> TLSSettings {
+  func mutual(_ change: (inout TLSSettings) -> Void = { _ in }) -> TLSSettings {
     settings {
       $0.trustedCAFile = certificates.authority.certificate
       change(&$0)
     }
   }
 
-  private func tls(
+  func tls(
     _ pair: TestCertificates.Pair? = nil, authority: TestCertificates.Pair? = nil
   ) -> RemoteEtcd.TLS {
     var tls = RemoteEtcd.TLS()
@@ -58,7 +57,7 @@ struct TLSTests {
   }
 
   /// The cause of a put's failure; nil if it succeeds.
-  private func put(_ url: String, _ tls: RemoteEtcd.TLS?) async throws -> String? {
+  func put(_ url: String, _ tls: RemoteEtcd.TLS?) async throws -> String? {
     var configuration = RemoteEtcd.Configuration(endpoints: [url])
     configuration.tls = tls
     let etcd = try RemoteEtcd(configuration)
@@ -70,53 +69,6 @@ struct TLSTests {
       await etcd.close()
       return error.cause ?? error.message
     }
-  }
-
-  private func etcdctl(_ secured: Secured, _ pair: TestCertificates.Pair? = nil, timeout: String = "30s") async throws
-    -> Program.Output
-  {
-    let program = try #require(RealEtcd.program("etcdctl", .v35))
-    var options = ["--endpoints", secured.url]
-    if secured.scheme == "https" { options += ["--cacert", certificates.authority.certificate] }
-    if let pair { options += ["--cert", pair.certificate, "--key", pair.key] }
-    return try await Program.run(
-      program, options + ["--command-timeout", timeout, "--dial-timeout", timeout, "put", "a", "1"],
-      environment: ["ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"])
-  }
-
-  // MARK: Accepted clients
-
-  @Test("Serves etch and etcdctl in plain text, with TLS, and with client certificates", .needsEtcd35)
-  func accepted() async throws {
-    let plain = try await Secured(nil)
-    #expect(try await put(plain.url, nil) == nil)
-    #expect(try await etcdctl(plain).text == "OK\n")
-
-    let server = try await Secured(settings())
-    #expect(try await put(server.url, tls()) == nil)
-    #expect(try await etcdctl(server).text == "OK\n")
-
-    for change: (inout TLSSettings) -> Void in [
-      { _ in },
-      { $0.revocationFile = certificates.revocationList },
-      { $0.revocationFile = certificates.binaryRevocationList },
-      { $0.maximumVersion = .tlsv12 },
-      { $0.cipherSuites = ["TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"] },
-    ] {
-      let both = try await Secured(mutual(change))
-      #expect(try await put(both.url, tls(certificates.client)) == nil)
-      #expect(try await etcdctl(both, certificates.client).text == "OK\n")
-      #expect(both.log.lines == [])
-      try await both.served.stop()
-    }
-    for name in ["client.example", "CLIENT.example", "a.clients.example", "127.0.0.1"] {
-      let named = try await Secured(mutual { $0.allowedHostnames = ["other.example", name] })
-      #expect(try await put(named.url, tls(certificates.namedClient)) == nil)
-      #expect(try await etcdctl(named, certificates.namedClient).text == "OK\n")
-      try await named.served.stop()
-    }
-    try await plain.served.stop()
-    try await server.served.stop()
   }
 
   @Test("The clients' authority may be one that another has signed")
@@ -248,15 +200,6 @@ struct TLSTests {
         $0.cipherSuites = ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"]
       }, tls(), error: "the server and this client have no cipher suite in common",
       logged: "the client supports no cipher suite that this server allows")
-  }
-
-  @Test("etcdctl 3.5.1 can't connect if TLS 1.3 is required", .needsEtcd35)
-  func tooOld() async throws {
-    let secured = try await Secured(settings { $0.minimumVersion = .tlsv13 })
-    #expect(try await put(secured.url, tls()) == nil)
-    #expect(try await etcdctl(secured, timeout: "2s").status != 0)
-    try await secured.log.wait(for: "the client supports no TLS version that this server allows")
-    try await secured.served.stop()
   }
 
   // MARK: Files

@@ -9,7 +9,7 @@ import TransportSecurity
 
 @testable import PeerTransport
 
-@Suite("TLS between members", .needsOpenSSL, .timeLimit(.minutes(2)))
+@Suite("TLS between members", .timeLimit(.minutes(2)))
 struct PeerTLSTests {
   private let certificates = TestCertificates.shared
 

@@ -3,11 +3,11 @@ import TestSupport
 import Testing
 
 @Suite("Configuring embedded nodes", .timeLimit(.minutes(5))) struct EmbeddedConfigurationTests {
-  private let folder = TemporaryFolder()
+  let folder = TemporaryFolder()
 
-  private func run(_ script: String, with configuration: String = "") async throws -> Program.Output {
+  func run(_ script: String, with configuration: String = "") async throws -> Program.Output {
     try folder.write(configuration, to: "etcd.yml")
-    return try await folder.bash("export ETCDCTL_COMMAND_TIMEOUT=60s TMPDIR=$PWD/tmp; mkdir tmp\n" + script)
+    return try await folder.bash("export TMPDIR=$PWD/tmp; mkdir tmp\n" + script)
   }
 
   @Test("Limits apply to every kind of node", arguments: ["", "--nodes 3", "--data-dir d"])
@@ -26,7 +26,7 @@ import Testing
     #expect(output.text.hasPrefix("https://127.0.0.1:") && output.text.hasSuffix("\nOK\n"), "\(output)")
   }
 
-  private var mutualTLS: String {
+  var mutualTLS: String {
     let certificates = TestCertificates.shared
     return """
       client-transport-security:
@@ -39,7 +39,7 @@ import Testing
       """
   }
 
-  @Test("A client needs the certificate that the program gets", .needsOpenSSL)
+  @Test("A client needs the certificate that the program gets")
   func clientCertificate() async throws {
     let output = try await run(
       #"""
@@ -47,30 +47,6 @@ import Testing
         '"$ETCH" put a 1; env -u ETCDCTL_CERT -u ETCDCTL_KEY "$ETCH" get a || echo refused'
       """#, with: mutualTLS)
     #expect(output.text == "OK\nrefused\n", "\(output)")
-  }
-
-  @Test("A Python client with mutual TLS outlives the leader", .needsOpenSSL, .needsPython("etcd3"))
-  func pythonClient() async throws {
-    try folder.write(
-      """
-      import os, subprocess
-      os.environ["PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION"] = "python"
-      import etcd3
-      files = {name: os.environ["ETCDCTL_" + variable]
-               for name, variable in [("ca_cert", "CACERT"), ("cert_cert", "CERT"), ("cert_key", "KEY")]}
-      clients = [etcd3.client("127.0.0.1", url.split(":")[2], timeout=30, **files)
-                 for url in os.environ["ETCH_ENDPOINTS"].split(",")]
-      clients[0].put("order", "paid")
-      subprocess.run([os.environ["ETCH"], "lab", "kill", "leader"], check=True, capture_output=True)
-      subprocess.run([os.environ["ETCH"], "assert", "value(order)", "=", "paid", "--within", "60s"], check=True)
-      for client in clients:
-          try:
-              print(client.get("order")[0].decode())
-          except etcd3.exceptions.ConnectionFailedError:
-              print("down")
-      """, to: "client.py")
-    let output = try await run(#""$ETCH" --nodes 3 --config-file etcd.yml -- python3 client.py"#, with: mutualTLS)
-    #expect(output.text.split(separator: "\n").suffix(3).sorted() == ["down", "paid", "paid"], "\(output)")
   }
 
   @Test(
@@ -85,17 +61,8 @@ import Testing
   func refused(configuration: String, flags: String, explanation: String) async throws {
     let output = try await run(
       #""$ETCH" --config-file etcd.yml \#(flags) -- echo ran || ls . tmp"#, with: configuration)
-    #expect(output.text == ".:\nclient\netcd.yml\ns.etch\ntmp\n\ntmp:\n", "\(output)")
+    #expect(output.text == ".:\netcd.yml\ntmp\n\ntmp:\n", "\(output)")
     #expect(output.errorText.contains(explanation), "\(output)")
-  }
-
-  @Test("Probes succeed only after the seed", .needsProgram("curl"))
-  func readiness() async throws {
-    try folder.write(
-      #"for path in livez readyz health; do curl -so /dev/null -w '%{http_code} ' "$ETCH_ENDPOINTS/$path"; done"#,
-      to: "probe")
-    let output = try await run(#""$ETCH" -c '!sh probe > seed' -- sh probe; cat seed"#)
-    #expect(output.text == "200 200 200 200 503 503 ", "\(output)")
   }
 
   @Test("An explicit dial timeout waits for a server that starts later")
@@ -147,7 +114,7 @@ import Testing
     "A surprise is explained",
     arguments: [
       (#""$ETCH" --readonly --data-dir d --listen 0 -c 'echo'"#, "other clients can still change"),
-      (#""$ETCH" --listen 0 -c 'connect unix://nowhere:1'"#, "connecting stops the embedded node"),
+      (#""$ETCH" --listen 0 --dial-timeout 100ms -c 'connect unix://nowhere:1'"#, "connecting stops the embedded node"),
       (#""$ETCH" --max-request-bytes 9 -- true"#, "set `max-request-bytes:`"),
       (#"echo 'enable-pprof: true' > c.yml; "$ETCH" --config-file c.yml -- true"#, "enable-pprof has no effect"),
       (

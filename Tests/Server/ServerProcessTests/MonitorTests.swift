@@ -92,7 +92,7 @@ import Testing
     #expect(try client.end().status == 0 && node.end().status == 0)
   }
 
-  @Test("Output that nobody reads delays no client, and every call is printed or counted")
+  @Test("Output that nobody reads delays no client, and every call is printed or counted", .mergeTier)
   func dropped() async throws {
     let key = String(repeating: "k", count: 500_000)
     try folder.write(String(repeating: "del \(key)\n", count: 80), to: "app.etch")

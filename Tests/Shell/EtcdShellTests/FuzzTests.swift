@@ -20,18 +20,14 @@ struct FuzzTests {
     "\t",
   ]
 
-  /// The running time in seconds; CI sets a minute.
-  static let duration = Duration.seconds(
-    ProcessInfo.processInfo.environment["ETCH_FUZZ_SECONDS"].flatMap { Int($0) } ?? 2)
-
   @Test("Random changes to good lines, fed in random pieces, never crash the parser")
   func mangled() throws {
     var random = SeededGenerator(seed: TestSeed.make())
-    let end = ContinuousClock.now + Self.duration
-    let hinter = Hinter(translator: Translator(table: .standard))
-    let highlighter = Highlighter(translator: Translator(table: .standard))
-    var count = 0
-    while ContinuousClock.now < end {
+    let translator = Translator(table: .standard)
+    let detector = SecretDetector(table: .standard)
+    let hinter = Hinter(translator: translator)
+    let highlighter = Highlighter(translator: translator)
+    for _ in 0..<TestTier.count(everyday: 50, merge: 500, release: 2000) {
       let line = Self.mangle(&random)
       let whole = Self.read(line, &random, inPieces: false)
       #expect(Self.read(line, &random, inPieces: true) == whole, "\(Quoting.quoted(line))")
@@ -47,14 +43,12 @@ struct FuzzTests {
       _ = hinter.hint(text)
       #expect(highlighter.highlights(text).allSatisfy { $0.range.upperBound <= text.utf8.count })
       _ = Tokenizer.isIncomplete(text)
-      _ = SecretDetector(table: .standard).holdsSecret(text)
+      _ = detector.holdsSecret(text)
       if let typed = TypedLine(text) {
         #expect((0...text.utf8.count).contains(typed.start))
-        _ = Translator(table: .standard).expectation(at: typed)
+        _ = translator.expectation(at: typed)
       }
-      count += 1
     }
-    print("\(count) lines")
   }
 
   enum Outcome: Equatable {

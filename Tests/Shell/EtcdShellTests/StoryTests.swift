@@ -1,6 +1,7 @@
 import EmbeddedCluster
 import EtcdServer
 import Foundation
+import TestSupport
 import Testing
 
 @testable import EtcdShell

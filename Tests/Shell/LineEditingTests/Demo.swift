@@ -6,7 +6,7 @@ import Testing
 enum Demo {
   static let path = Program.built("LineEditingDemo")
 
-  static let environment = ["DEMO_PROMPT": "demo> ", "EDITRC": "/dev/null", "LC_ALL": "C.UTF-8"]
+  static let environment = ["DEMO_PROMPT": "demo> "]
     .merging(heapChecking) { $1 }
 
   static func shellCommand(environment additions: [String: String] = [:]) -> String {
@@ -22,7 +22,7 @@ enum Demo {
       // Since glibc 2.34, the checks need this library. Where it is missing, the loader would complain on the screen.
       let preload = ["LD_PRELOAD": "libc_malloc_debug.so.0"]
       let isInstalled = (try? Program.runBlocking("/bin/sh", ["-c", ":"], environment: preload))?.stderr == []
-      if isInstalled || Peers.areRequired { return checks.merging(preload) { $1 } }
+      if isInstalled { return checks.merging(preload) { $1 } }
       print("libc_malloc_debug.so.0 is not installed, so the line editor's tests may miss heap corruption")
       return checks
     #endif

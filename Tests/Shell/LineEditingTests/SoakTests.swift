@@ -6,22 +6,24 @@ import Testing
 
 /// Types random keys at a program's prompt, with output, pastes and resizing. The program must still respond at the
 /// end.
-///
-/// ETCH_TEST_SOAK_KEYS sets the number of keys for each seed, and ETCH_TEST_SOAK_SEEDS the number of consecutive seeds.
 @Suite(.timeLimit(.minutes(5)))
 struct SoakTests {
-  private static let keys: [String] =
-    ["a", "b", " ", "/", "日", "é", "e\u{301}", "😀", "\t", "\u{7f}", "\u{8}", "\\"]
+  private static let keys: [String] = {
+    var keys = ["a", "b", " ", "/", "日", "é", "e\u{301}", "😀", "\t", "\u{7f}", "\u{8}", "\\"]
     // Without those that end or stop the program.
-    + (UInt8(0x01)...0x1f).filter { ![0x03, 0x04, 0x1a, 0x1b, 0x1c].contains($0) }.map {
-      String(Unicode.Scalar($0))
+    for code in UInt8(0x01)...0x1f where ![0x03, 0x04, 0x1a, 0x1b, 0x1c].contains(code) {
+      keys.append(String(Unicode.Scalar(code)))
     }
-    + ["A", "B", "C", "D", "H", "F", "3~", "5~", "6~", "1;5C", "1;5D", "3;5~", "Z", "?1;2c"].map { "\u{1b}[" + $0 }
-    + ["b", "f", "d", "\u{7f}", "u", "l", "c", "p", "n", "9", "2", "w", "<", ">"].map { "\u{1b}" + $0 }
-    + [
+    keys += ["A", "B", "C", "D", "H", "F", "3~", "5~", "6~", "1;5C", "1;5D", "3;5~", "Z", "?1;2c"].map {
+      "\u{1b}[" + $0
+    }
+    keys += ["b", "f", "d", "\u{7f}", "u", "l", "c", "p", "n", "9", "2", "w", "<", ">"].map { "\u{1b}" + $0 }
+    keys += [
       "\u{3}", "tick 20\r", "g\t", "get item\t", "put ", "ab cd\u{17}\u{19}\u{19}", "item\t\t\t", "\u{12}a",
       "\u{16}\u{1}", "\u{1b}", "\u{1b}.", "\u{18}\u{15}", "\u{18}\u{5}", "'",
     ]
+    return keys
+  }()
 
   /// The commands that `keys` lacks, and ESC often enough to reach them.
   private static let commandKeys: [String] =
@@ -34,10 +36,10 @@ struct SoakTests {
     + ["\t", "\t", "\t", "\u{1b}", "\u{7}", "\u{7f}", "\u{1f}", "\u{12}", "\u{16}", "b", "e", "語", ".", "u", "A"]
     + ["A", "B", "B", "C", "D", "Z", "5~", "6~"].map { "\u{1b}[" + $0 }
 
-  private static let keyCount = TestTier.count(everyday: 3000, merge: 30_000, variable: "ETCH_TEST_SOAK_KEYS")
+  private static let keyCount = TestTier.current == .everyday ? 3000 : 30_000
   private static let seeds: [UInt64] = {
     let first = TestSeed.make("SoakTests")
-    return (0..<TestTier.count(everyday: 1, merge: 1, variable: "ETCH_TEST_SOAK_SEEDS")).map { first &+ UInt64($0) }
+    return (0..<TestTier.count(everyday: 1)).map { first &+ UInt64($0) }
   }()
 
   @Test("Random keys never break the editor", arguments: ["emacs", "vi"], seeds)

@@ -13,7 +13,7 @@ import Testing
 
   @Test("Nested messages equal SwiftProtobuf's where a length needs another byte, and where the buffer grows")
   func lengths() throws {
-    for limit in [1 << 7, 1 << 10, 1 << 12, 1 << 14] + (TestTier.isMerge ? [1 << 21] : []) {
+    for limit in [1 << 7, 1 << 10, 1 << 12, 1 << 14] + (TestTier.current != .everyday ? [1 << 21] : []) {
       var value = Data((0..<limit - 30).map { UInt8(truncatingIfNeeded: $0) })
       while value.count <= limit {
         let put = RequestOp.with { $0.requestPut.value = value }

@@ -124,7 +124,7 @@ import Testing
 }
 
 /// Each cause of a TLS failure has its own error.
-@Suite(.needsOpenSSL, .timeLimit(.minutes(3))) struct TLSConnectingTests {
+@Suite(.timeLimit(.minutes(3))) struct TLSConnectingTests {
   private static func context(
     _ pair: TestCertificates.Pair, clientAuthority: TestCertificates.Pair? = nil
   ) throws -> NIOSSLContext {

@@ -10,16 +10,10 @@ import Testing
   @Test("Random and mutated frames never crash a codec or exceed its limits")
   func mutatedFrames() {
     var random = SeededGenerator(seed: TestSeed.make())
-    let end = ContinuousClock.now + .seconds(Self.seconds)
-    var rounds = 0
-    repeat {
+    for _ in 0..<TestTier.count(everyday: 100, merge: 1000, release: 3000) {
       for role in [ConnectionCodec.Role.server, .client] { Self.round(role, &random) }
-      rounds += 1
-    } while ContinuousClock.now < end || rounds < 100
+    }
   }
-
-  /// One second, or ETCH_FUZZ_SECONDS.
-  private static let seconds = ProcessInfo.processInfo.environment["ETCH_FUZZ_SECONDS"].flatMap(Int.init) ?? 1
 
   private static func round(_ role: ConnectionCodec.Role, _ random: inout SeededGenerator) {
     var limits = Limits()

@@ -126,7 +126,7 @@ import Testing
     }
   }
 
-  @Test("Limits apply to a client that sends many requests and never reads")
+  @Test("Limits apply to a client that sends many requests and never reads", .mergeTier)
   func neverReads() async throws {
     let answered = Counter()
     let big = Method.unary { call, _ in

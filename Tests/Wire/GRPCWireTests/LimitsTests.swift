@@ -1,4 +1,5 @@
 import NIOCore
+import TestSupport
 import Testing
 
 @testable import GRPCWire
@@ -81,7 +82,7 @@ import Testing
     #expect(count <= 10_001)
   }
 
-  @Test("A client may reset any number of streams after their first message")
+  @Test("A client may reset any number of streams after their first message", .mergeTier)
   func answeredResets() {
     var test = CodecUnderTest(.server)
     for stream in stride(from: UInt32(3), to: 50_000, by: 2) {

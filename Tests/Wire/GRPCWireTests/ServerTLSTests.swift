@@ -6,7 +6,7 @@ import Testing
 
 @testable import GRPCWire
 
-@Suite(.needsOpenSSL, .timeLimit(.minutes(3))) struct ServerTLSTests {
+@Suite(.timeLimit(.minutes(3))) struct ServerTLSTests {
   private static let calls: [String: Method] = [
     "/test.Service/WhoAmI": .unary { call, _ in
       call.send(ByteBuffer(string: call.peer.certificate?.commonName ?? "nobody"))
@@ -14,7 +14,7 @@ import Testing
     }
   ]
 
-  private static func serverContext(
+  static func serverContext(
     _ pair: TestCertificates.Pair = TestCertificates.shared.server, asking: CertificateVerification = .none
   ) throws -> NIOSSLContext {
     var configuration = TLSConfiguration.makeServerConfiguration(
@@ -26,7 +26,7 @@ import Testing
     return try NIOSSLContext(configuration: configuration)
   }
 
-  private func serving(_ context: NIOSSLContext) -> ServerTLS { ServerTLS(makeSide: { TLSSide(context) }) }
+  func serving(_ context: NIOSSLContext) -> ServerTLS { ServerTLS(makeSide: { TLSSide(context) }) }
 
   private static func clientContext(
     _ pair: TestCertificates.Pair? = nil, applicationProtocols: [String] = ["h2"]
@@ -66,20 +66,6 @@ import Testing
         return
       }
     }
-  }
-
-  @Test(
-    "HTTP is served over TLS beside it", .needsProgram("curl"),
-    arguments: [("--http1.1", "1.1"), ("--http2", "2")])
-  func http(option: String, version: String) async throws {
-    let server = try await ServerUnderTest.start(tls: serving(try Self.serverContext()))
-    let output = try await Program.run(
-      "curl",
-      [
-        "-sS", option, "--cacert", TestCertificates.shared.authority.certificate, "-w", "%{http_version}",
-        "https://localhost:\(server.port)/hello",
-      ])
-    #expect(output.text == "hello\n\(version)", "\(output)")
   }
 
   @Test("A call has the name that was found in its client's certificate")

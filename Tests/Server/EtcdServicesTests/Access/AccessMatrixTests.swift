@@ -5,19 +5,21 @@ import Testing
 
 /// Makes every request of ``AccessCase`` as every kind of caller, at a leader, a follower and a learner.
 ///
-/// Etch must serve exactly the callers that the case allows. If etcd is installed, it must also refuse the others with the
+/// Etch must serve exactly the callers that the case allows. Beside real etcd, it must also refuse the others with the
 /// same code and message.
-@Suite(.needsOpenSSL, .timeLimit(.minutes(5))) struct AccessMatrixTests {
+@Suite(.timeLimit(.minutes(5))) struct AccessMatrixTests {
   @Test("Every RPC has a request in the table")
   func complete() {
     let covered = Set(AccessCase.all.map(\.method.path))
     #expect(RPCs.all.map(\.path).filter { !covered.contains($0) } == [])
   }
 
-  @Test("Each RPC serves the callers that may use it, and refuses the others like etcd")
-  func matrix() async throws {
+  @Test("Each RPC serves exactly the callers that may use it")
+  func matrix() async throws { try await check(besideEtcd: false) }
+
+  func check(besideEtcd: Bool) async throws {
     async let starting = AccessCluster.start(nil)
-    let etcd = RealEtcd.is35Installed ? try await AccessCluster.start(RealEtcd.program("etcd", RealEtcd.newest)) : nil
+    let etcd = besideEtcd ? try await AccessCluster.start(RealEtcd.program("etcd", RealEtcd.newest)) : nil
     let etch = try await starting
     for role in [AccessCluster.Role.learner, .follower, .leader] {
       async let ours = rows(of: etch, at: role)

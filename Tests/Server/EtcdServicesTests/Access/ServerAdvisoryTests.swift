@@ -11,7 +11,7 @@ import Testing
   }
 
   @Test(
-    "GHSA-3wh4-j44w-pg92, CVE-2026-59818: revoked certificates are refused with separate HTTP ports, too", .needsOpenSSL
+    "GHSA-3wh4-j44w-pg92, CVE-2026-59818: revoked certificates are refused with separate HTTP ports, too"
   )
   func revocationWithSeparatePorts() async throws {
     let folder = TemporaryFolder()
@@ -60,7 +60,7 @@ import Testing
       Program.etch,
       [
         "serve", "--data-dir", folder.file("data"), "--auto-compaction-mode", mode, "--auto-compaction-retention=-1",
-      ], environment: RealEtcd.environment)
+      ])
     #expect(output.status != 0)
     #expect(output.errorText.contains("retention"))
   }
@@ -79,13 +79,13 @@ import Testing
     // The first eight bytes of a record are its size. The highest byte is for padding.
     try file.write(contentsOf: [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f, 0x00])
     try file.close()
-    let output = try await Program.run(Program.etch, ["serve"] + arguments, environment: RealEtcd.environment)
+    let output = try await Program.run(Program.etch, ["serve"] + arguments)
     #expect(output.status == 1)
     #expect(output.errorText.contains(log), "\(output)")
   }
 
   @Test(
-    "GHSA-5x4g-q5rc-36jp: insecure cipher suites can't even be chosen", .needsOpenSSL,
+    "GHSA-5x4g-q5rc-36jp: insecure cipher suites can't even be chosen",
     arguments: ["TLS_RSA_WITH_RC4_128_SHA", "TLS_RSA_WITH_3DES_EDE_CBC_SHA"])
   func insecureCiphers(_ suite: String) async throws {
     let folder = TemporaryFolder()
@@ -96,7 +96,7 @@ import Testing
         "serve", "--data-dir", folder.file("data"), "--listen-client-urls", "https://127.0.0.1:0",
         "--advertise-client-urls", "https://127.0.0.1:0", "--cert-file", pair.certificate, "--key-file", pair.key,
         "--listen-peer-urls", "http://127.0.0.1:0", "--cipher-suites", suite,
-      ], environment: RealEtcd.environment)
+      ])
     #expect(output.status == 1)
     #expect(output.errorText.contains("unexpected TLS cipher suite"), "\(output)")
   }

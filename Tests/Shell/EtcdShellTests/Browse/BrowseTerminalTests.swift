@@ -6,23 +6,6 @@ import Testing
 
 @Suite("browse at a terminal", .timeLimit(.minutes(2)))
 struct BrowseTerminalTests {
-  @Test("browse fills the screen, gives it back, and suggests a line for the selected key", .needsTmux)
-  func wholeScreen() async throws {
-    let home = TemporaryFolder()
-    let screen = try await Tmux.start("env HOME='\(home.path)' '\(Program.etch)'", columns: 80, rows: 24)
-    try await screen.wait { $0.hasSuffix("etch:memory>") }
-    await screen.press("put /app/port 8080", "Enter")
-    try await screen.wait { $0.contains("OK") }
-    await screen.press("browse /app", "Enter")
-    let shown = try await screen.wait { $0.contains("8080") && $0.contains("1 entry") }
-    #expect(shown.hasPrefix("memory  /app/") && !shown.contains("etch:memory>"))
-    await screen.press("q")
-    let after = try await screen.wait { $0.hasSuffix("etch:memory> get /app/port") }
-    #expect(after.contains("etch:memory> browse /app") && after.contains("OK"))
-    await screen.press("Right", "Enter")
-    try await screen.wait { $0.hasSuffix("8080\netch:memory>") }
-  }
-
   private func start(_ home: TemporaryFolder) throws -> PseudoTerminal {
     let editor = try home.write("echo editing; echo edited > \"$1\"\n", to: "editor")
     let terminal = try PromptTests.start(home: home, environment: ["VISUAL": "sh \(editor)"])
@@ -68,8 +51,7 @@ struct BrowseTerminalTests {
   func refused() async throws {
     let piped = try await Program.run(Program.etch, ["-c", "browse"])
     #expect(piped.status == 4 && piped.errorText.contains("remedy: use `ls` or `tree` to list the keys"))
-    let home = TemporaryFolder()
-    let dumb = try PromptTests.start(home: home, environment: ["TERM": "dumb"])
+    let dumb = try PromptTests.start(environment: ["TERM": "dumb"])
     try dumb.wait(for: "etch:memory> ")
     dumb.type("browse\n")
     try dumb.wait(for: "browse needs a terminal that supports full-screen output")
@@ -77,8 +59,7 @@ struct BrowseTerminalTests {
 
   @Test("NO_COLOR leaves out every colour")
   func colourless() throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home, environment: ["NO_COLOR": "1"])
+    let terminal = try PromptTests.start(environment: ["NO_COLOR": "1"])
     terminal.type("put /a 1\rbrowse /\r")
     try terminal.waitForScreen { $0.lines[1].hasPrefix("> a") }
     #expect(!terminal.output.contains(/\u{1b}\[[0-9;]*[1-9]m/))

@@ -38,11 +38,10 @@ import Testing
 
   @Test("connect shows a stale read and keeps the cluster, and lab start all starts the stopped nodes")
   func staleRead() throws {
-    let home = TemporaryFolder()
     // The write after the partition may have to wait for several rounds of an election.
     let terminal = try PseudoTerminal.run(
-      Program.etch, arguments: ["--nodes", "5", "--command-timeout", "60s"],
-      environment: ["HOME": home.path, "NO_COLOR": "1"], columns: 120)
+      Program.etch, arguments: ["--nodes", "5"],
+      environment: ["NO_COLOR": "1"], columns: 120)
     func run(_ line: String, expecting text: String) throws {
       try terminal.waitForScreen { $0.lines[$0.cursorRow].hasPrefix("etch:") && $0.lines[$0.cursorRow].hasSuffix(">") }
       terminal.type(line + "\r")

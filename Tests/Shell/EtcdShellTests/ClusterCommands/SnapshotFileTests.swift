@@ -88,13 +88,4 @@ struct SnapshotFileTests {
     #expect(try FileManager.default.destinationOfSymbolicLink(atPath: folder.file("link")) == file)
     #expect(try Data(contentsOf: URL(filePath: file)).count == piped.stdout.count)
   }
-
-  @Test("A single snapshot save chooses an endpoint that responds", .needsEtcd)
-  func severalEndpoints() async throws {
-    let etcd = try await RealEtcd.start(RealEtcd.installed[0])
-    defer { etcd.stop() }
-    let output = try await runInShell(
-      "etch --endpoints unix://$PWD/missing,\(etcd.clientAddress) snapshot save f && etch snapshot status f")
-    #expect(output.status == 0, "\(output)")
-  }
 }

@@ -2,13 +2,13 @@ import Foundation
 import TestSupport
 import Testing
 
-/// `ETCH_JUDGE_SESSIONS=10000` runs more sessions. The seed in a report, as `ETCH_TEST_SEED`, repeats its session first;
+/// The seed in a report, as `ETCH_TEST_SEED`, repeats its session first;
 /// calls that the shell sends at once may arrive in another order.
 @Suite("The judge", .timeLimit(.minutes(60)))
 struct JudgeTests {
   @Test("In random sessions, every command is right, or says truly how far it came")
   func sessions() async throws {
-    let count = UInt64(TestTier.count(everyday: 30, merge: 200, variable: "ETCH_JUDGE_SESSIONS"))
+    let count = UInt64(TestTier.count(everyday: 30, merge: 200))
     let (first, folder) = (TestSeed.make(), TemporaryFolder())
     var outcomes: [String: Int] = [:]
     var violations = 0

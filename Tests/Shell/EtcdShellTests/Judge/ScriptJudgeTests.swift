@@ -107,7 +107,7 @@ struct ScriptJudgeTests {
   private func judge(expecting wanted: [String], extraSeeds: [UInt64] = [], _ body: (inout Case) async throws -> String)
     async throws
   {
-    let count = UInt64(TestTier.count(everyday: 50, merge: 150, variable: "ETCH_JUDGE_SESSIONS"))
+    let count = UInt64(TestTier.count(everyday: 50, merge: 150))
     let first = TestSeed.make()
     var outcomes: [String: Int] = [:]
     for seed in extraSeeds + (first..<first + count) {

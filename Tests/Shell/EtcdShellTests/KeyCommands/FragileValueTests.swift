@@ -16,7 +16,7 @@ struct FragileValueTests {
   }
 
   private func edit(_ value: String, _ editor: String) async throws -> Program.Output {
-    let variables = Program.environment.merging(["VISUAL": editor]) { $1 }
+    let variables = ["VISUAL": editor]
     let commands = ["-c", "put a \(value)", "-c", "edit a"]
     return try await Program.run(Program.etch, commands, environment: variables)
   }

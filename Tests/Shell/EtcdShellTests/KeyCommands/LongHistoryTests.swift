@@ -18,21 +18,8 @@ struct LongHistoryTests {
     await node.close()
   }
 
-  @Test(
-    "The same holds on etcd, whose older releases get no slices", .needsEtcd,
-    arguments: RealEtcd.installed + [RealEtcd.newest].filter { $0 == .newest })
-  func real(release: RealEtcd.Release) async throws {
-    let server = try await RealEtcd.start(release)
-    var configuration = RemoteEtcd.Configuration(endpoints: [server.clientURL])
-    (configuration.commandTimeout, configuration.dialTimeout) = (.seconds(60), .seconds(30))
-    let etcd = try RemoteEtcd(configuration)
-    let version = try await etcd.call(RPCs.status, StatusRequest()).version.split(separator: ".").compactMap { Int($0) }
-    try await check(on: etcd, isSliced: !version.lexicographicallyPrecedes(version[1] == 4 ? [3, 4, 31] : [3, 5, 13]))
-    await etcd.close()
-  }
-
   /// The changes are dense, then sparse, and then there are none. So slices end in each of the possible ways.
-  private func check(on etcd: any Etcd, isSliced: Bool) async throws {
+  func check(on etcd: any Etcd, isSliced: Bool) async throws {
     let keys = (0..<5500).map { $0 < 2300 || $0 < 3400 && $0 % 50 == 0 ? "/a/\($0 % 7)" : "/b" }
     var expected: [Int64] = []
     for some in keys.chunks(of: 100) {
@@ -58,7 +45,8 @@ struct LongHistoryTests {
     }
     #expect(end == .complete)
     #expect(found.elementsEqual(2...5501))
-    #expect(counting.starts.withLock { $0.count } == (isSliced ? 6 : 1) + 6)
+    let expectedStarts = (isSliced ? 6 : 1) + 6
+    #expect(counting.starts.withLock { $0.count } == expectedStarts)
   }
 }
 

@@ -101,18 +101,7 @@ struct TimeTravelTests {
     for _ in 0..<TestTier.count(everyday: 3, merge: 12) { try await Self.checkHistory(&random, Shell()) }
   }
 
-  @Test("log, diff and revert agree with random histories on etcd 3.5", .needsEtcd35)
-  func randomOnEtcd() async throws {
-    var random = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<4 {
-      let etcd = try await RealEtcd.start(.v35)
-      let shell = Shell()
-      _ = try await shell.run("connect \(etcd.clientURL)")
-      try await Self.checkHistory(&random, shell)
-    }
-  }
-
-  private static func checkHistory(_ random: inout SeededGenerator, _ shell: Shell) async throws {
+  static func checkHistory(_ random: inout SeededGenerator, _ shell: Shell) async throws {
     var model = Model()
     for _ in 0..<40 { try await Self.writeAtRandom(&random, &model, shell) }
     for round in 0..<6 {
@@ -213,29 +202,6 @@ struct TimeTravelTests {
     _ = try await shell.run("put mail 1\nput mail@2 1\nput mail@2 2\nrevert mail@2 --rev 3")
     #expect(try await shell.contents() == ["mail": "1", "mail@2": "1"])
     await shell.captured.session.end()
-  }
-
-  @Test(
-    "A user with limited permissions can read older revisions, and a script's watches show all their events",
-    arguments: [RealEtcd.Release.v34, .v35, .etch])
-  func permitted(release: RealEtcd.Release) async throws {
-    let etcd = try await RealEtcd.start(release, .init(arguments: ["--bcrypt-cost", "4"]))
-    try await etcd.enableAuthentication(rootPassword: "secret")
-    try await etcd.addUser("joe", password: "secret", prefix: "/app/", rootPassword: "secret")
-    let script = """
-      put /app/a 1
-      put /app/a 2
-      at -1
-      get /app/a
-      at now
-      watch /app/a &
-      put /app/a 3
-      """
-    let output = try await Program.run(
-      Program.etch, ["--endpoints", etcd.clientURL, "--user", "joe:secret"], environment: RealEtcd.environment,
-      input: Array(script.utf8))
-    #expect(output.status == 0 && output.text.hasPrefix("OK\nOK\n/app/a\n1\n"), "\(output)")
-    #expect(output.text.contains("PUT\n/app/a\n3\n"), "\(output)")
   }
 
   @Test(

@@ -40,7 +40,7 @@ struct FileWritingTests {
       verify: "only out/member/snap db && hasKeys out/member/snap/db")
   }
 
-  private func run(_ writer: Writer, with launcher: String = "", _ lines: String) async throws -> String {
+  func run(_ writer: Writer, with launcher: String = "", _ lines: String) async throws -> String {
     let script = """
       names=$(seq 8); seq 40000 > value; mkdir out
       { for n in $names; do echo "put /a/$n < value"; done; echo snapshot save new.db; } | etch --nodes 1 > /dev/null
@@ -63,7 +63,8 @@ struct FileWritingTests {
 
   @Test(
     "Two runs at once, and a signal",
-    .enabled("this system has no /proc") { FileManager.default.fileExists(atPath: "/proc/self/fd") }, arguments: writers
+    .enabled("this system has no /proc") { FileManager.default.fileExists(atPath: "/proc/self/fd") },
+    arguments: TestTier.sample(writers, every: 3)
   )
   func disturbed(writer: Writer) async throws {
     let output = try await run(
@@ -82,59 +83,6 @@ struct FileWritingTests {
       verify
       """)
     #expect(output == "complete\ncomplete\n")
-  }
-
-  @Test("A full disk", .needsUserNamespaces, arguments: writers)
-  func fullDisk(writer: Writer) async throws {
-    let output = try await run(
-      writer, with: "unshare --map-root-user --mount",
-      """
-      mkdir disk; mount -t tmpfs -o size=4m tmpfs disk; mkdir disk/out; mount --bind disk/out out; prepare
-      cat /dev/zero > disk/filler 2> /dev/null; truncate -s -500K disk/filler
-      errors=$(etch \(writer.arguments) 2>&1) && echo succeeded
-      [[ $errors = *'No space left'* ]] || echo "$errors"
-      verify
-      """)
-    #expect(output == "complete\n")
-  }
-
-  @Test("A replaced file keeps its ACL, and inherits none from its directory", .needsProgram("setfacl", package: "acl"))
-  func accessControlLists() async throws {
-    let output = try await runInShell(
-      """
-      save() { etch --nodes 1 -c 'put /a 1' -c 'put /b/c 2' "$@" > /dev/null; }
-      show() { echo $(getfacl -cnE "$@"); }
-      umask 077; mkdir out keys; touch listed out/plain; chmod 640 out/plain
-      setfacl -m u:4242:r listed; setfacl -d -m u:4242:r out
-      save -c 'snapshot save listed' -c 'export / out/plain'; show listed; show out/plain
-      save -c 'export /a keys --strip / --format folder'; setfacl -m u:4242:r keys/a
-      save -c 'export / keys --strip / --format folder'; show keys/b; show keys/b/c
-      """)
-    #expect(
-      output.text.lines() == [
-        "user::rw- user:4242:r-- group::--- mask::r-- other::---", "user::rw- group::r-- other::---",
-        "user::rwx user:4242:r-x group::--- mask::r-x other::---",
-        "user::rw- user:4242:r-- group::--- mask::r-- other::---",
-      ])
-  }
-
-  @Test(
-    "Another user's file, link or pipe in a shared directory doesn't get the backup",
-    .enabled(if: geteuid() == 0, "creating another user's files needs root"))
-  func sharedDirectory() async throws {
-    let output = try await runInShell(
-      """
-      umask 022; mkdir -m 1777 shared; mkdir theirs; touch shared/file theirs/file theirs/target; mkfifo shared/pipe
-      ln -s ../theirs/target shared/link; chown -h 4242 shared/* theirs theirs/*; exec 3<>shared/pipe
-      for path in shared/file shared/link theirs/file; do
-        etch --nodes 1 snapshot save $path > /dev/null 2>&1; ls -ln $path | { read mode _ user _; echo ${mode::10} $user; }
-      done
-      cat theirs/target; etch --nodes 1 -c 'put a 1' -c 'export a shared/pipe' 2>&1 | grep -o 'cannot.*'
-      """)
-    #expect(
-      output.text.lines() == [
-        "-rw------- 0", "-rw------- 0", "-rw-r--r-- 4242", "cannot write to shared/pipe, which belongs to another user",
-      ])
   }
 
   @Test("A file can be written through a link without a target, and in a directory that can't be listed")
@@ -170,19 +118,9 @@ struct FileWritingTests {
   func minimalSystem() async throws {
     let output = try await runInShell(
       """
-      PATH=/nonexistent ./etch --nodes 1 -c 'put a 1' -c 'get a > f'
+      PATH=/nonexistent "$ETCH" --nodes 1 -c 'put a 1' -c 'get a > f'
       mkdir scratch; TMPDIR=scratch VISUAL=dirname etch --nodes 1 -c 'put a 1' -c 'edit a' 2>&1 | grep -x scratch
       """)
     #expect(output.text.hasSuffix("127\n  cause:  cannot run sh: No such file or directory\nscratch\n"), "\(output)")
-  }
-
-  @Test("A mounted file is left alone, with a remedy", .needsUserNamespaces)
-  func mountedFile() async throws {
-    let output = try await runInShell(
-      """
-      echo old > a; touch b
-      unshare --map-root-user --mount sh -c "mount --bind a b; etch --nodes 1 -c 'put k 1' -c 'export k b'; cat b"
-      """)
-    #expect(output.text.contains("mount its directory") && output.text.hasSuffix("old\n"), "\(output)")
   }
 }

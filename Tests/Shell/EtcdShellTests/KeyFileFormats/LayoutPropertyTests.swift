@@ -37,7 +37,7 @@ final class RacedEtcd: EtcdWrapper {
 struct LayoutPropertyTests {
   private typealias Keys = [Data: Data]
 
-  private static let caseCount = TestTier.count(everyday: 2, merge: 12, variable: "ETCH_LAYOUT_CASES")
+  private static let caseCount = TestTier.count(everyday: 2, merge: 12)
 
   /// The format, and the flags that export and import share.
   private static let layouts =

@@ -3,7 +3,6 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
-@testable import ShellHelp
 
 @Suite("etch -- PROGRAM", .timeLimit(.minutes(10)))
 struct ProgramLaunchTests {
@@ -36,24 +35,9 @@ struct ProgramLaunchTests {
     }
   #endif
 
-  /// Saves each `etch` and `python` block under the name in its first line, and runs the `sh` blocks.
-  @Test("The examples of \"Developing against etcd\" pass", .needsPython("etcd3gw"))
-  func manual() async throws {
-    var script = ["set -e"]
-    for case .code(let language, let lines) in ManualDocument.named("developing.md").blocks {
-      if language == "sh" { script += lines }
-      if language == "etch" || language == "python" {
-        script += ["cat > \(lines[0].dropFirst(2)) <<'END'"] + lines + ["END"]
-      }
-    }
-    let output = try await runInShell(script.joined(separator: "\n"))
-    #expect(output.status == 0, "\(output)")
-    #expect(output.text.ranges(of: "Ran 1 test").count == 2 && output.text.contains(" killed\n"), "\(output)")
-  }
-
   @Test("Concurrent runs have their own node and status, and leave nothing behind, even after a signal")
   func manyRuns() async throws {
-    let count = TestTier.count(everyday: 8, merge: 16, variable: "ETCH_PROGRAM_RUNS")
+    let count = TestTier.count(everyday: 8, merge: 16)
     let folder = TemporaryFolder()
     try await withThrowingTaskGroup(of: Void.self) { group in
       for number in 0..<count {
@@ -67,7 +51,7 @@ struct ProgramLaunchTests {
 
   /// A `sleep` that survives keeps the output pipe open, so that the run times out.
   private func run(_ number: Int, in folder: String) async throws {
-    let read = #""$ETCH" get /run --print-value-only --command-timeout 60s --dial-timeout 60s"#
+    let read = #""$ETCH" get /run --print-value-only"#
     var seed = ["-c", "put /run \(number)"]
     var program = "\(read); sleep 600 & "
     var expectedOutput = "\(number)\n"
@@ -92,12 +76,12 @@ struct ProgramLaunchTests {
       expectedStatus = Int32(number % 5)
       program += "exit \(expectedStatus)"
     }
-    let nodes = number.isMultiple(of: 2) ? ["--nodes", "3", "--command-timeout", "60s"] : []
+    let nodes = number.isMultiple(of: 2) ? ["--nodes", "3"] : []
     let variables = ["ETCH": Program.etch, "HOME": folder, "TMPDIR": folder]
     let launcher = ["-c", #"cd; export ETCH_PID=$$; exec "$ETCH" "$@""#, "sh"]
     let output = try await Program.run(
       "sh", launcher + nodes + seed + ["--", "sh", "-c", program],
-      environment: Program.environment.merging(variables) { $1 })
+      environment: variables)
     #expect(output.status == expectedStatus && output.text == expectedOutput, "run \(number): \(output)")
   }
 }

@@ -31,7 +31,7 @@ struct StayTests {
       "/bin/bash", arguments: ["--norc", "-i"],
       environment: [
         "HOME": home.path, "TERM": terminalType, "NO_COLOR": "1", "PS1": "bash> ", "ETCH": Program.etch,
-        "URL": "http://127.0.0.1:\(FreePort.pick())", "ETCDCTL_DIAL_TIMEOUT": "60s", "ETCDCTL_COMMAND_TIMEOUT": "60s",
+        "URL": "http://127.0.0.1:\(FreePort.pick())",
       ])
     if startsInBackground {
       terminal.type("\"$ETCH\" --listen $URL &\r")

@@ -34,7 +34,8 @@ struct InputLimitTests {
 
   @Test(
     "Input that can be as large as a database is refused before the memory runs out", .limitsMemory,
-    arguments: ["yes '' | etch -c 'import -'", "cat /dev/zero | etch --from-snapshot - -c 'get a'"])
+    arguments: TestTier.sample(
+      ["cat /dev/zero | etch --from-snapshot - -c 'get a'", "yes '' | etch -c 'import -'"], every: 2))
   func relativeToMemory(line: String) async throws {
     let output = try await runInShell("ulimit -d 600000; \(line)")
     #expect(output.status != 0 && output.text.contains("is too large to read into memory"), "\(output)")
@@ -68,7 +69,7 @@ struct InputLimitTests {
   ]
 
   @Test(
-    "A file is read or refused, from far above the memory limit down to just below it", .limitsMemory,
+    "A file is read or refused, from far above the memory limit down to just below it", .limitsMemory, .mergeTier,
     arguments: Program.isOptimised ? layouts : [layouts[0]])
   func nearTheLimit(layout: Layout) async throws {
     let output = try await runInShell(

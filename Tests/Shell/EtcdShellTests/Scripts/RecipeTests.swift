@@ -2,7 +2,6 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import EtcdShell
 @testable import ShellHelp
 
 /// Saves each `etch` block of the page under the name in its comment, and runs each `sh` block.
@@ -17,19 +16,31 @@ struct RecipeTests {
     "User app exists already",
   ]
 
+  @Test("The suggested shell uses the temporary node, even if the user's settings name a real cluster")
+  func temporaryNode() async throws {
+    let real = try await RealEtcd.start(.etch)
+    let home = TemporaryFolder()
+    try home.write("export ETCDCTL_ENDPOINTS=\(real.clientURL)\n", to: ".bashrc")
+    let command = try #require(ManualDocument.named("recipes.md").codeSpans.first { $0.hasPrefix("etch -- bash") })
+    let terminal = try PseudoTerminal.run(
+      Program.etch, arguments: command.split(separator: " ").dropFirst().map(String.init),
+      environment: ["HOME": home.path, "ETCH": Program.etch, "ETCDCTL_ENDPOINTS": real.clientURL])
+    let output = try terminal.run(#""$ETCH" put /recipe 1; echo "status $?""#)
+    #expect(output.contains("status 0"), "\(output)")
+    let keys = try await real.etch("get", "--prefix", "/")
+    #expect(keys.status == 0 && keys.text.isEmpty, "\(keys)")
+    terminal.type("exit\r")
+    #expect(try terminal.waitForExit() == 0)
+  }
+
   @Test("They run on etch") func onEtch() async throws { try await run(on: .etch) }
 
-  @Test("They run on etcd", .needsEtcd35) func onEtcd() async throws { try await run(on: .v35) }
-
-  private func run(on release: RealEtcd.Release) async throws {
+  func run(on release: RealEtcd.Release) async throws {
     let server = try await RealEtcd.start(release)
     defer { server.stop() }
     let folder = TemporaryFolder()
-    try FileManager.default.createSymbolicLink(atPath: folder.file("etch"), withDestinationPath: Program.etch)
-    let environment = "PATH=$PWD:$PATH ETCDCTL_ENDPOINTS=\(server.clientURL) ETCDCTL_COMMAND_TIMEOUT=60s"
     func run(_ lines: String) async throws -> Program.Output {
-      try await Program.run(
-        "bash", ["-ec", "cd '\(folder.path)'; export \(environment); exec 2>&1\n\(lines)"], timeout: .seconds(180))
+      try await folder.bash("set -e; exec 2>&1\n\(lines)", environment: ["ETCDCTL_ENDPOINTS": server.clientURL])
     }
     var outputs = Self.outputs[...]
     for case .code(let language, let lines) in ManualDocument.named("recipes.md").blocks {

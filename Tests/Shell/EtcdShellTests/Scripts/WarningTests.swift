@@ -88,7 +88,9 @@ struct WarningTests {
     Mistake("may point to another cluster", "ETCD_HOST=other try -- touch ran"),
   ]
 
-  @Test("A warning stops its command before anything has changed", arguments: nodes + files + lines)
+  @Test(
+    "A warning stops its command before anything has changed",
+    arguments: TestTier.sample(nodes + files + lines, every: 4))
   func stops(mistake: Mistake) async throws {
     let output = try await runInShell(
       """

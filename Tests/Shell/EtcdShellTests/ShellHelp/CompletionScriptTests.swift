@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Completion scripts", .timeLimit(.minutes(5)))
 struct CompletionScriptTests {
-  static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../../completions")
+  static let folder = URL(filePath: Repository.file("completions"))
     .standardized
 
   @Test("The scripts in completions/ are those that the program writes", arguments: CompletionScript.allCases)
@@ -50,7 +50,7 @@ struct CompletionScriptTests {
     let home = TemporaryFolder()
     try home.write("alias prune del --prefix\n  context prod --endpoints a:1\n", to: ".etchrc")
     let output = try await Program.run(
-      "bash", ["-c", script], environment: ["HOME": home.path, "PATH": ProcessInfo.processInfo.environment["PATH"]!])
+      "bash", ["-c", script], environment: ["HOME": home.path])
     #expect(Set(output.text.split(separator: "\n")) == Set(expected.split(separator: " ")))
     #expect(output.errorText == "")
   }
@@ -65,12 +65,5 @@ struct CompletionScriptTests {
       #expect(text.contains("write-out") && text.contains("snapshot"))
       #expect(text.contains("dial-timeout") == (name == "etcdctl"))
     }
-  }
-
-  @Test("zsh and fish accept their scripts", arguments: [("zsh", "_etch"), ("fish", "etch.fish")])
-  func parses(shell: String, file: String) async throws {
-    try Peers.need(Program.isInstalled(shell), orElse: "\(shell) is not installed")
-    let output = try await Program.run(shell, ["-n", Self.folder.appending(path: file).path])
-    #expect(output.status == 0, "\(output)")
   }
 }

@@ -9,8 +9,7 @@ import Testing
 struct FirstHelpTests {
   @Test("help fits on 80x24 between two prompts, and offers the lab only where there is one", arguments: [false, true])
   func oneScreen(isLab: Bool) throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(isLab ? ["--nodes", "1"] : [], home: home)
+    let terminal = try PromptTests.start(isLab ? ["--nodes", "1"] : [])
     try terminal.waitForScreen { $0.text.hasSuffix(isLab ? "node-1 1/1>" : "memory>") }
     terminal.type("help\r")
     try terminal.waitForScreen { $0.text.contains("help all") && $0.text.hasSuffix(">") }
@@ -33,7 +32,7 @@ struct FirstHelpTests {
 
   @Test("help all at a terminal, and help and --help in a pipe, list every command")
   func complete() async throws {
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "all"], environment: ["PAGER": "cat"])
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "all"])
     _ = try terminal.waitForExit()
     var texts = [terminal.output]
     for word in ["help", "--help"] { texts.append(try await Program.run(Program.etch, [word]).text) }
@@ -44,7 +43,7 @@ struct FirstHelpTests {
 
   @Test("A command's page has the common flags only in a pipe, and options has every flag")
   func commonFlags() async throws {
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "undo"], environment: ["PAGER": "cat"])
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["help", "undo"])
     _ = try terminal.waitForExit()
     #expect(terminal.output.contains("--partial") && !terminal.output.contains("--hex"))
     #expect(try await Program.run(Program.etch, ["help", "undo"]).text.contains("--hex"))

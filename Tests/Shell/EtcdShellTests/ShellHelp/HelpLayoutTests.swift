@@ -6,7 +6,6 @@ import Testing
 @testable import ShellCore
 @testable import ShellFlags
 @testable import ShellLanguage
-@testable import ShellTerminal
 
 @Suite("The layout of help", .timeLimit(.minutes(5)))
 struct HelpLayoutTests {
@@ -68,20 +67,5 @@ struct HelpLayoutTests {
   func commandGroups() throws {
     #expect(try help.text(for: [Word("@lab")]).contains("`help fault-lab`"))
     for name in Command.Group.allCases.flatMap(\.manualPages) { #expect(ManualPage.named(name) != nil) }
-  }
-
-  @Test("The pager says how to quit, and Ctrl-C returns to the prompt", .enabled(if: ChildProcess.isInstalled("less")))
-  func pager() async throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home)
-    terminal.type("help all\r")
-    try terminal.wait(for: "q quits")
-    // less misses a Ctrl-C that arrives after it has drawn its prompt, but before it begins to read.
-    try await eventually(orElse: "the pager is still open:\n\(terminal.screen.text)") {
-      terminal.type("\u{3}")
-      return (try? terminal.wait(for: "etch:memory", seconds: 10)) != nil
-    }
-    terminal.type("!echo $((20 + 3))\r")
-    try terminal.wait(for: "23\r\n")
   }
 }

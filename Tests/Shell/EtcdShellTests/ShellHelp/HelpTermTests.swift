@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import EtcdShell
@@ -110,7 +111,7 @@ struct HelpTermTests {
     #expect(ManualPage.selected(by: [name, "xylophone"]) == nil)
   }
 
-  @Test(arguments: [etcdTerms, kubernetesTerms].flatMap { $0.split(separator: "\n") })
+  @Test(arguments: TestTier.sample([etcdTerms, kubernetesTerms].flatMap { $0.split(separator: "\n") }, every: 4))
   func firstThreeAnswers(line: Substring) throws {
     let parts = line.split(separator: ": ")
     let words = parts[0].lowercased().split(separator: " ").map { Word(String($0)) }

@@ -24,7 +24,6 @@ struct ManualTranscriptTests {
 
   private func check(_ document: ManualDocument) async throws {
     let folder = TemporaryFolder()
-    try FileManager.default.createSymbolicLink(atPath: folder.file("etch"), withDestinationPath: Program.etch)
     var terminal: PseudoTerminal?
     for case .code("console", var lines) in document.blocks {
       let begins =
@@ -37,7 +36,7 @@ struct ManualTranscriptTests {
       if begins || terminal == nil {
         let command = begins ? String(lines.removeFirst().dropFirst(2)) : "etch"
         terminal = try PseudoTerminal.run(
-          "/bin/sh", arguments: ["-c", "cd '\(folder.path)' && exec ./\(command)"],
+          "/bin/sh", arguments: ["-c", #"cd && exec "$0"\#(command.trimmingPrefix("etch"))"#, Program.etch],
           environment: ["HOME": folder.path, "NO_COLOR": "1"], columns: 120, rows: 120)
       }
       if !begins {
@@ -86,12 +85,7 @@ struct ManualTranscriptTests {
       }
     }
     for (typed, read) in commands {
-      let output = try await Program.run(
-        "bash",
-        [
-          "-c",
-          "cd '\(folder.path)'; export HOME=$PWD PATH=\"$PWD:$PATH\"; unset ETCDCTL_ENDPOINTS; { \(typed)\n} 2>&1",
-        ])
+      let output = try await folder.bash("exec 2>&1\n\(typed)")
       #expect(output.text == read.map { $0 + "\n" }.joined(), "\(typed)")
     }
   }

@@ -12,11 +12,11 @@ struct ReferenceTests {
   func commands() throws {
     let file = ManualDocument.catalogue.appending(path: "commands.md")
     let text = CommandReference(table: .standard).markdown
-    if ProcessInfo.processInfo.environment["ETCH_WRITE_REFERENCE"] != nil {
+    if Recording.output.isOn {
       try text.write(to: file, atomically: true, encoding: .utf8)
     }
     let isCurrent = try String(contentsOf: file, encoding: .utf8) == text
-    #expect(isCurrent, "run: ETCH_WRITE_REFERENCE=1 swift test --filter ReferenceTests")
+    #expect(isCurrent, "run: ETCH_TEST_RECORD=output swift test --filter ReferenceTests")
   }
 
   @Test("Every metric of a server explains itself, and the server has those that metrics.md names")

@@ -15,7 +15,7 @@ struct TutorialTests {
     try await follow("getting-started.md", patience: Program.isOptimised ? 0 : 120)
   }
 
-  @Test("A server is secured with TLS, users and roles", .needsOpenSSL)
+  @Test("A server is secured with TLS, users and roles")
   func access() async throws { try await follow("access.md") }
 
   /// Defines `step COMMAND LINE…`, which expects the lines in any order; `…` matches any text. Only a command that
@@ -46,7 +46,6 @@ struct TutorialTests {
 
   private func follow(_ page: String, patience: Int = 120) async throws {
     let directory = TemporaryFolder()
-    try FileManager.default.createSymbolicLink(atPath: directory.file("etch"), withDestinationPath: Program.etch)
     var script = ""
     for case .code(let language, let lines) in ManualDocument.named(page).blocks {
       if language == "bash" { script += "\n" + lines.joined(separator: "\n") }
@@ -60,11 +59,9 @@ struct TutorialTests {
       }
     }
     try #require(script.contains("\nstep "))
-    // A debug build takes seconds to check a password on a busy machine.
-    let setup = "cd '\(directory.path)' || exit; export HOME=$PWD PATH=$PWD:$PATH ETCDCTL_COMMAND_TIMEOUT=60s"
-    let file = try directory.write(
-      "\(setup)\nPATIENCE=\(patience)\n\(Self.prelude)\(withFreePorts(script))\n", to: "tutorial.sh")
-    let output = try await Program.run("bash", [file], timeout: .seconds(900))
+    try directory.write(
+      "PATIENCE=\(patience)\n\(Self.prelude)\(withFreePorts(script))\n", to: "tutorial.sh")
+    let output = try await directory.bash("exec bash tutorial.sh", timeout: .seconds(900))
     #expect(output.status == 0, "in \(directory.path): \(output)")
   }
 

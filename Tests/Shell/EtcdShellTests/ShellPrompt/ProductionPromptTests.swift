@@ -5,7 +5,7 @@ import Testing
 @Suite("The prompt on a cluster that matters", .timeLimit(.minutes(5)))
 struct ProductionPromptTests {
   /// A prompt without colours, whose lines can be awaited as they are.
-  private func prompt(_ arguments: [String], home: TemporaryFolder) throws -> PseudoTerminal {
+  func prompt(_ arguments: [String], home: TemporaryFolder) throws -> PseudoTerminal {
     try PromptTests.start(arguments, home: home, environment: ["NO_COLOR": "1"])
   }
 
@@ -41,54 +41,7 @@ struct ProductionPromptTests {
     #expect(try await prod.etcdctl("get", "--prefix", "").text == "/y\n1\n")
   }
 
-  @Test(
-    "A user who may read only a directory is told so, and finds it, and times work there",
-    arguments: [RealEtcd.newest, .etch])
-  func restricted(release: RealEtcd.Release) async throws {
-    let (etcd, home) = (try await RealEtcd.start(release, .init(arguments: ["--bcrypt-cost", "4"])), TemporaryFolder())
-    func root(_ script: String) async throws {
-      let output = try await Program.run(
-        Program.etch, ["--endpoints", etcd.clientURL, "--user", "root:secret"], input: Array(script.utf8))
-      try #require(output.status == 0, "\(output)")
-    }
-    try await root(
-      """
-      put /app/port 1
-      put /other/secret 1
-      user add root:secret
-      role add root
-      user grant-role root root
-      user add joe:secret
-      role add app
-      role grant-permission app --prefix readwrite /app/
-      user grant-role joe app
-      auth enable
-      """)
-    let terminal = try prompt(["--endpoints", etcd.clientURL, "--user", "joe:secret"], home: home)
-    try terminal.wait(for: "user joe has read permission only for the prefix /app/")
-    for (line, answer) in [
-      ("ls", "\n/app/\r\n"), ("tree", "port"), ("find port", "/app/port"), ("du", "/app/"),
-      ("get /other/secret", "cause:  user joe has no read permission for /other/secret"),
-    ] {
-      terminal.type(line + "\r")
-      try terminal.wait(for: answer)
-    }
-    terminal.type("get /a")
-    try terminal.pressTab(until: "pp/")
-    terminal.type("\u{3}browse\r")
-    try terminal.waitForScreen { $0.lines.contains { $0.hasPrefix("> /app/") } }
-    terminal.type("q")
-    try terminal.waitForScreen { $0.lines[$0.cursorRow].hasPrefix("joe@") }
-    // The prompt notes the newest revision by itself, so a time soon stands for another client's write.
-    try await root("put /app/port 2")
-    try await eventually {
-      terminal.type("get /app/port --rev 1s\r")
-      return (try? terminal.wait(for: "using revision 4", seconds: 0.5)) != nil
-    }
-    #expect(!terminal.output.contains("/other/\r"))
-  }
-
-  @Test("A stopped import says how many keys it has written, and the same line does the rest")
+  @Test("A stopped import says how many keys it has written, and the same line does the rest", .mergeTier)
   func interrupted() async throws {
     let (etcd, folder) = (try await RealEtcd.start(.etch), TemporaryFolder())
     let lines = (10_000..<30_000).map { "{\"key\":\"/k/\($0)\",\"value\":\"1\"}\n" }

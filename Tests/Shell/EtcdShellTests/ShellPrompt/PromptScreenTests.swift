@@ -33,8 +33,6 @@ struct PromptScreenTests {
     }
   }
 
-  private static let patience = ["--dial-timeout=2m", "--command-timeout=2m"]
-
   private static func deployment(replicas: Int, image: String, generation: Int, by manager: String) -> String {
     let managers = #"[{"manager":"\#(manager)","operation":"Update","time":"2026-01-01T10:00:0\#(generation)Z"}]"#
     let template = #"{"spec":{"containers":[{"name":"web","image":"\#(image)"}]}}"#
@@ -66,7 +64,7 @@ struct PromptScreenTests {
     try display.type("\u{3}", until: "etch:memory")
     // A single command knows no times, which would decide what fits into a line.
     try display.type(
-      "!\(Program.etch) --endpoints \(address) \(Self.patience.joined(separator: " ")) log /registry/deployments/shop/web\r",
+      "!\(Program.etch) --endpoints \(address) log /registry/deployments/shop/web\r",
       until: "nginx:1.27")
     try display.expect(
       """
@@ -115,13 +113,13 @@ struct PromptScreenTests {
   func clusters() async throws {
     let addresses = (0..<2).map { _ in "127.0.0.1:\(FreePort.pick())" }
     let nodes = try addresses.map { try Display(["--listen", "http://\($0)"]) }
-    let display = try Display(["--endpoints", addresses[0]] + Self.patience)
+    let display = try Display(["--endpoints", addresses[0]])
     try display.type("put /x 1\rconnect \(addresses[1])\rundo\r", until: "this session wrote to \(addresses[0])")
     try display.type("connect \(addresses[0])\rundo\r", until: "[y/N] ")
     try display.type("y\r", until: "undid `put`: 1 key")
 
     try display.home.write("context prod --endpoints \(addresses[0]) --readonly\n", to: ".etchrc")
-    let variables = Program.environment.merging(["HOME": display.home.path]) { $1 }
+    let variables = ["HOME": display.home.path]
     let warning = "warning: writing to a cluster that is marked read-only in context prod\n"
     for (address, words, errors) in [
       (0, ["put", "a", "1"], warning), (0, ["-c", "put a 1", "-c", "del a"], warning),
@@ -129,7 +127,7 @@ struct PromptScreenTests {
       (0, ["get", "a"], ""), (1, ["put", "a", "1"], ""),
     ] {
       let output = try await Program.run(
-        Program.etch, ["--endpoints", addresses[address]] + Self.patience + words, environment: variables)
+        Program.etch, ["--endpoints", addresses[address]] + words, environment: variables)
       #expect(output.status == 0 && output.errorText == errors, "\(words)")
     }
     withExtendedLifetime(nodes) {}
@@ -150,7 +148,7 @@ struct PromptScreenTests {
       edit again? [Y/n]
       """)
     let theirs =
-      #"\#(Program.etch) --endpoints \#(address) \#(Self.patience.joined(separator: " ")) put /j '{"host":"b","port":80,"tls":true}' >/dev/null"#
+      #"\#(Program.etch) --endpoints \#(address) put /j '{"host":"b","port":80,"tls":true}' >/dev/null"#
     try display.home.write("\(ScriptedEditor.command(sed: "s/81/81,/")) $1; \(theirs)", to: "editor")
     try display.type("\r", until: "in revision 3: host a → b")
     try display.wait(for: "with the key's current value and edit again? [Y/n] ")

@@ -6,18 +6,18 @@ import Testing
 
 @Suite("The prompt at a terminal", .timeLimit(.minutes(5)))
 struct PromptTests {
-  /// Starts a prompt with a separate home folder.
+  /// Starts a prompt. Pass a home directory only to prepare or read its files.
   static func start(
-    _ arguments: [String] = [], home: TemporaryFolder, environment: [String: String?] = [:]
+    _ arguments: [String] = [], home: TemporaryFolder? = nil, environment: TestEnvironment.Changes = [:]
   ) throws -> PseudoTerminal {
-    let variables = ["HOME": home.path].merging(environment) { $1 }
+    var variables = environment
+    if let home { variables["HOME"] = home.path }
     return try PseudoTerminal.run(Program.etch, arguments: arguments, environment: variables)
   }
 
   @Test("The prompt greets, warns that data is not kept, answers, and exits with Ctrl-D")
   func session() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     try terminal.wait(for: "in-memory node, whose data is lost at exit")
     try terminal.wait(for: "--data-dir DIR")
     try terminal.wait(for: "etch:memory")
@@ -38,8 +38,7 @@ struct PromptTests {
 
   @Test("Tab completes a key that was just written")
   func completion() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("put '/some folder/key' value\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -52,8 +51,7 @@ struct PromptTests {
 
   @Test("Ctrl-C ends the running command, but not the session")
   func interrupt() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home, environment: ["NO_COLOR": "1"])
+    let terminal = try Self.start(environment: ["NO_COLOR": "1"])
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -69,8 +67,7 @@ struct PromptTests {
 
   @Test("Ctrl-C ends a program that a watch runs")
   func interruptChild() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -84,14 +81,12 @@ struct PromptTests {
 
   @Test("Stopping a background watch also stops the program it runs")
   func stopsProgram() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("watch a -- sh -c 'echo child $((20 + 3)); exec sleep 1000' &\r")
     try terminal.wait(for: "[1] watching a")
     terminal.type("put a 1\r")
     try terminal.wait(for: "child 23")
-    terminal.type("unwatch 1\recho 'do''ne'\r")
-    try terminal.wait(for: "done\r\n")
+    try terminal.run("unwatch 1")
     try terminal.wait(for: "etch:memory")
     terminal.type("exit -y\r")
     #expect(try terminal.waitForExit() == 0)
@@ -99,8 +94,7 @@ struct PromptTests {
 
   @Test("The output of a background watch's program appears above the line being typed")
   func jobsProgram() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("watch a -- sh -c 'read line; sleep 0.3; echo child $((20 + 3)); echo lost >&2; printf end' &\r")
     try terminal.wait(for: "[1] watching a")
     terminal.type("put a 1\r")
@@ -115,9 +109,8 @@ struct PromptTests {
 
   @Test("Long output is shown in a pager, and a line after ! runs in the system's shell")
   func pager() throws {
-    let home = TemporaryFolder()
     // `sed 1q` shows the first line and reads no further, as if q had been pressed.
-    let terminal = try Self.start(home: home, environment: ["PAGER": "sed 1q", "LC_ALL": "C"])
+    let terminal = try Self.start(environment: ["PAGER": "sed 1q", "LC_ALL": "C"])
     terminal.type("help all\r")
     try terminal.wait(for: "Keys\r\n")
     let rest = try terminal.wait(for: "etch:memory")
@@ -132,8 +125,7 @@ struct PromptTests {
 
   @Test("The output of a watch is not paged, even if it starts with a long history")
   func watchWithHistory() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home, environment: ["PAGER": "sed 1q"])
+    let terminal = try Self.start(environment: ["PAGER": "sed 1q"])
     terminal.type("repeat 20 put a old\rput a 'la''st'\rwatch a --rev 2\r")
     try terminal.wait(for: "last")
   }
@@ -169,8 +161,7 @@ struct PromptTests {
 
   @Test("After an error, the prompt reports how many pasted lines were skipped")
   func pastedLines() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     func paste(_ text: String) { terminal.type("\u{1b}[200~\(text)\u{1b}[201~\r") }
     paste("put a 1\rnope\r\r# a comment\rput c 3\rput d 4")
     try terminal.wait(for: "2 lines were not run")
@@ -194,42 +185,22 @@ struct PromptTests {
     try terminal.wait(for: "8080\r\n")
   }
 
-  @Test("The restart of a server is reported above the line being typed", .needsEtcd35)
-  func restart() async throws {
-    let etcd = try await RealEtcd.start(.v35)
-    let home = TemporaryFolder()
-    let terminal = try Self.start(["--endpoints", etcd.clientURL], home: home)
-    terminal.type("put a 1\r")
-    try terminal.wait(for: "OK")
-    try terminal.wait(for: "\r\n")
-    terminal.type("put b ")
-    etcd.kill()
-    try terminal.wait(for: "* \(etcd.clientURL) is not responding: connection refused")
-    try await etcd.restart()
-    try terminal.wait(for: "* \(etcd.clientURL) is responding again after ")
-    terminal.type("2\r")
-    try terminal.wait(for: "OK")
-  }
-
   @Test("fg waits for a watch until Ctrl-C")
   func foreground() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("watch a &\r")
     try terminal.wait(for: "[1] watching a from revision 2")
     terminal.type("fg 1\r")
     try terminal.wait(for: "[1] watching a from revision 2")
     terminal.type("\u{3}")
     #expect(try !terminal.wait(for: "etch:memory").contains("ended"))
-    terminal.type("watches\recho done\r")
-    let rest = try terminal.wait(for: "done\r\n")
+    let rest = try terminal.run("watches")
     #expect(!rest.contains("[1]"))
   }
 
   @Test("Lines with a mistake, and lines that have just failed, are not suggested")
   func suggestions() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     func line(_ screen: Screen) -> String { screen.lines[screen.cursorRow] }
     for entry in ["put /app/port 1", "get /app/port", "get /app/prot", "get /app/port a b", "gett /app"] {
       terminal.type(entry + "\r")
@@ -243,8 +214,7 @@ struct PromptTests {
 
   @Test("A member has the name that it was added with, before it starts")
   func addedMember() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(["--nodes", "3"], home: home)
+    let terminal = try Self.start(["--nodes", "3"])
     terminal.type("member add new http://new:2380 --learner\r")
     try terminal.wait(for: "ETCD_NAME=\"new\"")
     terminal.type("member update ne")
@@ -255,8 +225,7 @@ struct PromptTests {
 
   @Test("Text typed while a command runs appears after the next prompt, and only there")
   func typedAhead() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("sleep 1\r")
     let endOfEditing = "\u{1b}[?2004l"
     try terminal.wait(for: endOfEditing)
@@ -266,8 +235,7 @@ struct PromptTests {
 
   @Test("A line with an open quote or a here-document continues on the next line")
   func continuation() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("put a <<EOF\rone\rtwo\rEOF\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -277,8 +245,7 @@ struct PromptTests {
 
   @Test("A transaction can be pasted with its lines, and does not run when one of them is wrong")
   func pastedTransaction() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     func paste(_ text: String) { terminal.type("\u{1b}[200~\(text)\u{1b}[201~\r") }
     paste("txn\rversion(\"a\") = \"0\"\r\rput a pasted")
     terminal.type("\r\r")
@@ -330,8 +297,7 @@ struct PromptTests {
     let endpoints = ["--endpoints", server.clientURL]
     let setup = ["user add root:a", "user add joe:b", "user grant-role root root", "auth enable"]
     try #require(try await Program.run(Program.etch, endpoints + setup.flatMap { ["-c", $0] }).status == 0)
-    let home = TemporaryFolder()
-    let terminal = try Self.start(endpoints + ["--user", "joe:b"], home: home)
+    let terminal = try Self.start(endpoints + ["--user", "joe:b"])
     try terminal.wait(for: "joe@")
     for line in ["user get ", "role get ", "get /"] {
       terminal.type("\u{15}\(line)")
@@ -376,8 +342,7 @@ struct PromptTests {
 
   @Test("On a terminal that cannot move its cursor, Ctrl-C drops the line, and keeps the node")
   func interruptPlain() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home, environment: ["TERM": "dumb"])
+    let terminal = try Self.start(environment: ["TERM": "dumb"])
     try terminal.wait(for: "etch:memory> ")
     terminal.type("put a 1\n")
     try terminal.wait(for: "OK")
@@ -395,8 +360,7 @@ struct PromptTests {
 
   @Test("top fills the screen until q, and then gives it back")
   func top() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(home: home)
+    let terminal = try Self.start()
     terminal.type("put /a 1\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -422,8 +386,7 @@ struct PromptTests {
 
   @Test("The prompt shows the leader and the members that are up, and changes while a line is typed")
   func quorum() throws {
-    let home = TemporaryFolder()
-    let terminal = try Self.start(["--nodes", "3"], home: home)
+    let terminal = try Self.start(["--nodes", "3"])
     func line(_ screen: Screen) -> String { screen.lines[screen.cursorRow] }
     try terminal.waitForScreen { line($0).wholeMatch(of: /etch:node-[123] 3\/3>/) != nil }
     let leader = try #require(line(terminal.screen).firstMatch(of: /node-[123]/)).output
@@ -446,68 +409,5 @@ struct PromptTests {
     try terminal.waitForScreen { line($0).wholeMatch(of: /etch:node-[123] 2\/3>/) != nil }
     terminal.type("\u{4}")
     #expect(try terminal.waitForExit() == 0)
-  }
-
-  @Test("A watch prints above the line being typed and leaves the line intact", .needsEtcd35, .needsTmux)
-  func printsAbove() async throws {
-    let etcd = try await RealEtcd.start(.v35)
-    let home = TemporaryFolder()
-    let screen = try await Tmux.start(
-      "env HOME='\(home.path)' '\(Program.etch)' --endpoints \(etcd.clientURL)", columns: 60, rows: 20)
-    try await screen.wait { $0.hasSuffix(">") }
-    await screen.press("watch --prefix /app/ &", "Enter")
-    try await screen.wait { $0.contains("[1] watching /app/ from revision") }
-    await screen.press("put /other a-value-that-is-being-ty")
-    try await screen.wait { $0.contains("being-ty") }
-    for number in 1...3 { _ = try await etcd.etcdctl(["put", "/app/\(number)", "value-\(number)"]) }
-    let lines = try await screen.wait { $0.contains("value-3") }.split(separator: "\n").map(String.init)
-    let typed = try #require(lines.last)
-    #expect(typed.hasSuffix("> put /other a-value-that-is-being-ty"))
-    let events = lines.filter { $0.contains(" PUT ") }
-    #expect(events.count == 3)
-    for (number, event) in zip(1..., events) {
-      // The line may be wider than this screen.
-      let form = try Regex("\\[1\\] \\d\\d:\\d\\d:\\d\\d PUT /app/\(number) = value-\(number) @\\d+")
-      #expect(event.wholeMatch(of: form) != nil, "\(event)")
-    }
-
-    await screen.press("ped", "Enter")
-    try await screen.wait { $0.contains("OK") }
-    #expect(try await etcd.etcdctl(["get", "/other"]).text == "/other\na-value-that-is-being-typed\n")
-  }
-}
-
-/// A screen as a person sees it.
-enum Tmux {
-  static func start(_ command: String, columns: Int, rows: Int) async throws -> Screen {
-    let socket = "etch-test-\(ProcessInfo.processInfo.processIdentifier)-\(UInt32.random(in: 0...UInt32.max))"
-    let started = try await Program.run(
-      "tmux", ["-L", socket, "-f", "/dev/null", "new-session", "-d", "-x", "\(columns)", "-y", "\(rows)", command])
-    #expect(started.status == 0, "\(started)")
-    return Screen(socket: socket)
-  }
-
-  final class Screen: Sendable {
-    let socket: String
-
-    init(socket: String) { self.socket = socket }
-
-    deinit { _ = try? Program.runBlocking("tmux", ["-L", socket, "kill-server"]) }
-
-    func press(_ keys: String...) async {
-      for key in keys { _ = try? await Program.run("tmux", ["-L", socket, "send-keys", key]) }
-    }
-
-    /// Waits until `isReady` returns true, and returns the text on the screen.
-    @discardableResult
-    func wait(_ isReady: (String) -> Bool) async throws -> String {
-      var shown = ""
-      try await eventually(every: .milliseconds(25), orElse: "the screen shows:\n\(shown)") {
-        shown = try await Program.run("tmux", ["-L", socket, "capture-pane", "-p"]).text
-        while shown.hasSuffix("\n") || shown.hasSuffix(" ") { shown.removeLast() }
-        return isReady(shown)
-      }
-      return shown
-    }
   }
 }

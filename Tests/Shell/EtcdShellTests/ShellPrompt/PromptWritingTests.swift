@@ -31,8 +31,7 @@ struct PromptWritingTests {
 
   @Test("Deleting a directory also lists the key of the same name")
   func directory() throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home, environment: ["NO_COLOR": "1"])
+    let terminal = try PromptTests.start(environment: ["NO_COLOR": "1"])
     terminal.type("put /app 1\rput /app/port 2\rput /apple 3\rrm -r /app\r")
     try terminal.wait(for: "- /app\r\n- /app/port\r\n")
     try terminal.wait(for: "delete 2 keys? [y/N] ")
@@ -44,8 +43,7 @@ struct PromptWritingTests {
 
   @Test("Answers to questions are not kept in the history")
   func answers() throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home)
+    let terminal = try PromptTests.start()
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -83,7 +81,7 @@ struct PromptWritingTests {
   func editingInVain() async throws {
     let home = TemporaryFolder()
     let editor = try home.write("head -c 2000000 /dev/zero | tr '\\0' x >$1", to: "editor")
-    let variables = Program.environment.merging(["VISUAL": "sh \(editor)"]) { $1 }
+    let variables = ["VISUAL": "sh \(editor)"]
     let errors = try await Program.run(Program.etch, ["-c", "edit /a"], environment: variables).errorText
     #expect(errors.contains("request is too large"))
     let file = String(try #require(errors.firstMatch(of: /your text is in (.+)/)).output.1)

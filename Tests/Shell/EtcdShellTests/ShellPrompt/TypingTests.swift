@@ -6,28 +6,11 @@ import Testing
 
 @Suite("Typing at the prompt", .timeLimit(.minutes(2)))
 struct TypingTests {
-  @Test("A line has its colours at any size of the screen", .needsTmux, arguments: [(80, 24), (160, 50)])
-  func colours(columns: Int, rows: Int) async throws {
-    let home = TemporaryFolder()
-    let screen = try await Tmux.start(
-      "env HOME='\(home.path)' LC_ALL=C.UTF-8 '\(Program.etch)'", columns: columns, rows: rows)
-    try await screen.wait { $0.hasSuffix("etch:memory>") }
-    let value = String(repeating: "日本語", count: 40)
-    await screen.press("put /a '\(value)' --hex --wrong")
-    let shown = try await screen.wait { $0.hasSuffix("--wrong") }
-    #expect(shown.replacing("\n", with: "").hasSuffix("put /a '\(value)' --hex --wrong"))
-    let styled = try await Program.run("tmux", ["-L", screen.socket, "capture-pane", "-e", "-p"]).text
-    for part in ["\u{1b}[1mput\u{1b}[0m", "\u{1b}[32m'日本語", "\u{1b}[36m--hex", "\u{1b}[31m--wrong"] {
-      #expect(styled.contains(part), "\(styled.debugDescription)")
-    }
-  }
-
   private func line(_ screen: Screen) -> String { screen.lines[screen.cursorRow] }
 
   @Test("`:set color off` turns the colours of the line off")
   func colourless() throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home)
+    let terminal = try PromptTests.start()
     let colours = /\u{1b}\[0;(1|3\d)m[a-z']/
     terminal.type("get 'a")
     try terminal.waitForScreen { line($0) == "etch:memory> get 'a" }
@@ -59,8 +42,7 @@ struct TypingTests {
 
   @Test("Tab completes the comparisons and requests that txn asks for, and commands again after it")
   func transaction() throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home)
+    let terminal = try PromptTests.start()
     terminal.type("put '/app/a\"b' 1\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -84,8 +66,7 @@ struct TypingTests {
 
   @Test("A value over several rows is edited as one line")
   func rows() throws {
-    let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home)
+    let terminal = try PromptTests.start()
     terminal.type("put /a {\r  \"port\": 1\r}")
     try terminal.waitForScreen { line($0) == "> }" }
     terminal.type("\u{1b}[A\u{5}23\r")

@@ -1,13 +1,13 @@
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
 /// A story in a transcript: a title after an empty line and `#`, the lines that are typed after `>` or `$`, and their output.
 ///
-/// With ETCH_WRITE_TRANSCRIPTS in the environment, a story that differs is rewritten. Read the difference before you commit it.
+/// With ETCH_TEST_RECORD=output, a story that differs is rewritten. Read the difference before you commit it.
 struct Story: Sendable, CustomTestStringConvertible {
   private static let fileLock = Mutex(())
-  static let rewrites = ProcessInfo.processInfo.environment["ETCH_WRITE_TRANSCRIPTS"] != nil
 
   let file: URL
   let heading: String
@@ -50,7 +50,7 @@ struct Story: Sendable, CustomTestStringConvertible {
   /// Expects the story's lines, input and output, to be these.
   func expect(_ actual: [String], sourceLocation: SourceLocation = #_sourceLocation) throws {
     if actual == lines { return }
-    if Self.rewrites {
+    if Recording.output.isOn {
       return try Self.rewrite(file) { stories in
         let index = stories.firstIndex { $0.heading == heading && $0.lines == lines }
         if index == nil { stories.append(self) }
@@ -67,7 +67,7 @@ struct Story: Sendable, CustomTestStringConvertible {
       }
     }
     Issue.record(
-      "\(file.lastPathComponent) differs; ETCH_WRITE_TRANSCRIPTS=1 rewrites it\n\(changes.joined(separator: "\n"))",
+      "\(file.lastPathComponent) differs; ETCH_TEST_RECORD=output rewrites it\n\(changes.joined(separator: "\n"))",
       sourceLocation: sourceLocation)
   }
 

@@ -13,7 +13,7 @@ struct EveryFormatTests {
 
   @Test(
     "A format is valid, or refused before any write, and gives what Formats.txt has recorded",
-    arguments: Story.rewrites ? Command.names() : TestTier.sample(Command.names(), every: 3))
+    arguments: Recording.output.isOn ? Command.names() : TestTier.sample(Command.names(), every: 3))
   func formats(name: String) async throws {
     let command = Command.named(name)
     let examples = command.examples.filter(command.isRun)
@@ -39,11 +39,15 @@ struct EveryFormatTests {
     let heading = "# \(name)"
     let story = Self.recorded.first { $0.heading == heading } ?? Story(file: Story.file(Self.file), heading: heading)
     try story.expect(
-      zip(examples, results).flatMap { example, results in
-        ["> " + example.replacing("\n", with: "⏎")]
-          + results.map { "  \(results.count == 1 ? "all" : $0.formats): \($0.text)".replacing(/\s+$/, with: "") }
+      zip(examples, results).flatMap { example, results -> [String] in
+        var lines = ["> " + example.replacing("\n", with: "⏎")]
+        for result in results {
+          let formats = results.count == 1 ? "all" : result.formats
+          lines.append("  \(formats): \(result.text)".replacing(/\s+$/, with: ""))
+        }
+        return lines
       })
-    if Story.rewrites {
+    if Recording.output.isOn {
       try Story.rewrite(story.file) { stories in
         stories = Command.names().compactMap { name in stories.first { $0.heading == "# \(name)" } }
       }

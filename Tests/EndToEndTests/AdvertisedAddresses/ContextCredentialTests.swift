@@ -1,0 +1,83 @@
+import TestSupport
+import Testing
+
+@Suite("The credentials of a context stay with its cluster", .timeLimit(.minutes(5)))
+struct ContextCredentialTests {
+  private let home = TemporaryFolder()
+
+  private func etch(_ arguments: [String], context: String? = nil) async throws -> Program.Output {
+    var environment = ["HOME": home.path]
+    environment["ETCDCTL_CONTEXT"] = context
+    return try await Program.run(Program.etch, arguments, environment: environment)
+  }
+
+  private func startProduction() async throws -> ThreeMembers {
+    let cluster = try await ThreeMembers()
+    try await cluster.enableAuthentication()
+    try home.write("context prod --endpoints \(cluster.members[0].url) --user root:secret\n", to: ".etchrc")
+    return cluster
+  }
+
+  @Test("At the prompt, connect takes them to another member, but not to another cluster")
+  func prompt() async throws {
+    let cluster = try await startProduction()
+    try await RecordingServer.run { other in
+      let terminal = try PseudoTerminal.run(
+        Program.etch, arguments: ["--context", "prod"], environment: ["HOME": home.path],
+        columns: 200)
+      try terminal.wait(for: "> ")
+      terminal.type("connect \(cluster.members[1].url)\r")
+      try terminal.wait(for: "connected to root@")
+      terminal.type("connect \(other.url)\r")
+      try terminal.wait(for: "your credentials are not sent")
+      try terminal.wait(for: "connected to http")
+      #expect(!other.calls.isEmpty && other.leaks == [])
+    }
+    withExtendedLifetime(cluster) {}
+  }
+
+  @Test("A script or a single command is warned before it sends them")
+  func unattended() async throws {
+    let cluster = try await startProduction()
+    try await RecordingServer.run { other throws in
+      let flag = "--warnings-as-errors"
+      #expect(try await etch([flag, "-c", "connect \(cluster.members[1].url)"], context: "prod").status == 0)
+      #expect(try await etch([flag, "-c", "connect \(other.url)"], context: "prod").status == 128)
+      #expect(try await etch([flag, "--endpoints", other.url, "put", "a", "1"], context: "prod").status == 128)
+      #expect(other.calls.isEmpty)
+    }
+  }
+
+  @Test("With --warnings-as-errors, nothing is done on a cluster that may be the wrong one")
+  func wrongCluster() async throws {
+    let first = try await RealEtcd.start(.etch)
+    let second = try await RealEtcd.start(.etch)
+    defer { for server in [first, second] { server.kill() } }
+    let both = ["--endpoints", "\(first.clientURL),\(second.clientURL)"]
+    for (arguments, warning) in [
+      (both + ["put", "a", "1"], "different clusters"), (both + ["--batch", "-c", "put a 1"], "different clusters"),
+      (["--endpoints", first.clientURL, "--keep-going", "-c", "use typo", "-c", "put a 1"], "because `use` failed"),
+    ] {
+      let output = try await etch(["--warnings-as-errors"] + arguments)
+      #expect(output.status != 0 && output.errorText.contains(warning), "\(output)")
+    }
+    for server in [first, second] {
+      let output = try await server.etch("get", "a")
+      #expect(output.status == 4)
+    }
+  }
+
+  @Test("A write through another member is warned of a read-only context", arguments: ["put a 1", "txn put a 1"])
+  func readOnly(line: String) async throws {
+    let cluster = try await ThreeMembers()
+    try await cluster.etch(["status"], until: "cluster is healthy")
+    try home.write("context prod --endpoints \(cluster.members[0].url) --readonly\n", to: ".etchrc")
+    let other = cluster.members[1].url
+    let words = line.split(separator: " ").map(String.init)
+    for arguments in [["--endpoints", other] + words, ["--batch", "-c", "connect \(other)", "-c", line]] {
+      let output = try await etch(["--warnings-as-errors"] + arguments)
+      #expect(output.status == 128 && output.errorText.contains("read-only in context prod"), "\(output)")
+    }
+    #expect(try await cluster.etch(["get", "a"]).status == 4)
+  }
+}

@@ -1,0 +1,44 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+@testable import Keyspace
+@testable import ShellOutput
+@testable import EtcdShellTests
+
+@Suite(.timeLimit(.minutes(5))) struct TimeTravelInteropTests {
+  @Test("log, diff and revert agree with random histories on etcd 3.5", .needsEtcd35)
+  func randomOnEtcd() async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    for _ in 0..<4 {
+      let etcd = try await RealEtcd.start(.v35)
+      let shell = TimeTravelTests.Shell()
+      _ = try await shell.run("connect \(etcd.clientURL)")
+      try await TimeTravelTests.checkHistory(&random, shell)
+    }
+  }
+
+  @Test(
+    "A user with limited permissions can read older revisions, and a script's watches show all their events",
+    arguments: [RealEtcd.Release.v34, .v35, .etch])
+  func permitted(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release, .init(arguments: ["--bcrypt-cost", "4"]))
+    try await etcd.enableAuthentication(rootPassword: "secret")
+    try await etcd.addUser("joe", password: "secret", prefix: "/app/", rootPassword: "secret")
+    let script = """
+      put /app/a 1
+      put /app/a 2
+      at -1
+      get /app/a
+      at now
+      watch /app/a &
+      put /app/a 3
+      """
+    let output = try await Program.run(
+      Program.etch, ["--endpoints", etcd.clientURL, "--user", "joe:secret"],
+      input: Array(script.utf8))
+    #expect(output.status == 0 && output.text.hasPrefix("OK\nOK\n/app/a\n1\n"), "\(output)")
+    #expect(output.text.contains("PUT\n/app/a\n3\n"), "\(output)")
+  }
+}
