@@ -1,0 +1,50 @@
+# Runs the README's commands on each system. For a tag, it also keeps the packages as artifacts. It publishes nothing.
+name: Build
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+    tags: ["*"]
+
+permissions:
+  contents: read
+
+jobs:
+  linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    container:
+      image: swift:6.3-bookworm
+      # Some tests wait for orphaned processes to disappear, so the first process has to reap them.
+      options: --init
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - run: apt-get update && apt-get install -y libedit-dev
+      - run: swift run etch --nodes 1 -c 'put one uno' -c 'assert value(one) = uno'
+      - run: swift test
+      - if: github.ref_type == 'tag'
+        run: |
+          apt-get install -y dpkg-dev g++
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          .ci/package packages
+      - if: github.ref_type == 'tag'
+        uses: actions/upload-artifact@v6
+        with:
+          name: packages-${{ runner.arch }}
+          path: packages
+          if-no-files-found: error
+
+  macos:
+    runs-on: macos-26
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - name: Select the newest Xcode 26, because Swift 6.3 needs 26.4
+        run: sudo xcode-select --switch "$(printf '%s\n' /Applications/Xcode_26*.app | sort -V | tail -n 1)"
+      - run: swift run etch --nodes 1 -c 'put one uno' -c 'assert value(one) = uno'
+      - run: swift test
