@@ -404,10 +404,7 @@ func optimisations(of module: String) -> [SwiftSetting] {
   // These small modules work byte by byte. Unoptimised, they slow down most tests, and take seconds to hash a password.
   let optimisedInDebug = ["AccessControl", "BoltFile", "DiskIO", "Metrics", "MVCC", "ShellLanguage", "WAL"]
   if optimisedInDebug.contains(module) {
-    // File by file, the compiler would optimise the same generic functions again for each file. With threads, it still
-    // writes one object per file, as SwiftPM expects.
-    let flags = ["-O", "-whole-module-optimization", "-num-threads", "2", "-assert-config", "Debug"]
-    settings.append(.unsafeFlags(flags, .when(configuration: .debug)))
+    settings.append(.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
   }
   return settings
 }
