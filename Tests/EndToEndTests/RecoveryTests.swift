@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Gets keys out of the backups and folders of real etcd.
+/// Gets keys out of backups and data directories.
 @Suite(.timeLimit(.minutes(5))) struct RecoveryTests {
   let folder = TemporaryFolder()
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("--replay on the WAL of real etcd", .timeLimit(.minutes(10))) struct ReplayTests {
+@Suite("--replay", .timeLimit(.minutes(10))) struct ReplayTests {
   private let folder = TemporaryFolder()
 
   @Test("A replay doesn't overwrite its backup, but a plain copy may")

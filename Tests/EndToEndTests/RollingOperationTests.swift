@@ -2,8 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Restarts, replaces and defragments members. In the release tier, all of `walks.py` runs, also on etch's
-/// own members. That takes more than a quarter of an hour.
+/// Restarts, replaces and defragments the members of an embedded cluster.
 @Suite(.serialized, .timeLimit(.minutes(60))) struct RollingOperationTests {
   private func lab(_ lines: String...) async throws -> Program.Output {
     let script = (["put kept 1"] + lines + ["assert value(kept) = 1"]).flatMap { ["-c", $0] }

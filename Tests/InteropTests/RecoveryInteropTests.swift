@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 @testable import EndToEndTests
 
+/// Gets keys out of the backups and data directories of real etcd.
 @Suite(.timeLimit(.minutes(5))) struct RecoveryInteropTests {
   private let helpers = RecoveryTests()
 

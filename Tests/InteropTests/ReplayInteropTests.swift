@@ -4,7 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(10))) struct ReplayInteropTests {
+@Suite("--replay on the WAL of real etcd", .timeLimit(.minutes(10))) struct ReplayInteropTests {
   private let folder = TemporaryFolder()
 
   @Test("The replayed keys equal the live cluster's at random revisions", .needsEtcd, arguments: RealEtcd.releases)

@@ -84,7 +84,7 @@ public enum TestEnvironment {
 }
 
 extension TestEnvironment.Changes {
-  /// Leaves a program its own short timeouts. Use this to test them, or to connect to a server that is down.
+  /// Leaves a program its own short timeouts. Use this to test them, or a connection that fails.
   public static var defaultTimeouts: Self {
     Self(uniqueKeysWithValues: TestEnvironment.timeouts.values.map { ($0, nil) })
   }

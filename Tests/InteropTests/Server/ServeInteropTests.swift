@@ -13,8 +13,9 @@ import Testing
     let etch = try await RealEtcd.start(
       .etch, .init(server: certificates.server, clientAuthority: certificates.authority))
     #expect(try await etch.etcdctl("put", "a", "1", client: certificates.client).text == "OK\n")
-    #expect(try await etch.etcdctl("get", "a", client: certificates.strangeClient).status == 1)
-    #expect(try await etch.etcdctl("get", "a").status == 1)
+    #expect(
+      try await etch.etcdctl("get", "a", client: certificates.strangeClient, environment: .defaultTimeouts).status == 1)
+    #expect(try await etch.etcdctl("get", "a", environment: .defaultTimeouts).status == 1)
     #expect(try helpers.messages(etch.log).contains("serving client traffic securely"))
     #expect(try helpers.messages(etch.log).contains("rejected connection on client endpoint"))
   }

@@ -21,8 +21,6 @@ import TransportSecurity
       program, options + ["--command-timeout", timeout, "--dial-timeout", timeout, "put", "a", "1"])
   }
 
-  // MARK: Accepted clients
-
   @Test("Serves etch and etcdctl in plain text, with TLS, and with client certificates", .needsEtcd35)
   func accepted() async throws {
     let plain = try await TLSTests.Secured(nil)

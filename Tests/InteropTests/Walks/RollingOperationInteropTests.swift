@@ -2,6 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+/// Restarts, replaces and defragments real members. In the release tier, all of `walks.py` runs, also on etch's own
+/// members. That takes more than a quarter of an hour.
 @Suite(.serialized, .timeLimit(.minutes(60))) struct RollingOperationInteropTests {
   private func walk(on release: RealEtcd.Release, _ arguments: [String]) async throws {
     let etcd = RealEtcd.program("etcd", release)

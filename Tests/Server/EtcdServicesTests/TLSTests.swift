@@ -71,6 +71,8 @@ struct TLSTests {
     }
   }
 
+  // MARK: Accepted clients
+
   @Test("The clients' authority may be one that another has signed")
   func intermediateAuthority() async throws {
     let secured = try await Secured(settings { $0.trustedCAFile = certificates.intermediate.certificate })

@@ -15,9 +15,6 @@ struct TutorialTests {
     try await follow("getting-started.md", patience: Program.isOptimised ? 0 : 120)
   }
 
-  @Test("A server is secured with TLS, users and roles")
-  func access() async throws { try await follow("access.md") }
-
   /// Defines `step COMMAND LINE…`, which expects the lines in any order; `…` matches any text. Only a command that
   /// shows an error may fail. Client commands are retried for PATIENCE seconds.
   private static let prelude = #"""
@@ -44,7 +41,7 @@ struct TutorialTests {
     }
     """#
 
-  private func follow(_ page: String, patience: Int = 120) async throws {
+  func follow(_ page: String, patience: Int = 120) async throws {
     let directory = TemporaryFolder()
     var script = ""
     for case .code(let language, let lines) in ManualDocument.named(page).blocks {
