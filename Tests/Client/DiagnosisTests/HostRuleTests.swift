@@ -128,18 +128,6 @@ struct HostRuleTests {
     #expect(finding.concerns(twin) && !finding.concerns(Scene.member("a")))
   }
 
-  @Test("A member that refuses all connections is down, even if its peers still count it as connected")
-  func staleConnection() {
-    var scene = Scene().with {
-      $0.stop("c", isGiven: false)
-      for name in ["a", "b"] { $0[name].metrics = Scene.page(name, Scene.connections(to: ["a", "b", "c"])) }
-      $0.ports = [MemberPort(url: "http://c:2380", use: .peer, member: "c", state: .refused)]
-    }
-    #expect(scene.observation.condition(of: scene["c"]) == .unreachable)
-    scene.ports.append(MemberPort(url: "http://a:2380", use: .peer, member: "a", state: .open(nil)))
-    #expect(scene.findings == ["member-down c"])
-  }
-
   @Test("A stranger at a stopped member's address is no reason to discard that member's data")
   func stranger() {
     var scene = Scene().with {

@@ -11,6 +11,8 @@ struct Scene {
   var certificates: [Certificate] = []
   var processes: [UInt64: MemberProcess] = [:]
   var window: SamplingWindow?
+  /// The members that send nothing over their open connections.
+  var silent: [String] = []
   var members = ["a", "b", "c"].map(Scene.member)
 
   private static let start = ContinuousClock.now
@@ -103,8 +105,11 @@ struct Scene {
   }
 
   var observation: Observation {
-    Observation(
-      probes: probes, members: members, clusterID: 1, alarms: alarms, ports: ports, certificates: certificates,
+    var traffic = PeerTraffic()
+    traffic.heardIDs = Set(members.map(\.id)).subtracting(silent.map(Self.id))
+    return Observation(
+      probes: probes, members: members, clusterID: 1, alarms: alarms, traffic: traffic, ports: ports,
+      certificates: certificates,
       processes: processes, window: window)
   }
 

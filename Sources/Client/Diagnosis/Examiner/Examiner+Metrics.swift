@@ -5,6 +5,8 @@ import Keyspace
 
 extension Examiner {
   private static let metricsAttemptsMax = 7
+  private static let trafficPollInterval = Duration.milliseconds(120)
+  private static let listeningTimeMax = MetricsPage.heartbeatWindow + .seconds(1)
 
   /// Fetches metrics, and assigns each page to the member whose ID it contains.
   func addMetrics(to observation: inout Observation) async {
@@ -21,7 +23,8 @@ extension Examiner {
     for (index, attempts) in zip(indices, fromEndpoints) {
       var probe = observation.probes[index]
       if let id = probe.member?.id ?? probe.header?.memberID {
-        probe.metrics = pages.first { $0.memberID == id }
+        // Members of separate clusters can have the same ID, so the endpoint's own page comes first.
+        probe.metrics = (attempts.compactMap(\.value) + pages).first { $0.memberID == id }
       } else {
         probe.metrics = (attempts + fromMetricsURLs).compactMap(\.value).first { $0.memberID != nil }
       }
@@ -35,6 +38,26 @@ extension Examiner {
     let assignedIDs = observation.probes.compactMap(\.metrics?.memberID)
     let unassignedIDs = Set(observation.members.map(\.id)).subtracting(assignedIDs)
     observation.otherMetrics = pages.filter { $0.memberID.map(unassignedIDs.contains) == true }
+  }
+
+  /// Reads the metrics again until they show traffic from each member that has not responded, or until they would have.
+  func addPeerTraffic(to observation: inout Observation, after earlier: Observation?) async {
+    let witnesses = observation.witnesses
+    let absent = observation.members.filter { observation.probe(of: $0) == nil }
+    // What was heard earlier says nothing about a member that has stopped responding since.
+    let isUnchanged = absent.allSatisfy { earlier?.probe(of: $0) == nil }
+    observation.traffic = PeerTraffic(continuing: isUnchanged ? earlier?.traffic : nil)
+    for page in witnesses { observation.traffic.record(page) }
+    let end = ContinuousClock.now + Self.listeningTimeMax
+    while absent.contains(where: { observation.isHeardByPeers($0) == nil }), .now < end, hasTimeLeft {
+      if witnesses.allSatisfy(observation.traffic.hasListenedEnough) { return }
+      guard (try? await Task.sleep(for: Self.trafficPollInterval)) != nil else { return }
+      let pages = await askAll(witnesses) { await metrics(at: $0.url).value }.compactMap(\.self)
+      if pages.isEmpty { return }
+      for page in pages where witnesses.contains(where: { $0.memberID == page.memberID }) {
+        observation.traffic.record(page)
+      }
+    }
   }
 
   /// A load balancer sends each connection to a different member, so this retries until the right member responds.
@@ -57,11 +80,17 @@ extension Examiner {
       return .failure(EtcdError(.unimplemented, "this node does not provide metrics"))
     }
     return await withTimeLimit { () async throws(EtcdError) in
-      guard let remote else { return MetricsPage(try await source.metrics(at: url)) }
       let sent = Date.now
-      let response = try await remote.metricsResponse(at: url)
-      var page = MetricsPage(response.text)
-      page.clock = response.date.flatMap { ServerClock(header: $0, sent: sent, received: .now) }
+      let requestTime = ContinuousClock.now
+      var page: MetricsPage
+      if let response = try await remote?.metricsResponse(at: url) {
+        page = MetricsPage(response.text)
+        page.clock = response.date.flatMap { ServerClock(header: $0, sent: sent, received: .now) }
+      } else {
+        page = MetricsPage(try await source.metrics(at: url))
+      }
+      page.requestTime = requestTime
+      page.url = url
       return page
     }
   }

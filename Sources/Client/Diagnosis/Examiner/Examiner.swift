@@ -8,6 +8,7 @@ import Keyspace
 ///     given endpoints   status, member list, a read, a write    finds the cluster and its members
 ///     other members     status, a read, a write                 at their advertised client URLs
 ///     all, in parallel  metrics                                 for the quota and the peer connections
+///     if one is silent  metrics again                           for the traffic from that member
 ///
 /// The "write" lists the alarms, because that request goes through the Raft log just as a put does.
 package struct Examiner: Sendable {
@@ -113,9 +114,11 @@ package struct Examiner: Sendable {
     if let earlier, !readsMetrics, earlier.probes.map(\.summary) == observation.probes.map(\.summary) {
       for (index, probe) in earlier.probes.enumerated() { observation.probes[index].metrics = probe.metrics }
       observation.otherMetrics = earlier.otherMetrics
+      observation.traffic = earlier.traffic
       observation.hasReachedAdvertisedURL = earlier.hasReachedAdvertisedURL
     } else {
       await addMetrics(to: &observation)
+      await addPeerTraffic(to: &observation, after: readsMetrics ? earlier : nil)
       if depth != .preliminary { await tryAdvertisedURLs(in: &observation) }
     }
     return await completed(observation, depth)
@@ -134,6 +137,7 @@ package struct Examiner: Sendable {
     }
     var observation = await discoverCluster(from: probes.filter(\.isGiven), .full, reusing: probes, readsMetrics: true)
     await addMetrics(to: &observation)
+    await addPeerTraffic(to: &observation, after: earlier)
     await tryAdvertisedURLs(in: &observation)
     return await completed(observation, .full)
   }
@@ -176,7 +180,7 @@ package struct Examiner: Sendable {
     return cluster
   }
 
-  private var hasTimeLeft: Bool {
+  var hasTimeLeft: Bool {
     guard let timeLimit else { return true }
     return timeLimit.deadline > .now
   }

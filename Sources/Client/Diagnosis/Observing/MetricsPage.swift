@@ -31,7 +31,11 @@ package struct MetricsPage: Sendable {
   private static let startTimeTolerance = 2.0
 
   private var series: [String: [Labels: Double]] = [:]
-  private let time: ContinuousClock.Instant
+  /// The member produced the page between the request and this time.
+  let time: ContinuousClock.Instant
+  var requestTime: ContinuousClock.Instant
+  /// Where to get the next page.
+  var url = ""
   /// In the result of ``growth(since:)``, the time between the two pages.
   var seconds = 0.0
   /// Nil if the page came without a date.
@@ -40,6 +44,7 @@ package struct MetricsPage: Sendable {
   /// Parses Prometheus's text format.
   package init(_ text: String, time: ContinuousClock.Instant = .now) {
     self.time = time
+    requestTime = time
     var text = text
     text.withUTF8 { page in
       guard var start = page.baseAddress else { return }
@@ -128,6 +133,7 @@ package struct MetricsPage: Sendable {
 
   /// The member that produced this page. Behind a load balancer, that can be any member.
   var memberID: UInt64? { label("server_id", of: .id).flatMap { UInt64($0, radix: 16) } }
+  var isLeader: Bool { self[.isLeader] == 1 }
   var version: String? { label("server_version", of: .version) }
   var isEtch: Bool { label("server_go_version", of: .goVersion)?.hasPrefix("none") == true }
 

@@ -2,7 +2,7 @@ import EtcdAPI
 import EtcdClient
 import Keyspace
 
-// Classifies members by what their probes and their peers' metrics show.
+// Decides whether a member is up, down or unknown. Every verdict, count of members and preflight goes by this.
 extension Observation {
   /// Programs depend on these names.
   package enum Condition: String, Sendable {
@@ -14,7 +14,7 @@ extension Observation {
     /// The member responds, but denies this user access.
     case refusing
     case down
-    /// This client can't reach the member, but its peers are connected to it.
+    /// This client can't reach the member, but its peers have received traffic from it during the check.
     case unreachable
     /// This client can't reach the member, and nothing shows whether it is running.
     case unknown
@@ -49,14 +49,14 @@ extension Observation {
   private func condition(ofForeign probe: Probe) -> Condition {
     if probe.isGiven { return .foreign }
     // From this machine, an advertised `localhost` or private address may lead to an unrelated cluster.
-    if isConnected(probe.member) == true { return .unreachable }
+    if isHeardByPeers(probe.member) == true { return .unreachable }
     return canReachAdvertisedURLs ? .foreign : .unknown
   }
 
   private func condition(ofUnresponsive probe: Probe) -> Condition {
     if probe.isGiven || probe.mayRespondLater { return .down }
-    if let isConnected = isConnected(probe.member) {
-      if isConnected { return .unreachable }
+    if let isHeard = isHeardByPeers(probe.member) {
+      if isHeard { return .unreachable }
       // Believe the peers only if they have a leader. Otherwise, they may be the ones that are partitioned.
       if reached.contains(where: { !$0.lacksLeader }) { return .down }
     }
@@ -66,8 +66,12 @@ extension Observation {
 
   /// The best condition among all of the member's addresses.
   package func condition(of member: Member) -> Condition {
-    let conditions = probes.filter { $0.member?.id == member.id }.map(condition(of:))
+    let own = probes.filter { $0.member?.id == member.id }
+    let conditions = own.map(condition(of:))
     if conditions.contains(.serving) { return .serving }
+    // A given endpoint without a route is a fault, but the member behind it still votes.
+    let lacksRoute = own.allSatisfy { $0.failure?.connectionProblem == .network }
+    if conditions.first == .down, lacksRoute, isHeardByPeers(member) == true { return .unreachable }
     return conditions.preferring(\.isResponding).first ?? .unknown
   }
 

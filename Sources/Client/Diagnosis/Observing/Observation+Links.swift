@@ -26,7 +26,7 @@ extension Observation {
   /// The closed links, and those that could be the reason why a follower is missing heartbeats.
   var brokenLinks: Set<Link> {
     let followers = Set(followersMissingHeartbeats.compactMap(\.id))
-    let possibleEnds = followers.union(probes(.unreachable).compactMap(\.member?.id))
+    let possibleEnds = followers.union(probes(.unreachable, .unknown).compactMap(\.member?.id))
     let suspected = links.filter { $0.isSubset(of: possibleEnds) && !$0.isDisjoint(with: followers) }
     return Set(closedLinks + suspected)
   }
@@ -52,7 +52,7 @@ extension Observation {
   /// later still report the peer as connected until TCP times out.
   var followersMissingHeartbeats: [Probe] {
     guard let window, !window.hasLeaderChange, !reached.contains(where: window.hasRestarted) else { return [] }
-    let senders = members.filter { works($0) }.map(\.id)
+    let senders = members.filter { works($0) || condition(of: $0) == .unknown }.map(\.id)
     return followersCountingHeartbeats.filter { probe in
       guard let metrics = probe.metrics, let growth = window.growth(of: probe) else { return false }
       let peers = senders.filter { $0 != probe.id && metrics.isConnected(to: $0) }
@@ -74,15 +74,20 @@ extension Observation {
 extension MetricsPage {
   /// etcd keeps two streams open to each peer, and sends a heartbeat on each three times in five seconds.
   private static let streamsPerPeer = 2.0
-  private static let heartbeatPeriod = 5.0 / 3
+  static let heartbeatPeriod = 5.0 / 3
   /// In seconds. A page is slightly older than the time at which it was received.
-  private static let timingMargin = 0.15
+  static let timingMargin = 0.15
   /// Pages must be this far apart to include three heartbeats. With two, a silent peer looks like a late one.
   static let heartbeatWindow = Duration.seconds(3 * heartbeatPeriod + timingMargin) + .milliseconds(10)
   /// Stream heartbeats carry no sender, so etcd counts all their bytes under this ID.
-  private static let heartbeatSender: UInt64 = 0
+  static let heartbeatSender: UInt64 = 0
 
-  func isConnected(to peer: UInt64) -> Bool { sum(.activePeers, of: peer) > 0 }
+  /// The peers to which the member has a connection, which may have gone silent.
+  var connectedPeers: Set<UInt64> {
+    Set(samples(of: .activePeers).filter { $0.value > 0 }.compactMap { UInt64($0.key["Remote"] ?? "", radix: 16) })
+  }
+
+  func isConnected(to peer: UInt64) -> Bool { connectedPeers.contains(peer) }
 
   fileprivate func missesHeartbeats(ofOneOf peers: [UInt64]) -> Bool {
     let periods = ((seconds - Self.timingMargin) / Self.heartbeatPeriod).rounded(.down)

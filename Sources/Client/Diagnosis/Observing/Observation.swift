@@ -17,6 +17,7 @@ package struct Observation: Sendable {
   var storageFailures: [StorageFailure] = []
   /// Metrics that a load balancer returned from members that were not reached otherwise.
   var otherMetrics: [MetricsPage] = []
+  var traffic = PeerTraffic()
   /// True if a member that was given by a different address also responds at its advertised URL.
   var hasReachedAdvertisedURL = false
   /// At a prompt, a lost connection may only mean that a port forward ended. For scripts and monitors, it is a failure.
@@ -114,27 +115,6 @@ package struct Observation: Sendable {
     return member.id == header.memberID || member.isProxy
   }
 
-  /// Whether the leader is connected to this member; nil without metrics. If the leader's metrics are missing, a
-  /// connection from any member counts.
-  func isConnected(_ member: Member?) -> Bool? {
-    let pages = reached.compactMap(\.metrics) + otherMetrics
-    guard let member, !pages.isEmpty else { return nil }
-    // etcd may still report a peer as active after that peer has exited during its startup.
-    if refusesAllConnections(member) { return false }
-    return pages.preferring { $0[.isLeader] == 1 }.contains { page in
-      if page.memberID == member.id, page[.hasLeader] == 1 { return true }
-      return page.isConnected(to: member.id)
-    }
-  }
-
-  /// An open port of another member shows that the refusals don't come from a firewall around the cluster.
-  private func refusesAllConnections(_ member: Member) -> Bool {
-    let peerPorts = ports.filter { $0.use == .peer }
-    let own = probes.filter { $0.member?.id == member.id }
-    return peerPorts.contains { $0.isRefused && member.peerUrls.contains($0.url) }
-      && peerPorts.contains(where: \.isOpen) && !own.isEmpty
-      && own.allSatisfy { $0.failure?.connectionProblem == .refused }
-  }
 }
 
 extension [Probe] {

@@ -59,7 +59,7 @@ extension Observation {
       }
       return "the new member cannot be reached from this machine; pass its address with --endpoints"
     case .unstarted, .down, .leaderless, .stalled:
-      if isConnected(learner) == true { return "the new member is connected and is receiving data from the leader" }
+      if isHeardByPeers(learner) == true { return "the new member is connected and is receiving data from the leader" }
       if learner.name.isEmpty { return "the new member has not started" }
       return "\(learner.title) \(state(of: learner))"
     case .foreign: return "\(learner.title) \(state(of: learner))"

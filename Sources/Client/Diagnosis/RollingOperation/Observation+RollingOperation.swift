@@ -13,7 +13,7 @@ extension Observation {
   }
 
   /// A new member connects to its peers and receives their data before it publishes its name.
-  package func hasJoined(_ member: Member) -> Bool { !member.name.isEmpty || isConnected(member) == true }
+  package func hasJoined(_ member: Member) -> Bool { !member.name.isEmpty || isHeardByPeers(member) == true }
 
   /// The expected members that the member list lacks. Empty without quorum, because the list may then be out of date.
   package func removedMembers(among expected: [Member]) -> [Member] {

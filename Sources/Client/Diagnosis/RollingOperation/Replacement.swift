@@ -115,7 +115,7 @@ package struct Replacement: Sendable {
     let condition = observation.condition(of: member)
     let isIntact = !observation.corruptMembers.contains(member) && condition != .foreign
     // While a learner receives its snapshot, it responds only to its peers.
-    let isRunning = condition.isResponding || observation.isConnected(member) == true
+    let isRunning = condition.isResponding || observation.isHeardByPeers(member) == true
     if member.isLearner, promotes, isIntact, isRunning || member.name.isEmpty {
       new = member
       warnings = [

@@ -8,7 +8,7 @@ extension Rules {
       guard let id = probe.header?.clusterID else { return nil }
       let problem =
         "belongs to another cluster: its cluster ID is \(memberText(id)), not \(memberText(observation.clusterID))"
-      guard let member = probe.member, observation.isConnected(member) != true else {
+      guard let member = probe.member, observation.isHeardByPeers(member) != true else {
         return Finding(
           .foreignCluster, .unhealthy, of: probe, "\(probe.endpoint) \(problem)",
           remedy:
@@ -28,7 +28,7 @@ extension Rules {
           """
         return finding
       }
-      if observation.isConnected(member) == false { finding.commands = observation.replacementCommands(for: member) }
+      if observation.isHeardByPeers(member) == false { finding.commands = observation.replacementCommands(for: member) }
       return finding
     }
   }

@@ -125,7 +125,7 @@ extension Certificate {
 extension Observation {
   fileprivate func hasConnectionProblem(memberNamed name: String?) -> Bool {
     members.filter { $0.title == name }.contains { member in
-      let isDisconnected = isConnected(member) != true && condition(of: member) != .serving
+      let isDisconnected = isHeardByPeers(member) != true && condition(of: member) != .serving
       return isDisconnected || closedLinks.contains { $0.contains(member.id) }
     }
   }

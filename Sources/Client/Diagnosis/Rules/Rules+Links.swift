@@ -41,7 +41,7 @@ extension Rules {
           remedy: "check firewalls and routes between \(proseList(followers.flatMap(\.peerURLs)))")
       ]
     }
-    let unreachable = observation.probes(.unreachable).map(\.name)
+    let unreachable = observation.probes(.unreachable, .unknown).map(\.name)
     guard let follower = followers.first, !unreachable.isEmpty else { return [] }
     let names = proseList(unreachable, conjunction: "or")
     return [

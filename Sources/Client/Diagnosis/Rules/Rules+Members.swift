@@ -104,7 +104,7 @@ extension Rules {
           startup
           """)
     }
-    if observation.isConnected(probe.member) == true {
+    if observation.isHeardByPeers(probe.member) == true {
       reason += "; its peers are connected to it"
       if probe.failure?.connectionProblem?.involvesCertificate == true, let remedy = probe.failure?.remedyWithCommands {
         return finding(remedy: remedy)
@@ -116,7 +116,7 @@ extension Rules {
       let peers = proseList(observation.reached.map(\.name))
       return Finding(
         .memberDown, .degraded, of: probe,
-        "\(probe.name) is disconnected from \(peers), and cannot be reached from this machine",
+        "no traffic from \(probe.name) reaches \(peers), and it cannot be reached from this machine",
         remedy: "check that \(probe.name) is running, and that the members can reach each other at their peer URLs")
     }
     if let failure = probe.failure, failure.connectionProblem != .refused {
@@ -124,7 +124,7 @@ extension Rules {
     }
     // Replacing a member discards its data, so that command is only mentioned and not offered as the one to run.
     let restart =
-      "the member appears to be stopped; start it with its existing data directory, and check its log if it exits again"
+      "nothing listens there, so find the reason in the member's log, and start it with its existing data directory"
     guard let member = probe.member, let replacement = observation.replacementCommands(for: member).first else {
       return finding(remedy: restart)
     }
@@ -133,7 +133,7 @@ extension Rules {
 
   private static func unknown(_ probe: Probe, _ observation: Observation) -> Finding {
     var remedy = "pass a reachable address for \(probe.name) with --endpoints"
-    if observation.isConnected(probe.member) == nil {
+    if observation.witnesses.isEmpty {
       remedy += ", or pass the metrics URL of any member with --metrics-urls"
     }
     return Finding(

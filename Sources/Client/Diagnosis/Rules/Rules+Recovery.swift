@@ -51,7 +51,7 @@ extension Rules {
   /// Nil unless the probe is of a member that has never joined its new or restored cluster.
   static func absentInitialMember(_ probe: Probe, _ observation: Observation) -> Finding? {
     guard let member = probe.member, member.isAbsentInitialMember, !observation.isLab,
-      observation.isConnected(member) != true
+      observation.isHeardByPeers(member) != true
     else { return nil }
     let restore = "`etch snapshot restore FILE --member \(observation.commandArgument(for: member)) --data-dir DIR`"
     var remedy = """

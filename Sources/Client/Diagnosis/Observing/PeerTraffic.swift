@@ -1,0 +1,83 @@
+import EtcdAPI
+
+/// What members received from their peers during a check. It is the only evidence that a member is running if this
+/// client can't reach it: etcd reports a peer as connected until TCP times out, minutes after a loss of power.
+struct PeerTraffic: Sendable {
+  /// A leader hears from every member ten times a second, and a member without a leader asks for votes every second
+  /// or two.
+  private static let raftSilenceMax = Duration.milliseconds(2500)
+  /// Long enough to span the default sampling window.
+  private static let pageAgeMax = Duration.seconds(8)
+
+  /// The members from which traffic has arrived.
+  var heardIDs: Set<UInt64> = []
+  /// Successive metrics, by the member that reported them.
+  private var pages: [UInt64?: [MetricsPage]] = [:]
+
+  /// Keeps the recent metrics of followers, because they take seconds to reveal their other peers.
+  init(continuing earlier: PeerTraffic? = nil) {
+    for page in (earlier?.pages ?? [:]).values.joined() where !page.isLeader && .now - page.time < Self.pageAgeMax {
+      pages[page.memberID, default: []].append(page)
+    }
+  }
+
+  mutating func record(_ page: MetricsPage) {
+    pages[page.memberID, default: []].append(page)
+    let history = pages[page.memberID, default: []]
+    guard let growth = page.growth(since: history[0]) else { return }
+    let named = page.connectedPeers.filter { growth.sum(.bytesFromPeers, of: $0) > 0 }
+    heardIDs.formUnion(named)
+    // A follower that sends the leader nothing but stream heartbeats takes no part in writes.
+    if !page.isLeader, Self.hasHeartbeatsOfAllPeers(history, besides: named) { heardIDs.formUnion(page.connectedPeers) }
+  }
+
+  /// True if this member's metrics were watched for long enough to have shown all of its running peers.
+  func hasListenedEnough(to page: MetricsPage) -> Bool {
+    guard let first = pages[page.memberID]?.first, let last = pages[page.memberID]?.last else { return false }
+    let isFollower = !last.isLeader && last[.hasLeader] == 1
+    return last.requestTime - first.time >= (isFollower ? MetricsPage.heartbeatWindow : Self.raftSilenceMax)
+  }
+
+  /// Followers exchange only stream heartbeats, which etcd counts without their sender. All peers are running if more
+  /// heartbeats have arrived in some interval than all but one of them could have sent. Every estimate errs towards no.
+  private static func hasHeartbeatsOfAllPeers(_ history: [MetricsPage], besides named: Set<UInt64>) -> Bool {
+    guard let peers = history.last?.connectedPeers else { return false }
+    let period = Duration.seconds(MetricsPage.heartbeatPeriod)
+    let margin = Duration.seconds(MetricsPage.timingMargin)
+    let readings = history.filter { $0.connectedPeers == peers }.map { page in
+      (
+        earliest: page.requestTime, latest: page.time,
+        sent: peers.subtracting(named).map { page.sum(.bytesToPeers, of: $0) },
+        received: page.sum(.bytesFromPeers, of: MetricsPage.heartbeatSender)
+      )
+    }
+    // The size of a heartbeat differs between releases, but a member sends each peer as much as that peer sends back.
+    var sentPerPeriod = Double.infinity
+    var receivedPerPeriod = 0.0
+    for (index, end) in readings.enumerated() {
+      for start in readings[..<index] {
+        let periodsMin = ((end.earliest - start.latest - margin) / period).rounded(.down)
+        let periodsMax = ((end.latest - start.earliest + margin) / period).rounded(.up)
+        let sent = zip(end.sent, start.sent).map { $0 - $1 }.max() ?? 0
+        if periodsMin >= 1, sent > 0 { sentPerPeriod = min(sentPerPeriod, sent / periodsMin) }
+        receivedPerPeriod = max(receivedPerPeriod, (end.received - start.received) / periodsMax)
+      }
+    }
+    return receivedPerPeriod / sentPerPeriod > Double(peers.count - 1)
+  }
+}
+
+extension Observation {
+  /// The metrics that tell which members are running. Only a member that the leader hears takes part in writes.
+  var witnesses: [MetricsPage] { (reached.compactMap(\.metrics) + otherMetrics).preferring(\.isLeader) }
+
+  /// Whether traffic from this member has reached its peers during the check; nil if their metrics don't tell.
+  func isHeardByPeers(_ member: Member?) -> Bool? {
+    let witnesses = witnesses
+    guard let member, !witnesses.isEmpty else { return nil }
+    if witnesses.contains(where: { $0.memberID == member.id && $0[.hasLeader] == 1 }) { return true }
+    guard witnesses.contains(where: { $0.isConnected(to: member.id) }) else { return false }
+    if traffic.heardIDs.contains(member.id) { return true }
+    return witnesses.contains { $0.isLeader && traffic.hasListenedEnough(to: $0) } ? false : nil
+  }
+}
