@@ -19,6 +19,9 @@ extension Diagnosis {
     return "\(tolerance) only if \(proseList(names)) can reach each other, which cannot be checked from this machine"
   }
 
+  /// Says that the verdict covers only one machine. It precedes the verdict, which scripts expect on the last line.
+  package var scopeText: String? { omissions.filter { $0.check == .peers }.sentences.first }
+
   package var text: String { text(withEndpoints: false, formatter: \.plainLine) }
 
   /// The verdict, each finding with its remedy, and the checks that could not be run.
@@ -46,7 +49,7 @@ extension Diagnosis {
       if remaining.first?.hasSameAdvice(as: finding) == true { continue }
       lines += finding.advice(formatter: formatter).map { "    \($0)" }
     }
-    lines += omissions.sentences.map { "  \($0)" }
+    lines += omissions.filter { $0.check != .peers }.sentences.map { "  \($0)" }
     return lines.joined(separator: "\n")
   }
 

@@ -2,7 +2,7 @@
 package struct Omission: Sendable, Equatable {
   /// Programs depend on these names.
   package enum Check: String, Sendable {
-    case member, status, alarms, quota, metrics, certificates, hashes, leases, contents, churn
+    case member, status, alarms, quota, metrics, certificates, hashes, leases, contents, churn, peers
   }
 
   package var check: Check
@@ -38,6 +38,7 @@ extension Omission.Check {
     case .member: return proseList(members)
     case .metrics: subject = "the disk, network, requests, history and watchers"
     case .contents: subject = "which keys use the most space"
+    case .peers: subject = "other machines"
     case .churn: subject = "which keys change most often"
     case .hashes: subject = "whether all members have the same data"
     default: subject = "the \(rawValue)"

@@ -265,4 +265,30 @@ struct MemberRuleTests {
     scene.probes.append(Probe(endpoint: "http://c:2380", isGiven: false, member: scene.members[2]))
     #expect(scene.advice.contains("may belong to the new member") && !scene.advice.contains("omit it"))
   }
+
+  @Test("Servers with equal IDs are separate clusters if their processes or member lists differ")
+  func twins() {
+    var first = Scene.probe("a")
+    first.members = [Scene.member("a")]
+    first.metrics = Scene.page("a", "process_start_time_seconds 100")
+    func verdict(_ change: (inout Probe) -> Void) -> Diagnosis.Verdict {
+      var second = first
+      second.endpoint = "other:2379"
+      change(&second)
+      return Diagnosis(Observation(given: [first, second])).verdict
+    }
+    #expect(verdict { _ in } == .healthy)
+    #expect(verdict { $0.metrics = Scene.page("a", "process_start_time_seconds 101") } == .unhealthy)
+    #expect(verdict { $0.members[0].name = "other" } == .unhealthy)
+    #expect(Diagnosis(Observation(given: [first])).scopeText?.hasPrefix("not checked: other machines") == true)
+  }
+
+  @Test("A side without quorum doesn't advise stopping the other side")
+  func foreignMajority() {
+    let scene = Scene().with {
+      $0.cutOff("a")
+      for name in ["b", "c"] { $0[name].header?.clusterID = 2 }
+    }
+    #expect(scene.advice.contains("snapshot of each side") && !scene.advice.contains("stop b"))
+  }
 }

@@ -72,7 +72,7 @@ package struct Examiner: Sendable {
     let deadline = ContinuousClock.now + Self.settlingTime
     var observation = await observe()
     // A leadership transfer between two responses looks like two leaders.
-    if observation.servingLeaders.count > 1 { observation = await observe() }
+    if observation.separateClusters.count > 1 { observation = await observe() }
     while observation.mayBeSettling, .now < deadline {
       guard (try? await Task.sleep(for: Self.settlingPollInterval)) != nil else { break }
       observation = await observe()
@@ -232,10 +232,12 @@ package struct Examiner: Sendable {
 }
 
 extension Observation {
-  /// Picks the cluster that most endpoints belong to, and matches the endpoints with its members.
+  /// Picks the cluster that most endpoints should belong to, and matches the endpoints with its members.
   init(given probes: [Probe]) {
     func rank(_ probe: Probe) -> (endpoints: Int, reads: Int, members: Int) {
-      let endpoints = probes.count { $0.header?.clusterID == probe.header?.clusterID }
+      let endpoints = probes.count { other in
+        other.header?.clusterID == probe.header?.clusterID || probe.members.contains { $0.hasAddress(other.endpoint) }
+      }
       let reads = probe.successfulRead == nil ? 0 : 1
       return (endpoints, reads, probe.members.count)
     }
@@ -250,7 +252,9 @@ extension Observation {
   fileprivate init(given probes: [Probe], members: [Member], of clusterID: UInt64) {
     self.init(probes: probes, members: members, clusterID: clusterID)
     for (index, probe) in probes.enumerated() {
-      self.probes[index].member = members.first { member in
+      // Single members with default peer URLs have the same ID, but not the same name.
+      let isTwin = members.count == 1 && probe.members.map(\.id) == members.map(\.id)
+      self.probes[index].member = (isTwin ? probe.members : members).first { member in
         if let header = probe.header, header.clusterID == clusterID, !member.isProxy {
           return header.memberID == member.id
         }

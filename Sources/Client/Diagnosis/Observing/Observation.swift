@@ -59,6 +59,17 @@ package struct Observation: Sendable {
   /// The members that claim to be the leader and completed a linearizable read. There should be at most one.
   var servingLeaders: [Probe] { reached.filter { $0.isLeader == true && $0.successfulRead != nil } }
 
+  /// One probe for each cluster that serves reads under this cluster's ID. There should be at most one.
+  var separateClusters: [Probe] {
+    if servingLeaders.count > 1 { return servingLeaders }
+    if isBehindProxy { return [] }
+    var clusters: [Probe] = []
+    for probe in probes where isFromExpectedMember(probe) && probe.successfulRead != nil {
+      if clusters.allSatisfy(probe.contradicts) { clusters.append(probe) }
+    }
+    return clusters
+  }
+
   /// Whether the member really is the leader; nil if that is unknown.
   package func isLeading(_ probe: Probe) -> Bool? {
     guard probe.isLeader == true, let leader else { return probe.isLeader }

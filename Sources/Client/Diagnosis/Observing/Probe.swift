@@ -106,4 +106,22 @@ package struct Probe: Sendable {
     let roundingError = 0.005
     return shift > roundingError && abs(shift - 1) > roundingError
   }
+
+  /// True if the two responses can't have come from one cluster, whatever its ID.
+  func contradicts(_ other: Probe) -> Bool {
+    if id == other.id, let startTime, let otherStartTime = other.startTime, startTime != otherStartTime { return true }
+    if let status, let otherStatus = other.status, status.raftTerm == otherStatus.raftTerm,
+      Set([status.leader, otherStatus.leader]).subtracting([0]).count > 1
+    {
+      return true
+    }
+    return disowns(other) || other.disowns(self)
+  }
+
+  /// True if this endpoint's member list lacks the other server, or has a different one under its ID.
+  private func disowns(_ other: Probe) -> Bool {
+    if members.isEmpty { return false }
+    if id == other.id, members.count == 1, other.members.count == 1 { return members != other.members }
+    return !members.contains { $0.id == other.id }
+  }
 }

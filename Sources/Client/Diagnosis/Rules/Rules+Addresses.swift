@@ -42,6 +42,9 @@ extension Rules {
   private static func localClientURL(of member: Member, _ observation: Observation) -> Finding? {
     guard let url = member.clientUrls.first, member.clientUrls.allSatisfy(ClusterIdentity.isLocal) else { return nil }
     guard !member.hasOnlyLocalPeerURLs || observation.isAdvertisedBySeveral(url) else { return nil }
+    // Members that all respond at their own loopback addresses are on one machine, whatever their peer URLs say.
+    let advertisedCount = observation.reached.count { $0.isAdvertised && ClusterIdentity.isLocal($0.endpoint) }
+    if advertisedCount > 1, advertisedCount == observation.reached.count { return nil }
     // The clients of a single member have no reason to discover other addresses.
     return Finding(
       .advertisedURL, observation.members.count > 1 ? .warning : .note, of: member,

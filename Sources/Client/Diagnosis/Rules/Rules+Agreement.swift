@@ -3,6 +3,12 @@ import Keyspace
 
 // Rules about whether the members form one cluster and have the same data.
 extension Rules {
+  static let remedyForSeparateClusters = """
+    etcd ignores --initial-cluster once it has data. Save a snapshot of each cluster, and direct all clients to one. \
+    Check its peer URLs with `member list`, correct them with `member update`, and add the other machines with \
+    `member add NAME URL --wait`
+    """
+
   static func foreignClusters(_ observation: Observation) -> [Finding] {
     observation.probes(.foreign).compactMap { probe in
       guard let id = probe.header?.clusterID else { return nil }
@@ -28,14 +34,26 @@ extension Rules {
           """
         return finding
       }
-      if observation.isHeardByPeers(member) == false { finding.commands = observation.replacementCommands(for: member) }
+      if observation.serving.isEmpty {
+        finding.remedy = """
+          the original cluster has no quorum, so it can't replace \(probe.name). Stop nothing until you have saved a \
+          snapshot of each side, and found which has the right data; see `help recovery`
+          """
+      } else if observation.isHeardByPeers(member) == false {
+        finding.commands = observation.replacementCommands(for: member)
+      }
       return finding
     }
   }
 
   static func splitBrain(_ observation: Observation) -> [Finding] {
-    let leaders = observation.servingLeaders.map(\.nameAndEndpoint)
-    guard leaders.count > 1 else { return [] }
+    let clusters = observation.separateClusters
+    let leaders = clusters.map(\.nameAndEndpoint)
+    guard clusters.count > 1 else { return [] }
+    guard observation.servingLeaders.count > 1 else {
+      let text = "\(proseList(leaders)) belong to separate clusters, although they have the same cluster ID"
+      return [Finding(.twoLeaders, .unhealthy, text, remedy: remedyForSeparateClusters)]
+    }
     return [
       Finding(
         .twoLeaders, .unhealthy, "\(list(leaders)) each lead and serve reads: the cluster has split",

@@ -1,3 +1,4 @@
+import Keyspace
 import Essentials
 import EtcdAPI
 
@@ -30,6 +31,20 @@ enum Rules {
     if observation.alarms == nil, !observation.reached.isEmpty {
       omissions.append(Omission(.alarms, "no member returned the alarm list"))
     }
-    return omissions
+    return omissions + uncheckedPeers(observation)
+  }
+
+  /// What a single member can't reveal about the rest of its cluster.
+  private static func uncheckedPeers(_ observation: Observation) -> [Omission] {
+    if observation.knowsOnlyOneMember, !observation.isAnyMemberResponding {
+      return [Omission(.peers, "run `status` on another member's machine, or pass its address with --endpoints")]
+    }
+    guard let member = observation.members.only, let probe = observation.serving.first, !observation.isLab,
+      !observation.isBehindProxy, !(member.clientUrls + member.peerUrls).allSatisfy(ClusterIdentity.isLocal),
+      observation.separateClusters.count == 1
+    else { return [] }
+    return [
+      Omission(.peers, "\(probe.name) lists no other members; if it should, pass their addresses with --endpoints")
+    ]
   }
 }

@@ -28,6 +28,7 @@ extension Command {
       invocation.reportRow(
         check.line, ["id": .text(memberText(check.member.id)), "healthy": .flag(check.state == .healthy)])
     }
+    if let scope = diagnosis.scopeText { invocation.hint(scope) }
     invocation.report(diagnosis.verdict.sentence, ["verdict": .text(diagnosis.verdict.rawValue)])
     if diagnosis.verdict != .healthy { throw diagnosis.failure(after: checks) }
   }
