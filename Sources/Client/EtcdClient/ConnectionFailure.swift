@@ -72,6 +72,8 @@ extension ConnectionFailure {
       self.init(cause: "connection refused: no server is listening there", remedy: Remedy.start, kind: .refused)
     case .unreachable(let failure as SSHFailure):
       self.init(failure, through: tls.tunnel?.destination ?? "")
+    case .unreachable(let error as IOError):
+      self.init(cause: "the connection failed: \(error.plainReason)", remedy: Remedy.reach)
     case .unreachable(let error):
       self.init(cause: "the connection failed: \(error)", remedy: Remedy.reach)
     case .nameNotResolved(let host, _):

@@ -53,7 +53,7 @@ extension EtcdError {
       EtcdError(
         code, "\(proxy) got no answer from etcd", plainly: "\(proxy) received no response from etcd",
         cause: "\(cause) (HTTP status \(status))",
-        remedy: (facts.isWrite ? "check whether the write was applied before retrying; " : "") + remedy)
+        remedy: facts.adviceBeforeRetry + remedy)
     }
     return switch status {
     case 502:
@@ -93,7 +93,7 @@ extension EtcdError {
     EtcdError(
       .deadlineExceeded, "no answer from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
       plainly: "no response from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
-      remedy: (facts.isWrite ? "check whether the write was applied before retrying; " : "")
+      remedy: facts.adviceBeforeRetry
         + "allow more time with --command-timeout")
   }
 
@@ -152,6 +152,8 @@ extension EtcdError {
     }
   }
 
+  static let quorumRemedy = "start the members that are down to regain quorum; `etch status` shows what to do"
+
   private static let explanations: [String: (cause: String, remedy: String)] = [
     streamWithOrder.message: ("streamed results are always sorted by key", "omit --stream"),
     streamWithFilter.message: (
@@ -159,11 +161,11 @@ extension EtcdError {
     ),
     noLeader.message: (
       "the member responds, but its cluster has no leader: too few members are up and connected",
-      "start the members that are down; see `endpoint status --cluster`"
+      quorumRemedy
     ),
     timeout.message: (
       "the member responds, but the request wasn't committed in time: the cluster is overloaded or has no leader",
-      "see `endpoint status --cluster` and the members' logs"
+      "see `etch status` and the members' logs"
     ),
     timeoutDueToLeaderFailure.message: (
       "the leader failed during the request", "if the request was a write, check whether it was applied; then try again"
@@ -238,6 +240,9 @@ extension GRPCStatus {
 }
 
 extension CallFacts {
+  /// The beginning of a remedy.
+  var adviceBeforeRetry: String { isWrite ? "check whether the write was applied before retrying; " : "" }
+
   /// Whether repeating the call could do harm.
   var isWrite: Bool { method.effect == .writes && method.service != RPCs.defragment.method.service }
 }

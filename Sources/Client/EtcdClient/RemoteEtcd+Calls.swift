@@ -124,7 +124,12 @@ extension RemoteEtcd {
     do throws(EtcdError) {
       try await authenticator.renew(after: generation, over: trusted, timeout: deadline - .now)
     } catch {
-      if !isTrusted, error.code == .unavailable || error.code == .deadlineExceeded { connector.leave(trusted) }
+      if error.code == .deadlineExceeded {
+        let facts = CallFacts(
+          method: RPCs.authenticate.method, endpoint: trusted.endpoint.text, commandTimeout: commandTimeout)
+        throw await explained(timeout: .unanswered(facts), facts, over: trusted, of: isTrusted ? owner : connector)
+      }
+      if !isTrusted, error.code == .unavailable { connector.leave(trusted) }
       throw error
     }
   }
@@ -165,9 +170,7 @@ extension RemoteEtcd {
     let failure = EtcdError(status, facts)
     switch failure.code {
     case .deadlineExceeded:
-      let (cause, isDead) = await timeoutCause(over: live)
-      connector.leave(live, isDead: isDead)
-      return failure.explained(cause: cause)
+      return await explained(timeout: failure, facts, over: live, of: connector)
     case .unavailable:
       connector.leave(live)
       return failure
@@ -187,29 +190,33 @@ extension RemoteEtcd {
   /// Up to this many bytes may be a ping or a proxy's acknowledgement rather than part of a response.
   private static let idleTrafficBytesMax = 1024
 
-  /// Finds out why a connected member didn't respond in time, from its status.
-  ///
-  /// - Returns: the cause, and whether the connection is of no use to the next call.
-  private func timeoutCause(over live: Connector.Live) async -> (cause: String, isDead: Bool) {
+  /// Finds out why a connected member didn't respond in time, and sends the next call elsewhere.
+  private func explained(
+    timeout: EtcdError, _ facts: CallFacts, over live: Connector.Live, of connector: Connector
+  ) async -> EtcdError {
+    var isDead = false
+    defer { connector.leave(live, isDead: isDead) }
     let before = await live.connection.receivedBytes
     do throws(GRPCStatus) {
-      let answer = try await live.connection.unary(
-        path: RPCs.status.path, metadata: authenticator.metadata?.fields ?? [], message: ByteBuffer(),
-        timeout: Self.statusTimeout)
-      guard let status = try? StatusResponse.decoded(from: answer, of: live.endpoint) else {
-        return ("the server sent a response that is not valid for etcd", false)
-      }
-      return status.leader == 0
-        ? ("the member is up, but its cluster has no leader: too few members are up and connected", false)
-        : ("the member is up and has a leader, but didn't complete the request in time", false)
+      // A member checks that it has a leader before it checks the user, so this needs no login.
+      _ = try await live.connection.unary(
+        path: RPCs.status.path, metadata: (authenticator.metadata?.fields ?? []) + Self.requireLeaderMetadata,
+        message: ByteBuffer(), timeout: Self.statusTimeout)
+      return timeout.explained(cause: "the member is up and has a leader, but didn't complete the request in time")
     } catch {
-      if error.origin == .peer { return ("the member is up, but didn't complete the request in time", false) }
-      let isReceiving = await live.connection.receivedBytes - before > Self.idleTrafficBytesMax
-      let cause =
-        isReceiving
-        ? "data is still arriving: the network may be too slow for a response of this size"
-        : ConnectionFailure.unresponsive.cause
-      return (cause, !Task.isCancelled)
+      if error.message == EtcdError.noLeader.message {
+        return timeout.explained(
+          cause: "the member is up, but its cluster has no leader: too few members are up and connected",
+          remedy: facts.adviceBeforeRetry + EtcdError.quorumRemedy)
+      }
+      if error.origin == .peer {
+        return timeout.explained(cause: "the member is up, but didn't complete the request in time")
+      }
+      isDead = !Task.isCancelled
+      guard await live.connection.receivedBytes - before > Self.idleTrafficBytesMax else {
+        return timeout.explained(cause: ConnectionFailure.unresponsive.cause)
+      }
+      return timeout.explained(cause: "data is still arriving: the network may be too slow for a response of this size")
     }
   }
 }

@@ -44,7 +44,7 @@ import Testing
     #expect(try await etcd.range(RangeRequest("a", serializable: true)).values == ["1"])
     let watch = await failure { () async throws(EtcdError) in try await etcd.watch(WatchCreateRequest(prefix: "/")) }
     #expect(watch?.message == "etcdserver: no leader")
-    #expect(watch?.remedy == "start the members that are down; see `endpoint status --cluster`")
+    #expect(watch?.remedy == "start the members that are down to regain quorum; `etch status` shows what to do")
   }
 
   @Test("A frozen server", .needsEtcd, arguments: RealEtcd.releases)

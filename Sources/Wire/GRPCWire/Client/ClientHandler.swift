@@ -89,6 +89,10 @@ final class ClientHandler: CodecHandler {
   private func finish(_ stream: UInt32, _ status: GRPCStatus) {
     guard let call = calls.removeValue(forKey: stream) else { return }
     call.state = .ended
+    // etcd resets a call at its deadline, which may arrive before the timer here fires.
+    if case .local(.reset(.cancel), _) = status.origin, let deadline = call.deadline, deadline <= .now() {
+      return call.ended(.deadlineExceeded)
+    }
     call.ended(status)
   }
 
