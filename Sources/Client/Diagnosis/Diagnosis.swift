@@ -18,6 +18,7 @@ package struct Diagnosis: Sendable {
     Rules.deletedData, Rules.movedData, Rules.diskSpace, Rules.riskyFlags, Rules.differingFlags, Rules.streamLimits,
     Rules.writeBacklog,
     Rules.splitOffMember, Rules.emptyKubernetesCluster, Rules.removedLocalMember, Rules.unfinishedRestore,
+    Rules.missingConfiguredMembers, Rules.configuration, Rules.repeatedShutdowns,
   ]
   /// Rules that run only after the cluster has been sampled for a while, as `health` does.
   private static let samplingRules: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [

@@ -68,6 +68,7 @@ extension Finding {
     case keysDeleted = "keys-deleted"
     case riskyFlag = "risky-flag"
     case flagsDiffer = "flags-differ"
+    case configuration
     case streamLimit = "stream-limit"
     case lockWaiters = "lock-waiters"
     case failingTransactions = "failing-transactions"
@@ -130,7 +131,7 @@ extension Finding.Code {
       .watcherLeak, .rejectedConnections, .failingRequests, .slowRequests, .certificateEnding, .idleLearner,
       .evenVoters, .faultyRelease, .mixedVersions, .keysDeleted, .flagsDiffer, .streamLimit, .lockWaiters,
       .failingTransactions, .restored, .heavyLoad, .manyConnections, .highMemory, .loggedWarnings, .recentStart,
-      .hotKey:
+      .hotKey, .configuration:
       []
     }
   }

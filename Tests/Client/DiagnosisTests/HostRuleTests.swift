@@ -52,7 +52,9 @@ struct HostRuleTests {
         "server error: \(MemberLog.removal)"
       ),
       ([start, full, "flag provided but not defined: -x", "Usage:"], "flag provided but not defined: -x"),
-      (["2026-01-31 12:00:00.000000 C | etcdmain: cannot listen"], "etcdmain: cannot listen"),
+      (["2026-01-31 12:00:00.000000 C | etcdmain: cannot listen"], "cannot listen"),
+      ([#"{"PRIORITY":"2","MESSAGE":"cannot listen"}"#, #"{"PRIORITY":"3","MESSAGE":"Failed"}"#], "cannot listen"),
+      ([#"{"log":"panic: lost\n","stream":"stderr"}"#], "panic: lost"),
       ([start, full, start, entry("info", "ready to serve client requests")], nil),
     ]
     for (lines, message) in cases { #expect(MemberLog(lines.joined(separator: "\n")).fatalMessage == message) }
@@ -67,7 +69,10 @@ struct HostRuleTests {
       return found.findings.flatMap(\.commands).map(\.text)
     }
     #expect(commands(after: "walpb: crc mismatch") == ["member replace c"])
-    for error in ["wal: no space left on device", "open /data/member/wal: permission denied", "something new"] {
+    for error in [
+      "wal: no space left on device", "open /data/member/wal: permission denied", "something new",
+      "couldn't find local name database1 in the initial cluster configuration", "open /page/ca.crt: no such file",
+    ] {
       #expect(commands(after: error) == [])
     }
   }
@@ -137,5 +142,43 @@ struct HostRuleTests {
     #expect(scene.commands.contains { $0.hasPrefix("member replace c") })
     scene.ports = [MemberPort(url: "http://c:2380", use: .peer, member: "c", state: .refused)]
     #expect(scene.commands == [] && scene.advice.contains("existing data directory"))
+  }
+
+  @Test("Only a shutdown message shows that a member was stopped; any other log is quoted")
+  func lastLines() {
+    let scene = Scene().with { $0.stop("c") }
+    let shutdown = entry("info", "received signal; shutting down")
+    let foreign = #"time="2026-01-31T12:00:00Z" level=fatal msg="starting failed""#
+    let crashed = diagnosis(scene, log: [shutdown, entry("info", "Running: "), foreign]).text
+    #expect(crashed.contains(foreign) && !crashed.contains("liveness probe"))
+    for state in [scene, Scene()] { #expect(diagnosis(state, log: [shutdown]).text.contains("liveness probe")) }
+  }
+
+  @Test("A failed first start is not lost data")
+  func firstStart() {
+    var observation = diagnosis(Scene().with { $0.stop("c") }, log: [entry("fatal", "wrong URL")]).observation
+    observation.hostInspection?.lacksData = true
+    #expect(
+      Diagnosis(observation).text.contains("correct this problem") && !Diagnosis(observation).text.contains("replace"))
+  }
+
+  @Test("The configuration is compared with the running cluster")
+  func configuration() {
+    func codes(_ scene: Scene, _ change: (inout Installation) -> Void) -> [Finding.Code] {
+      var changed = installation
+      changed.initialMembers = Scene().members.map { InitialMember(name: $0.name, peerURLs: $0.peerUrls) }
+      change(&changed)
+      var observation = scene.observation
+      observation.host = LocalHost(changed, clientURLs: [])
+      return Diagnosis(observation).findings.map(\.code)
+    }
+    let unconfigured = loneMember.with {
+      $0.members[0].peerUrls = ["http://localhost:2380"]
+      $0["c"].member = $0.members[0]
+    }
+    #expect(codes(Scene()) { _ in } == [] && codes(loneMember) { _ in } == [.configuration])
+    #expect(codes(unconfigured) { _ in } == [.splitOff])
+    #expect(codes(Scene()) { $0.forcesNewCluster = true } == [.riskyFlag])
+    #expect(codes(Scene()) { $0.disablesGateway = true } == [.configuration])
   }
 }

@@ -22,6 +22,8 @@ struct LogRuleTests {
     #"{"level":"\#(level)","ts":"\#(time)","msg":"\#(message)","token":"secret"}"#
   }
 
+  private func warning(in line: String) -> LoggedWarning? { LoggedWarning(LogEntry(line)) }
+
   @Test("Failed handshakes are a warning while they recur, and otherwise a note")
   func rejections() throws {
     let ongoing = scene("rejected connection on client endpoint", error: expired, secondsAgo: [2000, 1500, 0])
@@ -53,24 +55,24 @@ struct LogRuleTests {
   @Test("Lines in JSON are read with their time zone")
   func json() {
     let expected = LoggedWarning(time: Date(timeIntervalSince1970: 1_577_836_800.5), message: "slow")
-    #expect(LoggedWarning(line: line("slow")) == expected)
-    #expect(LoggedWarning(line: line("slow", time: "2020-01-01T00:00:00.500000Z")) == expected)
-    #expect(LoggedWarning(line: line("slow", level: "info")) == nil)
-    #expect(LoggedWarning(line: String(line("slow").dropLast())) == nil)
+    #expect(warning(in: line("slow")) == expected)
+    #expect(warning(in: line("slow", time: "2020-01-01T00:00:00.500000Z")) == expected)
+    #expect(warning(in: line("slow", level: "info")) == nil)
+    #expect(warning(in: String(line("slow").dropLast())) == nil)
   }
 
   @Test("Lines of etcd 3.4 are read without their secrets, also from the journal")
   func text() {
     let time = "2020-01-01 00:00:00.000000"
-    #expect(LoggedWarning(line: "\(time) W | auth: invalid auth token: secret")?.message == "invalid auth token")
-    #expect(LoggedWarning(line: "\(time) I | mvcc: finished compaction") == nil)
-    let rejection = LoggedWarning(
-      line: #"\#(time) I | embed: rejected connection from "[::1]:4000" (error "\#(expired)", ServerName "")"#)
+    #expect(warning(in: "\(time) W | auth: invalid auth token: secret")?.message == "invalid auth token")
+    #expect(warning(in: "\(time) I | mvcc: finished compaction") == nil)
+    let rejection = warning(
+      in: #"\#(time) I | embed: rejected connection from "[::1]:4000" (error "\#(expired)", ServerName "")"#)
     #expect(rejection?.error == expired && rejection?.remoteAddress == "[::1]:4000")
     let record = #"{"__REALTIME_TIMESTAMP":"2000000","PRIORITY":"4","MESSAGE":"sync duration of 2s"}"#
     let expected = LoggedWarning(time: Date(timeIntervalSince1970: 2), message: "sync duration of")
-    #expect(LoggedWarning(journalRecord: record) == expected)
-    #expect(LoggedWarning(journalRecord: record.replacing("\"4\"", with: "\"6\"")) == nil)
+    #expect(warning(in: record) == expected)
+    #expect(warning(in: record.replacing("\"4\"", with: "\"6\"")) == nil)
   }
 
   @Test("A container's log is found by its ID, and only its recent lines count")

@@ -19,8 +19,8 @@ extension Installation {
     return unit.map { .asRoot("systemctl start --no-block \($0)") }
   }
 
-  /// Nil if the kubelet should already be running the member.
-  var startCommandIfStopped: SuggestedCommand? { manifests == nil || isPodStopped ? startCommand : nil }
+  /// True if the kubelet starts the member whenever it exits.
+  package var isKeptRunning: Bool { manifests != nil && !isPodStopped }
 
   /// Stops the member together with the Kubernetes components that keep a copy of its data in memory.
   package var stopControlPlaneCommand: SuggestedCommand? {
@@ -90,12 +90,13 @@ extension Installation {
 
   /// The command that prints the end of the member's log, including its previous run.
   var logCommand: [String]? {
-    let lineCount = "2000"
-    if case .staticPod = manager {
-      let logs = "/var/log/pods/kube-system_etcd-*/etcd/*.log"
-      return ["sh", "-c", "ls -tr \(logs) 2>/dev/null | tail -n 2 | xargs -r tail -qn \(lineCount)"]
+    if let unit {
+      let script = #"journalctl --unit="$0" --lines=\#(MemberLog.linesMax) --output=json --no-pager 2>/dev/null"#
+      return ["sh", "-c", script, unit]
     }
-    return unit.map { ["journalctl", "--unit=\($0)", "--lines=\(lineCount)", "--output=cat", "--no-pager"] }
+    if manager == .plain { return nil }
+    let files = #"cd "$0/var/log/pods" 2>/dev/null && ls -tr *_etcd-*/etcd/*.log 2>/dev/null | tail -n 2"#
+    return ["sh", "-c", "\(files) | xargs -r tail -qn \(MemberLog.linesMax)", root]
   }
 
   /// Nil if the certificates are managed in some unknown way.

@@ -32,6 +32,8 @@ package struct Installation: Sendable, Equatable {
   }
 
   package var manager: Manager
+  /// The directory that stands for `/`.
+  package var root = ""
   package var name: String?
   /// Nil if it is unknown, or if the WAL is kept elsewhere.
   package var dataDirectory: String?
@@ -41,6 +43,10 @@ package struct Installation: Sendable, Equatable {
   package var initialMembers: [InitialMember] = []
   /// The member's certificates, keys and CA bundles.
   package var tlsFiles: [String] = []
+  package var forcesNewCluster = false
+  package var disablesGateway = false
+  /// The other files that define the member's pod. The kubelet runs only one of them.
+  package var duplicateManifests: [String] = []
   /// True if a Kubernetes API server on the same machine uses the member.
   package var servesKubernetes = false
   /// True if the manifest of the member's pod is among those of stopped pods.

@@ -2,83 +2,86 @@ import Essentials
 
 /// The end of a member's log, which may cover several runs.
 struct MemberLog: Sendable {
-  private struct Entry: Decodable {
-    var level: String
-    var msg: String
-    var error: String?
-  }
-
-  /// The beginnings of the fatal messages that don't come from etcd's logger.
+  static let linesMax = 2000
+  private static let quotedLinesMax = 4
+  /// The beginnings of the messages after which etcd exits, although it doesn't log them as fatal.
   private static let fatalPrefixes = [
     "panic: ", "fatal error: ", "unexpected fault address", "flag provided but not defined", "invalid value ",
-    "invalid boolean value ", "exec ",
+    "invalid boolean value ", "exec ", "failed to verify flags", "error verifying flags",
   ]
   /// etcd exits after logging this as a mere warning.
   static let removal = "the member has been permanently removed"
-  private static let shutdown = "received signal; shutting down"
-  /// Problems before one of these lines belong to an earlier run.
-  private static let recoveryMarkers = ["ready to serve client requests", shutdown]
-
+  private static let shutdownMessages = [
+    "received signal; shutting down", "received terminated signal, shutting down...",
+    "received interrupt signal, shutting down...",
+  ]
+  private static let readyMessage = "ready to serve client requests"
   /// One of these is among the first lines of each run.
-  private static let startMarkers = ["Running: ", "etcd Version: ", "flag provided but", "invalid value "]
+  private static let startPrefixes = ["Running: ", "etcd Version: ", "flag provided but", "invalid value "]
+  /// The errors with which etcd rejects damaged or incomplete data.
+  private static let damagePrefixes = [
+    "crc mismatch", "max entry size limit exceeded", "snapshot not found", "snapshot file doesn't exist",
+    "failed to get all reachable pages", "Page expected to be", "invalid freelist page", "invalid page type",
+    "invalid database", "checksum error", "file size too small", "unexpected fault address", "tocommit(",
+    "failed to read WAL, cannot be repaired", "read wal error (",
+  ]
 
-  private let lines: [Substring]
+  private let entries: [LogEntry]
 
   init(_ text: String) {
-    // A container runtime begins each line with `TIME STREAM TAG`.
-    lines = text.split(whereSeparator: \.isNewline).map { line in
-      let fields = line.split(separator: " ", maxSplits: 3, omittingEmptySubsequences: false)
-      return fields.count == 4 && ["stderr", "stdout"].contains(fields[1]) ? fields[3] : line
-    }
+    let lines = text.utf8.split(separator: UInt8(ascii: "\n")).suffix(Self.linesMax)
+    entries = lines.map { LogEntry(String(decoding: $0, as: UTF8.self)) }
   }
 
   /// The message with which the member last exited; nil if it has worked, or was told to stop, since.
   var fatalMessage: String? {
     var messages: [String] = []
-    for line in recentLines.reversed() {
-      if let message = Self.fatalMessage(in: line) { messages.append(message) }
-      if !messages.isEmpty, Self.isStart(line) { break }
+    for entry in entries.reversed() {
+      if entry.message == Self.readyMessage || Self.isShutdown(entry) { break }
+      if Self.isFatal(entry) { messages.append(entry.text) }
+      if !messages.isEmpty, Self.isStart(entry) { break }
     }
     // The later messages of a run are only effects of the first.
     return messages.last
   }
 
-  /// The last warning that names an error, such as a peer that can't be reached.
-  var lastError: String? {
-    // A member loses its peers as it shuts down.
-    if recentLines.first?.contains(Self.shutdown) == true, !recentLines.contains(where: Self.isStart) { return nil }
-    return recentLines.reversed().lazy.compactMap { LoggedWarning(line: String($0)) }.first {
-      $0.error != nil && !$0.isRejectedConnection && $0.error?.contains("etcdserver: request") == false
-    }.map { Self.text($0.message, $0.error) }
+  /// Go joins the errors that caused a failure with colons. Matching each from its start keeps names and paths out.
+  var showsDamagedData: Bool {
+    guard let fatalMessage else { return false }
+    if fatalMessage.wholeMatch(of: /member [0-9a-f]+ has already been bootstrapped/) != nil { return true }
+    return fatalMessage.split(separator: ": ").contains { error in Self.damagePrefixes.contains { error.hasPrefix($0) }
+    }
+  }
+
+  /// The message about the signal that ended the last run; nil if there was none.
+  var shutdownMessage: String? {
+    let lastRun = entries.reversed().prefix { !Self.isStart($0) && $0.message != Self.readyMessage }
+    return lastRun.first(where: Self.isShutdown)?.text
+  }
+
+  func shutdownCount(since start: Date) -> Int {
+    entries.count { Self.isShutdown($0) && ($0.time ?? .distantPast) >= start }
+  }
+
+  /// The last lines, without the repetitions with which a member retries its peers.
+  var lastLines: [String] {
+    var lines: [String] = []
+    for entry in entries.reversed() where lines.count < Self.quotedLinesMax {
+      if !lines.contains(entry.text), LoggedWarning(entry)?.isRejectedConnection != true { lines.append(entry.text) }
+    }
+    return lines.reversed()
   }
 
   func warnings(since start: Date) -> [LoggedWarning] {
-    lines.compactMap { LoggedWarning(line: String($0)) }.filter { $0.time >= start }
+    entries.compactMap { LoggedWarning($0) }.filter { $0.time >= start }
   }
 
-  private var recentLines: ArraySlice<Substring> {
-    let start = lines.lastIndex { line in Self.recoveryMarkers.contains { line.contains($0) } }
-    return lines[(start ?? 0)...]
-  }
+  private static func isStart(_ entry: LogEntry) -> Bool { startPrefixes.contains(where: entry.message.hasPrefix) }
 
-  private static func isStart(_ line: Substring) -> Bool { startMarkers.contains { line.contains($0) } }
+  private static func isShutdown(_ entry: LogEntry) -> Bool { shutdownMessages.contains(entry.message) }
 
-  private static func fatalMessage(in line: Substring) -> String? {
-    if fatalPrefixes.contains(where: line.hasPrefix) { return String(line) }
-    if line.hasPrefix("{"), let entry = try? JSONDecoder().decode(Entry.self, from: Data(line.utf8)) {
-      // etcd exits after any warning that its flags are wrong.
-      let isFatal = ["fatal", "panic"].contains(entry.level) || entry.msg == "failed to verify flags"
-      guard isFatal || line.contains(removal) else { return nil }
-      // etcd gives this message to every error during startup, whether or not it uses discovery.
-      return entry.msg == "discovery failed" ? entry.error : text(entry.msg, entry.error)
-    }
-    // etcd 3.4: `DATE TIME LEVEL | TEXT`
-    let words = line.split(separator: " ", maxSplits: 4)
-    guard words.count == 5, words[3] == "|", words[2] == "C" || line.contains(removal) else { return nil }
-    return String(words[4])
-  }
-
-  private static func text(_ message: String, _ error: String?) -> String {
-    [message, error].compactMap(\.self).joined(separator: ": ")
+  private static func isFatal(_ entry: LogEntry) -> Bool {
+    entry.level == .fatal || fatalPrefixes.contains(where: entry.message.hasPrefix)
+      || (entry.error ?? entry.message).hasPrefix(removal)
   }
 }

@@ -4,12 +4,9 @@ import Platform
 /// The place where a member on this machine keeps its log messages.
 enum LogSource {
   case file(String)
-  /// A file in the format of Kubernetes' container runtimes: `TIME STREAM TAG LINE`.
-  case container(String)
   case journal(processID: String)
 
   private static let bytesMax = 1 << 20
-  private static let linesMax = 2000
 
   /// Every candidate, because the process may also hold the log of another program, as k3s holds containerd's.
   static func all(of process: ProcessDirectory) -> [LogSource] {
@@ -33,31 +30,22 @@ enum LogSource {
       let names = try? FileManager.default.contentsOfDirectory(atPath: directory),
       let name = names.first(where: { $0.hasSuffix("-\(id).log") })
     else { return nil }
-    return .container("\(directory)/\(name)")
+    return .file("\(directory)/\(name)")
   }
 
   /// The warnings and errors near the end of the log, oldest first. This blocks while it reads.
   ///
   /// - Parameter deadline: when to stop journalctl, and use the records that it has printed.
   func warnings(since start: Date, until deadline: ContinuousClock.Instant) -> [LoggedWarning] {
-    let all: [LoggedWarning] =
+    let bytes =
       switch self {
-      case .file(let path): Self.lines(in: Self.end(ofFile: path)).compactMap(LoggedWarning.init(line:))
-      case .container(let path):
-        Self.lines(in: Self.end(ofFile: path)).compactMap { line in
-          line.split(separator: " ", maxSplits: 3).last.flatMap { LoggedWarning(line: String($0)) }
-        }
-      case .journal(let id):
-        Self.lines(in: Self.output(of: Self.journalCommand(forProcess: id, since: start), until: deadline))
-          .compactMap(LoggedWarning.init(journalRecord:))
+      case .file(let path): Self.end(ofFile: path)
+      case .journal(let id): Self.output(of: Self.journalCommand(forProcess: id, since: start), until: deadline)
       }
+    let all = MemberLog(String(decoding: bytes, as: UTF8.self)).warnings(since: start)
     // A time in the future comes from a log in an unknown time zone.
     let end = Date.now
-    return all.filter { $0.time >= start && $0.time <= end }.sorted { $0.time < $1.time }
-  }
-
-  private static func lines(in bytes: [UInt8]) -> [String] {
-    bytes.split(separator: UInt8(ascii: "\n")).suffix(linesMax).map { String(decoding: $0, as: UTF8.self) }
+    return all.filter { $0.time <= end }.sorted { $0.time < $1.time }
   }
 
   /// Nil for a pipe or a terminal: reading one would take the data away from its reader.
@@ -78,7 +66,8 @@ enum LogSource {
   private static func journalCommand(forProcess id: String, since start: Date) -> [String] {
     // Without --reverse, journalctl may select the first lines after --since instead of the last.
     [
-      "journalctl", "_PID=\(id)", "--since=@\(Int(start.timeIntervalSince1970))", "--reverse", "--lines=\(linesMax)",
+      "journalctl", "_PID=\(id)", "--since=@\(Int(start.timeIntervalSince1970))", "--reverse",
+      "--lines=\(MemberLog.linesMax)",
       "--output=json", "--no-pager",
     ]
   }

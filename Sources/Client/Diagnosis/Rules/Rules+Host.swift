@@ -1,8 +1,7 @@
 import Essentials
 import EtcdAPI
-import GoText
 
-// Rules about the member on the machine of `--local`: why it doesn't start, and whether it has started wrongly.
+// Rules about the member on the machine of `--local`: whether it runs as its configuration intends.
 extension Rules {
   /// What a member logs when a member of another cluster, or of an earlier state of its own, contacts it.
   private static let unknownPeerMessages = ["cluster ID mismatch", "failed to find remote peer", "; ID mismatch"]
@@ -28,6 +27,60 @@ extension Rules {
           \(probe.name) and its clients, and run `member replace \(probe.name)` there. If \(probe.name) was restored, \
           restore or stop the others
           """)
+    ]
+  }
+
+  /// etcd reads `--initial-cluster` only at its first start, which a package may have caused before it was configured.
+  static func missingConfiguredMembers(_ observation: Observation) -> [Finding] {
+    guard let installation = observation.installation, installation.initialMembers.count > 1,
+      let member = observation.members.only, observation.localProbe?.member == member, !observation.isBehindProxy
+    else { return [] }
+    let names = proseList(installation.initialMembers.map(\.name))
+    let text = "the configuration lists \(names), but \(member.title) at \(list(member.peerUrls)) is the only member"
+    // A cluster may also have been shrunk on purpose, but then it has one of the configured addresses.
+    if member.hasOnlyLocalPeerURLs, !installation.initialMembers.contains(where: { $0.peerURLs == member.peerUrls }) {
+      return [Finding(.splitOff, .degraded, of: member, text, remedy: remedyForSeparateClusters)]
+    }
+    let remedy = "run `status` on the other machines. If they were removed, add them with `member add NAME URL --wait`"
+    return [Finding(.configuration, .note, of: member, text, remedy: remedy)]
+  }
+
+  static func configuration(_ observation: Observation) -> [Finding] {
+    guard let installation = observation.installation else { return [] }
+    var findings = installation.duplicateManifests.map { path in
+      Finding(
+        .configuration, .note, "\(path) also defines etcd's pod, so the kubelet may run it instead",
+        remedy: "move this file out of the directory of manifests")
+    }
+    if installation.forcesNewCluster {
+      findings.append(
+        Finding(
+          observation.members.count > 1 ? .riskyFlag : .configuration, .note, of: observation.localProbe,
+          "the configuration sets force-new-cluster, so the member's next start removes all other members",
+          remedy: "remove this setting before the next restart"))
+    }
+    if installation.disablesGateway {
+      findings.append(
+        Finding(
+          .configuration, .note, "the configuration disables the JSON gateway, which clients such as Patroni need",
+          remedy: "if you have such a client, set enable-grpc-gateway to true"))
+    }
+    return findings
+  }
+
+  /// A member that is stopped again and again looks healthy in between.
+  static func repeatedShutdowns(_ observation: Observation) -> [Finding] {
+    guard let probe = observation.localProbe, let log = observation.hostInspection?.log else { return [] }
+    let count = log.shutdownCount(since: observation.time - Limits.recentStart)
+    // The kubelet keeps the log of only one earlier run.
+    let isPod = observation.installation?.isKeptRunning == true
+    guard count >= (isPod ? 1 : 2), observation.condition(of: probe).isResponding else { return [] }
+    let times = count == 1 ? "once" : "\(count) times"
+    return [
+      Finding(
+        .memberRestarted, .note, of: probe,
+        "a signal has stopped \(probe.name) at least \(times) in the last \(durationText(Limits.recentStart))",
+        remedy: isPod ? Installation.kubeletRemedy : "unless you restarted it, find the sender in the system's journal")
     ]
   }
 
@@ -67,87 +120,5 @@ extension Rules {
       remedy: observation.remedyForRemovedMember)
     finding.evidence = observation.hostInspection?.evidence ?? []
     return [finding]
-  }
-}
-
-extension Observation {
-  /// Parts of the fatal messages for a damaged or incomplete data directory.
-  private static let dataFailures = [
-    "wal:", "walpb:", "snap:", "page", "freelist", "database", "tocommit", "already been bootstrapped",
-    "unexpected fault",
-  ]
-
-  /// These may name a data file too, but the data is intact.
-  private static let environmentFailures = [
-    "no space left", "permission denied", "read-only file system", "too many open files", "cannot allocate",
-    "already locked",
-  ]
-
-  var remedyForRemovedMember: String {
-    let urls = installation?.peerURLs.joined(separator: ",") ?? ""
-    let command: SuggestedCommand = "member add \(installation?.name ?? "NAME") \(urls.isEmpty ? "URL" : urls) --wait"
-    return "a member that was removed can't rejoin with its old data. To bring it back, use `\(command.text)`"
-  }
-
-  /// Adds what the host shows to the finding that its member doesn't respond.
-  func explainingLocalMember(in finding: Finding) -> Finding {
-    guard let inspection = hostInspection, let probe = localProbe, finding.concerns(probe),
-      [.noAnswer, .memberDown, .memberUnknown, .memberUnstarted].contains(finding.code), !probe.isInaccessible
-    else { return finding }
-    var finding = finding
-    finding.evidence = inspection.evidence
-    let fatal = inspection.log.fatalMessage?.lowercased() ?? ""
-    // A member that is new, or was left out of a restore, already has the remedy that fits it.
-    let isJoining = probe.member.map { $0.name.isEmpty || $0.isAbsentInitialMember } == true
-    if fatal.contains(MemberLog.removal) {
-      finding.remedy = remedyForRemovedMember
-    } else if inspection.lacksData, !isJoining {
-      finding.remedy = """
-        don't start the member without data, because it may form a separate, empty cluster. If you have moved its data \
-        aside, finish the restore or move the data back. Otherwise,
-        """
-      suggestReplacement(of: probe, in: &finding)
-    } else if Self.dataFailures.contains(where: fatal.contains),
-      !Self.environmentFailures.contains(where: fatal.contains)
-    {
-      finding.remedy = "its data appears to be damaged or incomplete, so"
-      suggestReplacement(of: probe, in: &finding)
-    } else if !fatal.isEmpty {
-      finding.remedy = "correct this problem, and keep the member's data directory; see `help incidents`"
-    } else if !probe.mayRespondLater, !isJoining, let start = installation?.startCommandIfStopped {
-      if installation?.isControlPlaneStopped == true {
-        finding.remedy = "the member was stopped for a restore, so continue with the restore's next step"
-        return finding
-      }
-      finding.remedy = "the member appears to have been stopped, so start it"
-      finding.commands = [start]
-    }
-    return finding
-  }
-
-  /// Ends the remedy's last sentence.
-  private func suggestReplacement(of probe: Probe, in finding: inout Finding) {
-    finding.commands = probe.member.map(replacementCommands) ?? []
-    finding.remedy? += " replace the member"
-    guard finding.commands.isEmpty else { return }
-    finding.remedy? += """
-       by running `member replace \(installation?.name ?? "NAME")` on another node. If the other members have no \
-      quorum, see `help recovery`
-      """
-  }
-}
-
-extension HostInspection {
-  private static let excerptEndLength = 120
-
-  fileprivate var evidence: [String] {
-    // Go's errors end with their cause.
-    func excerpt(_ message: String) -> String {
-      let text = message.filter { $0.unicodeScalars.allSatisfy(\.isPrintable) }
-      if text.count <= 2 * Self.excerptEndLength { return text }
-      return "\(text.prefix(Self.excerptEndLength)) ... \(text.suffix(Self.excerptEndLength))"
-    }
-    if let message = log.fatalMessage { return ["it exited with: \(excerpt(message))"] + problems }
-    return problems + (log.lastError.map { ["its last error was: \(excerpt($0))"] } ?? [])
   }
 }

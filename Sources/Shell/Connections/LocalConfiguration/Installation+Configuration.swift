@@ -1,3 +1,4 @@
+import GoText
 import Diagnosis
 import EtcdAPI
 
@@ -20,7 +21,10 @@ extension Installation {
     func urls(_ flag: String) -> [String] {
       ((try? values.endpoints(file[etcdFlag: flag])) ?? []).compactMap { try? EtcdURL($0).text }
     }
+    root = values.root
     isPodStopped = location.runningPath != nil
+    forcesNewCluster = file[etcdFlag: "force-new-cluster"].flatMap(GoValue.bool) == true
+    disablesGateway = file[etcdFlag: "enable-grpc-gateway"].flatMap(GoValue.bool) == false
     name = try? values.literal(file[etcdFlag: "name"])
     // A relative path starts at the working directory of the service.
     if let path = file[etcdFlag: "data-dir"], path.hasPrefix("/"), file[etcdFlag: "wal-dir"] == nil {

@@ -1,0 +1,100 @@
+import Essentials
+import Platform
+
+/// One line of a member's log, without the wrapping of the journal or a container runtime.
+struct LogEntry: Sendable {
+  enum Level { case info, warning, fatal }
+
+  var time: Date?
+  var level = Level.info
+  /// For a line in an unknown format, the whole line.
+  var message: String
+  var error: String?
+  /// The address of the other end of a connection, as `HOST:PORT`.
+  var remoteAddress: String?
+  /// False if the message has its details mixed in, as in etcd 3.4.
+  var isStructured = false
+
+  /// The fields of etcd's own JSON, of Docker's, and of `journalctl --output=json`.
+  private struct Fields: Decodable {
+    enum CodingKeys: String, CodingKey {
+      case level, error
+      case time = "ts"
+      case message = "msg"
+      case remoteAddress = "remote-addr"
+      case dockerLine = "log"
+      case journalLine = "MESSAGE"
+      case priority = "PRIORITY"
+      case microseconds = "__REALTIME_TIMESTAMP"
+    }
+
+    let level: String?
+    let error: String?
+    let time: String?
+    let message: String?
+    let remoteAddress: String?
+    let dockerLine: String?
+    let journalLine: String?
+    let priority: String?
+    let microseconds: String?
+  }
+
+  private static let levels: [String: Level] = [
+    "warn": .warning, "error": .warning, "fatal": .fatal, "panic": .fatal, "W": .warning, "E": .warning, "C": .fatal,
+  ]
+
+  init(_ line: String) {
+    message = line
+    if line.hasPrefix("{"), let fields = try? JSONDecoder().decode(Fields.self, from: Data(line.utf8)) {
+      read(fields)
+      return
+    }
+    let words = line.split(separator: " ", maxSplits: 3, omittingEmptySubsequences: false)
+    guard words.count == 4 else { return }
+    if ["stderr", "stdout"].contains(words[1]) {
+      // Kubernetes: `TIME STREAM TAG LINE`
+      self = LogEntry(String(words[3]))
+    } else if words[3].hasPrefix("| ") {
+      // etcd 3.4: `DATE TIME LEVEL | PACKAGE: TEXT`
+      time = Self.localTime("\(words[0]) \(words[1])")
+      level = Self.levels[String(words[2])] ?? .info
+      message = String(words[3].split(separator: " ", maxSplits: 2).last ?? "")
+    }
+  }
+
+  private mutating func read(_ fields: Fields) {
+    if let line = fields.dockerLine {
+      self = LogEntry(String(line.prefix { !$0.isNewline }))
+    } else if let line = fields.journalLine {
+      self = LogEntry(line)
+      // Under systemd, etcd 3.4 leaves the time and the level to the journal.
+      guard time == nil, let priority = Int32(fields.priority ?? "") else { return }
+      time = Double(fields.microseconds ?? "").map { Date(timeIntervalSince1970: $0 / 1e6) }
+      if priority <= LOG_WARNING { level = priority <= LOG_CRIT ? .fatal : .warning }
+    } else if let text = fields.message {
+      time = try? Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(fields.time ?? "")
+      level = Self.levels[fields.level ?? ""] ?? .info
+      message = text
+      error = fields.error
+      remoteAddress = fields.remoteAddress
+      isStructured = true
+    }
+  }
+
+  var text: String {
+    guard let error else { return message }
+    // etcd gives this message to every error during startup, whether or not it uses discovery.
+    return message == "discovery failed" ? error : "\(message): \(error)"
+  }
+
+  /// Parses `2026-01-31 12:00:00.000000`.
+  private static func localTime(_ text: String) -> Date? {
+    let numbers = text.split { !$0.isNumber }.compactMap { Int32($0) }
+    guard numbers.count == 7 else { return nil }
+    var parts = tm()
+    (parts.tm_year, parts.tm_mon, parts.tm_mday) = (numbers[0] - 1900, numbers[1] - 1, numbers[2])
+    (parts.tm_hour, parts.tm_min, parts.tm_sec) = (numbers[3], numbers[4], numbers[5])
+    parts.tm_isdst = -1
+    return Date(timeIntervalSince1970: Double(mktime(&parts)) + Double(numbers[6]) / 1e6)
+  }
+}
