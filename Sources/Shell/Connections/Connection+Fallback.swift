@@ -1,3 +1,4 @@
+import Keyspace
 import Diagnosis
 import EtcdAPI
 import ShellTerminal
@@ -6,15 +7,27 @@ extension Connection {
   /// Switches to another member that the configuration of `--local` names, if the host's own member is down.
   ///
   /// The cluster ID is not known yet, so a certificate from the configured CA has to identify the member.
-  package mutating func fallBackToAnotherMember(reportingTo console: Console) async {
-    guard let configuration = localConfiguration, usesConfiguredEndpoints, endpoints.count == 1,
-      configuration.ca != nil, !skipsVerification, serverName == nil
-    else { return }
+  ///
+  /// - Parameters:
+  ///   - onlyChecksHealth: if true, it is enough that the other member lists the host's own.
+  ///   - storedMembers: lists the members in a database file.
+  package mutating func fallBackToAnotherMember(
+    onlyChecksHealth: Bool = false, storedMembers: (String) -> [Member], reportingTo console: Console
+  ) async {
+    guard let installation = localConfiguration?.installation, usesConfiguredEndpoints, endpoints.count == 1 else {
+      return
+    }
+    let verifiesServers = localConfiguration?.ca != nil && !skipsVerification && serverName == nil
     let own = endpoints[0]
-    let others = configuration.otherMemberURLs.filter { $0.hasPrefix("https://") }
-    guard !others.isEmpty, await probe(own, console) == .down else { return }
-    for other in others {
-      guard await probe(other, console) == .responding else { continue }
+    guard verifiesServers || onlyChecksHealth, await probe(own, console) == .down else { return }
+    if tunnel == nil, let directory = installation.dataDirectory {
+      localConfiguration?.storedMembers = storedMembers("\(directory)/member/snap/db")
+    }
+    let others = (localConfiguration?.otherMemberURLs ?? []).filter { onlyChecksHealth || $0.hasPrefix("https://") }
+    let results = await askAll(others) { [self] in await probe($0, console) }
+    for case (let other, .responding(let members)) in zip(others, results) {
+      let isVerified = verifiesServers && other.hasPrefix("https://")
+      guard isVerified || installation.hasAddress(among: members.flatMap(\.peerUrls)) else { continue }
       console.writeErrorLine("\(own) is not responding; using \(other) instead")
       endpoints = [other]
       localConfiguration?.fallbackEndpoints = endpoints
@@ -22,7 +35,10 @@ extension Connection {
     }
   }
 
-  private enum ProbeResult { case responding, down, unknown }
+  private enum ProbeResult: Equatable {
+    case responding(members: [Member])
+    case down, unknown
+  }
 
   /// Sends no password or token.
   private func probe(_ endpoint: String, _ console: Console) async -> ProbeResult {
@@ -33,9 +49,12 @@ extension Connection {
     connection.token = nil
     connection.reportsProblems = false
     guard let etcd = try? connection.makeClient(console) else { return .unknown }
-    var result = ProbeResult.responding
+    var result = ProbeResult.responding(members: [])
     do throws(EtcdError) {
-      _ = try await etcd.status(StatusRequest(), at: endpoint)
+      let status = try await etcd.status(StatusRequest(), at: endpoint)
+      if !status.isLearner, !endpoints.contains(endpoint) {
+        result = .responding(members: try await etcd.memberList(MemberListRequest()).members)
+      }
     } catch {
       switch error.connectionProblem {
       case .refused, .network, .handshakeTimeout, .unresponsive: result = .down

@@ -23,7 +23,9 @@ extension Connection {
 
   /// True if a file is in one of the places that `--local` searches. No file is opened.
   package var mayFindLocalConfiguration: Bool {
-    ConfigurationLocation.all(under: localRoot).contains { LocalFileReader.mayExist($0.path) }
+    (ConfigurationLocation.all(under: localRoot) + ConfigurationLocation.units(under: localRoot)).contains {
+      LocalFileReader.mayExist($0.path)
+    }
   }
 
   /// Rejects `--local FILE`, in which the file would be read as a command or an endpoint.

@@ -8,8 +8,8 @@ struct ConfigurationLocation {
   /// The settings of a distribution that stores none. The file then only shows that the distribution is installed.
   var fixedFlags: [String: String]?
   var mounts: [Mount] = []
-  /// True if etcd runs with its defaults while the file sets nothing.
-  var mayBeEmpty = false
+  /// True if a service reads the file, which may set nothing. It stands for itself only if no unit takes its place.
+  var isEnvironmentFile = false
   /// True if the file stays behind when the machine moves to another configuration.
   var mayBeStale = false
   /// Nil if the file says nothing about a member on this machine.
@@ -66,13 +66,13 @@ struct ConfigurationLocation {
       distribution: "OpenShift", path: "\(openShiftCertificates)/configmaps/etcd-scripts/etcd.env",
       mounts: [Mount(containerPath: "/etc/kubernetes/static-pod-certs", hostPath: openShiftCertificates)],
       manager: .distribution(.openShift)),
-    Self(distribution: "kubespray", path: "/etc/etcd.env", manager: .systemd(unit: "etcd")),
-    Self(distribution: "Debian package", path: "/etc/default/etcd", mayBeEmpty: true, manager: .systemd(unit: "etcd")),
+    Self(distribution: "kubespray", path: "/etc/etcd.env", isEnvironmentFile: true),
+    Self(distribution: "Debian package", path: "/etc/default/etcd", isEnvironmentFile: true),
   ]
 
-  /// Used only if none of the others exists, because a distribution's unit takes its settings from one of them.
-  static func handWrittenUnit(under root: String) -> Self {
-    Self(distribution: "systemd", path: root + "/etc/systemd/system/etcd.service")
+  /// The places of etcd's unit, in order of precedence.
+  static func units(under root: String) -> [Self] {
+    SystemdUnit.searchPath.map { Self(distribution: "systemd", path: "\(root)\($0)/etcd.service") }
   }
 
   static func all(under root: String) -> [Self] {

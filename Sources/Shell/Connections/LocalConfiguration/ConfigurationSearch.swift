@@ -1,3 +1,5 @@
+import DiskIO
+import Diagnosis
 import Documents
 import ShellLanguage
 
@@ -13,25 +15,34 @@ struct ConfigurationSearch {
     let locations = ConfigurationLocation.all(under: root)
     guard case .file(let path) = source else { return try await onlyCluster(among: locations) }
     let location = locations.first { $0.path == path } ?? ConfigurationLocation(path: path)
-    return try await cluster(at: location, in: reader.read([path])[0])
+    let named = try await cluster(at: location, in: reader.read([path])[0])
+    // If the service reads this file, the unit has the rest of the settings.
+    guard named.installation == nil || named.installation?.manager == .plain,
+      let service = try? await service(in: reader.read(unitLocations.map(\.path))), service.files.contains(path)
+    else { return named }
+    return service
   }
 
   private mutating func onlyCluster(among locations: [ConfigurationLocation]) async throws -> ConfiguredCluster {
-    let unit = ConfigurationLocation.handWrittenUnit(under: root)
-    let locations = locations + [unit]
-    let found = zip(locations, try await reader.read(locations.map(\.path))).filter { !$1.isMissing }
+    let files = try await reader.read((locations + unitLocations).map(\.path))
+    let found = zip(locations, files).filter { !$1.isMissing }
     var clusters: [ConfiguredCluster] = []
-    for (location, file) in found {
-      let isRunning = found.contains { $0.0.path == location.runningPath }
-      if isRunning || location.path == unit.path && found.count > 1 { continue }
+    for (location, file) in found where !found.contains(where: { $0.0.path == location.runningPath }) {
       clusters.append(try await cluster(at: location, in: file))
+    }
+    do {
+      if let service = try await service(in: files.suffix(unitLocations.count)) { service.add(to: &clusters) }
+    } catch {
+      // A unit that can't be read must not hide a file that leads to a cluster.
+      if clusters.allSatisfy(\.isFallback) { throw error }
     }
     if !clusters.allSatisfy(\.isFallback) { clusters.removeAll(where: \.isFallback) }
     clusters = ConfiguredCluster.merging(clusters)
     if clusters.isEmpty {
+      let places = locations.map(\.path) + ["etcd.service, in any of systemd's directories"]
       throw ShellError.badArguments(
         "found no etcd configuration on \(reader.hostName)",
-        cause: "none of these files exists:" + locations.map { Self.listIndent + $0.path }.joined(),
+        cause: "none of these files exists:" + places.map { Self.listIndent + $0 }.joined(),
         remedy: "specify the file with --local=FILE, or a control plane node with `--ssh HOST`")
     }
     if clusters.count > 1 {
@@ -40,10 +51,25 @@ struct ConfigurationSearch {
         "found \(clusters.count) etcd configurations on \(reader.hostName)",
         cause: "these files may describe different clusters:" + list.joined(), remedy: "choose one with --local=FILE")
     }
-    return clusters[0]
+    var cluster = clusters[0]
+    let duplicates = await duplicateManifests(of: cluster.installation)
+    cluster.installation?.duplicateManifests = duplicates
+    return cluster
   }
 
-  private mutating func cluster(at location: ConfigurationLocation, in found: HostFile) async throws
+  /// The kubelet reads every file in its directory, even a backup. Over SSH, the search would delay each connection.
+  private mutating func duplicateManifests(of installation: Installation?) async -> [String] {
+    guard case .staticPod(let manifest?) = installation?.manager, reader.sshDestination == nil else { return [] }
+    var duplicates: [String] = []
+    let candidates = try? await reader.paths(matching: [PosixDisk.folder(of: manifest) + "/*etcd*"])
+    for path in candidates ?? [] where path != manifest {
+      let other = try? await cluster(at: ConfigurationLocation(path: path), in: reader.read([path])[0]).installation
+      if let other, other.peerURLs == installation?.peerURLs { duplicates.append(path) }
+    }
+    return duplicates
+  }
+
+  mutating func cluster(at location: ConfigurationLocation, in found: HostFile) async throws
     -> ConfiguredCluster
   {
     var path = location.path
@@ -55,15 +81,17 @@ struct ConfigurationSearch {
         let remedy = "pass a pod manifest, etcd's YAML file or an environment file to --local"
         file = try ConfigurationFile(reader.trustedContents(of: found, at: path, remedy: remedy))
       }
+      file.sources = [path]
       if let unit = file.unit { file = try await configuration(of: unit, at: path) }
       file.mounts += location.mounts
-      guard file.mentionsEtcd || location.mayBeEmpty else {
+      guard file.mentionsEtcd || location.isEnvironmentFile || file.unit != nil else {
         throw Document.Flaw("the file contains no settings for etcd, etcdctl or kube-apiserver")
       }
       if let yamlPath = try ConfigurationValues(file: file, path: path, root: root).hostPath(
         file[etcdFlag: "config-file"])
       {
         path = yamlPath
+        file.sources.append(path)
         let yaml = try await contents(of: path, isOptional: false, namedIn: location.path) ?? []
         // With a YAML file, etcd ignores its flags and environment variables.
         file.flags = try ConfigurationFile(yaml).flags
@@ -78,23 +106,7 @@ struct ConfigurationSearch {
     }
   }
 
-  private mutating func configuration(of unit: SystemdUnit, at path: String) async throws -> ConfigurationFile {
-    var unit = unit
-    // The file that `systemctl edit` writes.
-    if let dropIn = try await contents(of: "\(path).d/override.conf", isOptional: true, namedIn: path) {
-      unit.add(String(decoding: dropIn, as: UTF8.self))
-    }
-    var environments: [ConfigurationFile] = []
-    for file in unit.environmentFiles {
-      guard let bytes = try await contents(of: root + file.path, isOptional: file.isOptional, namedIn: path) else {
-        continue
-      }
-      environments.append(try ConfigurationFile(bytes))
-    }
-    return try unit.configuration(with: environments)
-  }
-
-  private mutating func contents(of path: String, isOptional: Bool, namedIn source: String) async throws -> [UInt8]? {
+  mutating func contents(of path: String, isOptional: Bool, namedIn source: String) async throws -> [UInt8]? {
     let file = try await reader.read([path])[0]
     if isOptional, file.isMissing { return nil }
     return try reader.trustedContents(of: file, at: path, remedy: "correct the path in \(source)")

@@ -34,20 +34,6 @@ struct ConfigurationValues {
     return urls.filter(ClusterIdentity.isLocal) + urls.filter { !ClusterIdentity.isLocal($0) }
   }
 
-  /// Guesses the client URLs of the other initial members, from their peer URLs and this member's client URL.
-  func otherMemberURLs(like ownURL: String) -> [String] {
-    guard let own = try? EtcdURL(ownURL), let port = own.port, let ownName = try? literal(file[etcdFlag: "name"]),
-      let members = try? literal(file[etcdFlag: "initial-cluster"])
-    else { return [] }
-    return members.split(separator: ",").compactMap { member in
-      let parts = member.split(separator: "=", maxSplits: 1).map(String.init)
-      guard parts.count == 2, parts[0] != ownName, let peer = try? EtcdURL(parts[1]), peer.port != nil,
-        peer.host != own.host, let colon = peer.address.lastIndex(of: ":")
-      else { return nil }
-      return "\(own.scheme.rawValue)://\(peer.address[..<colon]):\(port)"
-    }
-  }
-
   /// Returns one pair, or none if neither file is set.
   func keyPairs(_ certificate: String?, _ key: String?) throws(Document.Flaw) -> [ConfiguredCluster.KeyPair] {
     switch (try hostPath(certificate), try hostPath(key)) {

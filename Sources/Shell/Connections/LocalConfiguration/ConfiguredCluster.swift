@@ -18,8 +18,6 @@ struct ConfiguredCluster {
   /// The URLs of the member on the host, with the most direct one first.
   private(set) var memberURLs: [String]
   let metricsURLs: [String]
-  /// These are guessed, so etch uses one by itself only if TLS verifies it.
-  let otherMemberURLs: [String]
   private(set) var caFile: String?
   let serverCertificateFile: String?
   /// The key pairs of etcdctl and of the API server.
@@ -30,16 +28,16 @@ struct ConfiguredCluster {
   let user: String?
   let password: String?
   /// True if this configuration counts only when the machine has no other.
-  let isFallback: Bool
+  private(set) var isFallback: Bool
   private let isAPIServer: Bool
-  private(set) var installation: Installation?
+  var installation: Installation?
   /// The API server's `--etcd-servers-overrides`, which keeps some resources in other clusters.
   private(set) var overrides: String?
 
   init(_ values: ConfigurationValues, at location: ConfigurationLocation) throws(Document.Flaw) {
     let file = values.file
     self.location = location
-    files = [values.path]
+    files = file.sources
     isFallback = location.mayBeStale || !file.mentionsEtcd
     isAPIServer = file.flags["etcd-servers"] != nil
     installation = Installation(values, at: location)
@@ -52,7 +50,6 @@ struct ConfiguredCluster {
     // etch can connect without these two settings, so an unknown variable in them is not an error.
     memberURLs += (try? values.listenURLs(file[etcdFlag: "advertise-client-urls"])) ?? []
     metricsURLs = Array(((try? values.listenURLs(file[etcdFlag: "listen-metrics-urls"])) ?? []).prefix(1))
-    otherMemberURLs = memberURLs.last.map(values.otherMemberURLs) ?? []
     if clientEndpoints.isEmpty, memberURLs.isEmpty { clientEndpoints = Connection.defaultEndpoints }
 
     let trustedCA = file[etcdFlag: "trusted-ca-file"]
@@ -70,6 +67,28 @@ struct ConfiguredCluster {
   }
 
   var urls: [String] { clientEndpoints + memberURLs }
+
+  /// Adds the configuration of a systemd service, in place of the environment files that it reads or leaves unused.
+  func add(to clusters: inout [Self]) {
+    func isReplaced(_ other: Self) -> Bool {
+      let isUnused = other.isFallback || (other.installation != nil && !memberURLs.isEmpty)
+      return other.location.isEnvironmentFile && (files.contains(other.location.path) || isUnused)
+    }
+    let inUse = clusters.filter { !$0.isFallback }
+    clusters.removeAll(where: isReplaced)
+    var service = self
+    if inUse.isEmpty {
+      // People install the package just to get etcdctl.
+      service.isFallback = memberURLs.isEmpty
+    } else if let apiServer = inUse.first(where: { $0.isAPIServer && $0.isClient(of: self) }) {
+      if !inUse.contains(where: isReplaced) { service.clientEndpoints = apiServer.clientEndpoints }
+      // An environment file for etcdctl may describe this cluster already.
+      service.isFallback = clusters.contains { !$0.isFallback && !$0.isAPIServer }
+    } else {
+      service.isFallback = !inUse.contains(where: isReplaced)
+    }
+    clusters.append(service)
+  }
 
   /// Combines each API server with the member that it uses, because the two describe one cluster.
   static func merging(_ all: [Self]) -> [Self] {

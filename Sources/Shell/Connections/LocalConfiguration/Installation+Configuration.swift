@@ -11,9 +11,11 @@ extension Installation {
   /// evaluate.
   init?(_ values: ConfigurationValues, at location: ConfigurationLocation) {
     let file = values.file
-    let configuresMember = ["listen-client-urls", "advertise-client-urls", "data-dir"].contains {
-      file[etcdFlag: $0] != nil
-    }
+    let configuresMember =
+      file.unit != nil
+      || ["listen-client-urls", "advertise-client-urls", "data-dir"].contains {
+        file[etcdFlag: $0] != nil
+      }
     guard let manager = location.manager ?? (configuresMember ? Self.manager(of: file, at: location) : nil) else {
       return nil
     }
@@ -26,9 +28,9 @@ extension Installation {
     forcesNewCluster = file[etcdFlag: "force-new-cluster"].flatMap(GoValue.bool) == true
     disablesGateway = file[etcdFlag: "enable-grpc-gateway"].flatMap(GoValue.bool) == false
     name = try? values.literal(file[etcdFlag: "name"])
-    // A relative path starts at the working directory of the service.
-    if let path = file[etcdFlag: "data-dir"], path.hasPrefix("/"), file[etcdFlag: "wal-dir"] == nil {
-      dataDirectory = try? values.hostPath(path)
+    if var path = file[etcdFlag: "data-dir"], file[etcdFlag: "wal-dir"] == nil {
+      if !path.hasPrefix("/"), let unit = file.unit { path = "\(unit.workingDirectory)/\(path)" }
+      if path.hasPrefix("/") { dataDirectory = try? values.hostPath(path) }
     }
     peerURLs = urls("initial-advertise-peer-urls")
     listenURLs = ["listen-client-urls", "listen-peer-urls", "listen-metrics-urls"].flatMap(urls)

@@ -33,7 +33,8 @@ package struct LocalConfiguration: Sendable, Equatable {
   package let installation: Installation?
   /// True if the files could be read only through sudo.
   private(set) var usesSudo: Bool
-  let otherMemberURLs: [String]
+  /// The members in the host's data directory, once they are needed. The first member's flags name no others.
+  var storedMembers: [Member] = []
   /// The other member that etch has chosen because the host's own is down.
   var fallbackEndpoints: [String]?
   package private(set) var ca: File?
@@ -41,6 +42,22 @@ package struct LocalConfiguration: Sendable, Equatable {
   package private(set) var key: File?
   /// The client certificate that the configuration names first, if another is used because it has expired.
   private(set) var expiredCertificate: File?
+
+  /// Guessed from the other members' peer URLs and this member's client URL, so each has to be verified.
+  var otherMemberURLs: [String] {
+    guard let installation, let own = try? EtcdURL(urls.last ?? ""), let port = own.port else { return [] }
+    let members =
+      storedMembers.map { InitialMember(name: $0.name, peerURLs: $0.peerUrls) } + installation.initialMembers
+    var others: [String] = []
+    for member in members where !installation.describes(name: member.name, peerURLs: member.peerURLs) {
+      guard let peer = try? EtcdURL(member.peerURLs.first ?? ""), peer.port != nil, peer.host != own.host,
+        let colon = peer.address.lastIndex(of: ":")
+      else { continue }
+      let url = "\(own.scheme.rawValue)://\(peer.address[..<colon]):\(port)"
+      if !others.contains(url) { others.append(url) }
+    }
+    return others
+  }
 
   /// The CA certificates in DER.
   var authorities: Set<[UInt8]> {
@@ -54,7 +71,6 @@ package struct LocalConfiguration: Sendable, Equatable {
     installation = cluster.installation
     usesSudo = reader.usesSudo
     metricsURLs = cluster.metricsURLs
-    otherMemberURLs = cluster.otherMemberURLs
     endpoints = cluster.clientEndpoints.isEmpty ? [cluster.memberURLs[0]] : cluster.clientEndpoints
     let usedURLs = connection.endpoints.isEmpty ? urls : connection.endpoints
     if usedURLs.allSatisfy(Self.isPlaintext) { return }

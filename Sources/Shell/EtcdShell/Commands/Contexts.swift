@@ -110,7 +110,10 @@ extension Connection {
     var connection = self
     connection.localRoot = session.connection.localRoot
     connection = try await connection.withHostAccess(reportingTo: session.console)
-    if session.isAttended { await connection.fallBackToAnotherMember(reportingTo: session.console) }
+    if session.isAttended {
+      await connection.fallBackToAnotherMember(
+        storedMembers: session.localNodes.storedMembers, reportingTo: session.console)
+    }
     connection.takePassword(from: session.credentials)
     if let user = connection.user, connection.password == nil {
       connection.password = try await session.input.nextSecret(prompt: "Password for \(user): ")

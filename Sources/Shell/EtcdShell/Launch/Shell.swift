@@ -92,7 +92,11 @@ public struct Shell: Sendable {
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withHostAccess(reportingTo: console)
         .withPassword(isInputTaken: launch.readsStandardInput).withDiscoveredEndpoints()
-      if launch.acceptsAnyMember { await launch.connection.fallBackToAnotherMember(reportingTo: console) }
+      if launch.acceptsAnyMember {
+        await launch.connection.fallBackToAnotherMember(
+          onlyChecksHealth: launch.command?.command.effects.contains(.judgesHealth) == true,
+          storedMembers: localNodes.storedMembers, reportingTo: console)
+      }
       if launch.opensPrompt { launch.connection = launch.connection.followingMembers() }
     }
     var node = try await open(&launch, console)

@@ -77,6 +77,9 @@ public struct LocalNodes: Sendable {
   package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse
   package let v2Content: @Sendable (_ directory: String, _ walDirectory: String) throws -> V2Content
 
+  /// The members in a database file; empty if it can't be read.
+  package func storedMembers(in file: String) -> [Member] { (try? members(file).members) ?? [] }
+
   /// For sessions without embedded nodes.
   package static let none = LocalNodes { _, _ in
     throw ShellError("there is no embedded node here", plainly: "embedded nodes are not supported in this session")

@@ -8,6 +8,9 @@ protocol HostFileReader {
 
   /// Returns one result for each path. Throws an error if permission is denied for any of them.
   mutating func read(_ paths: [String]) async throws -> [HostFile]
+
+  /// The paths that match each of these wildcard patterns in turn, sorted by name.
+  func paths(matching patterns: [String]) async throws -> [String]
 }
 
 extension HostFileReader {

@@ -15,6 +15,15 @@ struct LocalFileReader: HostFileReader {
     }
   }
 
+  func paths(matching patterns: [String]) -> [String] {
+    patterns.flatMap { pattern -> [String] in
+      var found = glob_t()
+      defer { globfree(&found) }
+      guard glob(pattern, 0, nil, &found) == 0 else { return [] }
+      return (0..<Int(found.gl_pathc)).compactMap { found.gl_pathv[$0] }.map { String(cString: $0) }
+    }
+  }
+
   /// True if the file exists, or if a directory on its path exists and is closed to this user.
   static func mayExist(_ path: String) -> Bool { access(path, F_OK) == 0 || errno == EACCES }
 

@@ -42,8 +42,16 @@ struct SSHFileReader: HostFileReader {
     return try await runScript(paths)
   }
 
+  func paths(matching patterns: [String]) async throws -> [String] {
+    let script = #"echo; IFS=; for file in $@; do [ -e "$file" ] && echo "\#(Self.marker)$file"; done"#
+    let output = try await run(sudo + ["sh", "-c", script, "sh"] + patterns).output
+    let lines = String(decoding: output, as: UTF8.self).split(whereSeparator: \.isNewline)
+    return lines.filter { $0.hasPrefix(Self.marker) }.map { String($0.dropFirst(Self.marker.count)) }
+  }
+
+  private var sudo: [String] { usesSudo ? ["sudo", "-n"] : [] }
+
   private func runScript(_ paths: [String]) async throws -> [HostFile] {
-    let sudo = usesSudo ? ["sudo", "-n"] : []
     let result = try await run(sudo + ["sh", "-c", Self.script, "sh"] + paths)
     let lines = String(decoding: result.output, as: UTF8.self).split(whereSeparator: \.isNewline)
     let files = lines.filter { $0.hasPrefix(Self.marker) }.compactMap(Self.file)

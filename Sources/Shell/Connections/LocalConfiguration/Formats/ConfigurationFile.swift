@@ -11,6 +11,8 @@ struct ConfigurationFile {
   var isPod = false
   /// A unit's settings are known only once its environment files have been read.
   var unit: SystemdUnit?
+  /// The files that were read for these settings, in order.
+  var sources: [String] = []
 
   /// The value of one of etcd's flags, which can also come from an environment variable.
   subscript(etcdFlag name: String) -> String? {
@@ -43,9 +45,7 @@ extension ConfigurationFile {
     let lines = text.split(whereSeparator: \.isNewline).map { $0.drop(while: \.isWhitespace) }
     guard let first = lines.first(where: { !$0.isEmpty && !$0.hasPrefix("#") }) else { return }
     if lines.contains(where: { $0.hasPrefix("[Service]") }) {
-      let parsed = SystemdUnit(text)
-      self = try parsed.configuration(with: [])
-      unit = parsed
+      self = try SystemdUnit(text).configuration(with: [])
     } else if first.starts(with: /---(\s|$)|%YAML|\{|["']?\w[\w.-]*["']?\s*:/) {
       try readYAML(text)
     } else {

@@ -1,12 +1,22 @@
 import Documents
 
-/// The settings in a systemd unit that make up etcd's command line and environment.
+/// The settings in a systemd unit that make up etcd's command line and environment; see systemd.exec(5).
 struct SystemdUnit {
   struct EnvironmentFile {
+    /// May contain wildcards.
     let path: String
     let isOptional: Bool
   }
 
+  /// Where systemd looks for units and their drop-ins, in order of precedence; see systemd.unit(5).
+  static let searchPath = [
+    "/etc/systemd/system.control", "/run/systemd/system.control", "/run/systemd/transient", "/etc/systemd/system",
+    "/run/systemd/system", "/run/systemd/generator", "/usr/local/lib/systemd/system", "/lib/systemd/system",
+    "/usr/lib/systemd/system",
+  ]
+
+  var name = "etcd.service"
+  var hostName: String?
   private var settings: [Substring: [String]] = [:]
 
   init(_ text: String) { add(text) }
@@ -15,31 +25,59 @@ struct SystemdUnit {
   mutating func add(_ text: String) {
     let lines = text.split(whereSeparator: \.isNewline).map { $0.trimmingWhitespace() }
     let withoutComments = lines.filter { !$0.hasPrefix("#") && !$0.hasPrefix(";") }.joined(separator: "\n")
+    var isInService = false
     for line in withoutComments.replacing("\\\n", with: " ").split(separator: "\n") {
-      guard let (_, name, value) = line.wholeMatch(of: /(\w+)\s*=\s*(.*)/)?.output else { continue }
+      if line.hasPrefix("[") { isInService = line == "[Service]" }
+      guard isInService, let (_, name, value) = line.wholeMatch(of: /(\w+)\s*=\s*(.*)/)?.output else { continue }
       if value.isEmpty { settings[name] = nil } else { settings[name, default: []].append(String(value)) }
     }
   }
 
+  var workingDirectory: String { String(values(of: "WorkingDirectory").last?.trimmingPrefix("-") ?? "/") }
+
   var environmentFiles: [EnvironmentFile] {
-    settings["EnvironmentFile", default: []].map {
+    values(of: "EnvironmentFile").map {
       EnvironmentFile(path: String($0.trimmingPrefix("-")), isOptional: $0.hasPrefix("-"))
     }
   }
 
   /// - Parameter environments: the contents of the environment files, which override the unit's own variables.
-  func configuration(with environments: [ConfigurationFile]) throws(Document.Flaw) -> ConfigurationFile {
+  func configuration(with environments: [String]) throws(Document.Flaw) -> ConfigurationFile {
     var file = ConfigurationFile()
-    for line in settings["Environment", default: []] {
+    file.unit = self
+    for line in values(of: "Environment") {
       for assignment in try ShellWordReader.words(in: line, variables: [:]) {
         let parts = assignment.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         if parts.count == 2 { file.variables[String(parts[0])] = String(parts[1]) }
       }
     }
-    for environment in environments { file.variables.merge(environment.variables) { _, new in new } }
-    let words = try ShellWordReader.words(in: settings["ExecStart"]?.last ?? "", variables: file.variables)
-    // The command may be an argument of `sh -c`, and a variable may hold several flags.
-    file.addFlags(in: words.flatMap { $0.contains(" -") ? $0.split(separator: " ").map(String.init) : [$0] })
+    for text in environments {
+      // systemd ignores `export`, but people who source the file use it for etcdctl's variables.
+      let environment = try ConfigurationFile(Array(text.replacing(/export\s+ETCD_.*/, with: "").utf8))
+      file.variables.merge(environment.variables) { _, new in new }
+    }
+    let command = (values(of: "ExecStart").last ?? "").replacing(/\$\{(\w+)\}/) {
+      file.variables[String($0.1)] == nil ? "" : $0.0
+    }
+    var words: [String] = []
+    for word in try ShellWordReader.words(in: command, variables: file.variables) {
+      // The command may be an argument of `sh -c`, and a variable may hold several flags.
+      words += word.contains(" -") ? try ShellWordReader.words(in: word, variables: file.variables) : [word]
+    }
+    file.addFlags(in: words)
     return file
+  }
+
+  /// Replaces specifiers such as `%H`. An unknown one becomes an unknown variable, so that its value is never used.
+  private func values(of setting: Substring) -> [String] {
+    let base = name.replacing(".service", with: "")
+    let prefix = base.prefix { $0 != "@" }
+    var specifiers: [Substring: String] = [
+      "%": "%", "n": name, "N": base, "p": String(prefix), "i": String(base.dropFirst(prefix.count + 1)), "E": "/etc",
+      "S": "/var/lib", "t": "/run",
+    ]
+    specifiers["H"] = hostName
+    specifiers["l"] = hostName.map { String($0.prefix { $0 != "." }) }
+    return settings[setting, default: []].map { $0.replacing(/%(.)/) { specifiers[$0.1] ?? "$\($0.0)" } }
   }
 }
