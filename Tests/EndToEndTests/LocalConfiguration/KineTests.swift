@@ -40,6 +40,7 @@ struct KineTests {
         let text = output.text + output.errorText
         #expect(output.status != 0 && text.contains("is kine") && !text.contains("unhealthy"), "\(command): \(output)")
       }
+      #expect(try await machine.etch(connection + ["endpoint", "health"]).errorText.contains("is kine"))
       try machine.prompt(connection).wait(for: "this server is kine")
     }
   }

@@ -54,4 +54,10 @@ extension Observation {
     else { return nil }
     return Double(quota - size) / Double(size - initialSize) * window.seconds
   }
+
+  /// Nil if the history has been compacted before, as Kubernetes does by itself.
+  package var compactionAdvice: String? {
+    if reached.contains(where: { $0.number(.compactedRevision) ?? 0 > 0 }) { return nil }
+    return "set --auto-compaction-retention on every member, or the history will fill the database again"
+  }
 }

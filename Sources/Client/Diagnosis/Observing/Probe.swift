@@ -87,7 +87,7 @@ package struct Probe: Sendable {
   package func number(_ metric: Metric) -> Int64? { metrics?[metric].map(Int64.init(figure:)) }
 
   /// True if the member runs etch. Its ``version`` is then the etcd release that etch is compatible with.
-  var isEtch: Bool { metrics?.isEtch == true }
+  package var isEtch: Bool { metrics?.isEtch == true }
 
   /// True if the member itself advertises this address.
   var isAdvertised: Bool { member?.hasAddress(endpoint) == true }

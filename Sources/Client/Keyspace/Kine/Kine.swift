@@ -29,5 +29,5 @@ package enum Kine {
 
 extension Etcd {
   /// True once a ``KineAdapter`` has found that its server is kine.
-  var isKine: Bool { (self as? KineAdapter)?.hasFoundKine ?? (self as? any EtcdWrapper)?.base.isKine ?? false }
+  package var isKine: Bool { (self as? KineAdapter)?.hasFoundKine ?? (self as? any EtcdWrapper)?.base.isKine ?? false }
 }

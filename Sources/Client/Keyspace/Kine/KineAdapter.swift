@@ -59,6 +59,8 @@ package final class KineAdapter: EtcdWrapper {
       case .success(let response):
         guard try await findsKine(after: response.header) else { return response }
       case .failure(let error):
+        // The advice for a compacted revision depends on the server.
+        if error.is(.compacted) { _ = try? await findsKine() }
         // The errors of kine's database have no code.
         guard Kine.mayHaveSent(error) || error.code == .unknown, try await findsKine() else { throw error }
       }

@@ -25,7 +25,13 @@ extension Command {
       }
     }
     try await invocation.show(.endpointHealth(results))
-    if results.contains(where: { !$0.isHealthy }) { throw ShellError("unhealthy cluster") }
+    if results.allSatisfy(\.isHealthy) { return }
+    if results.allSatisfy({ $0.error == missingAlarmList }), let list = try? await etcd.memberList(MemberListRequest()),
+      Kine.isListed(in: list.members)
+    {
+      throw ShellError("unhealthy cluster", cause: "reads work, but there is no alarm list: \(Kine.description)")
+    }
+    throw ShellError("unhealthy cluster")
   }
 
   package static let endpointStatus = Command(
@@ -86,6 +92,8 @@ extension Command {
   }
 }
 
+private let missingAlarmList = "Unable to fetch the alarm list"
+
 enum EndpointFlags {
   static let cluster = Flag.bool("cluster", "use the endpoints of all members in the cluster's member list")
 }
@@ -136,7 +144,7 @@ extension Etcd {
       let names = alarms.map { $0.alarm.name + " " }.joined()
       return EndpointHealth(endpoint: endpoint, took: took, error: alarms.isEmpty ? nil : "Active Alarm(s): \(names)")
     } catch {
-      return EndpointHealth(endpoint: endpoint, took: took, error: "Unable to fetch the alarm list")
+      return EndpointHealth(endpoint: endpoint, took: took, error: missingAlarmList)
     }
   }
 }

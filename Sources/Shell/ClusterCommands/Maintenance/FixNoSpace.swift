@@ -109,6 +109,7 @@ private struct SpaceFix {
     try await disarm(through: operation.etcd)
     try await checkWritesWork(after, through: operation.etcd)
     invocation.announce(invocation.sentence("the database had \(oldSize) and has \(newSize) now", plainly: sizeChange))
+    if let advice = before.compactionAdvice, !invocation.session.node.isEmbedded { invocation.note("note: \(advice)") }
     var last = try await lookOnceDisarmed()
     last.contents = before.contents
     let diagnosis = Diagnosis(last)

@@ -1,3 +1,4 @@
+import Keyspace
 import EtcdAPI
 import ShellLanguage
 
@@ -56,9 +57,9 @@ extension Session {
 }
 
 extension Session {
-  /// What to try if a revision has been compacted; nil for a node in memory, which has no WAL.
+  /// What to try if a revision has been compacted; nil for kine and a node in memory, which have no WAL.
   package var replayAdvice: String? {
-    if node.isEmbedded, node.dataDirectory == nil { return nil }
+    if node.etcd.isKine || (node.isEmbedded && node.dataDirectory == nil) { return nil }
     return "--replay may recover older revisions from a member's WAL; see `help replay`"
   }
 

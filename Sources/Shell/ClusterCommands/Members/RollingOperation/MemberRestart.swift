@@ -261,17 +261,22 @@ private struct MemberRestart {
           """)
     }
     operation.markProcessed(member)
-    reportRecovery(
-      of: member, version: recovered.probe(of: member)?.version, oldVersion: before?.version, on: operation)
+    reportRecovery(of: member, as: recovered.probe(of: member), after: before, on: operation)
     return recovered
   }
 
-  private func reportRecovery(of member: Member, version: String?, oldVersion: String?, on operation: RollingOperation)
+  private func reportRecovery(of member: Member, as probe: Probe?, after before: Probe?, on operation: RollingOperation)
   {
     var sentence = "\(member.title) is back"
     var plain = "\(member.title) is back online"
-    if var running = version {
-      if let oldVersion, oldVersion != version { running += " instead of \(oldVersion)" }
+    let version = probe?.version
+    if let probe, let before, probe.metrics != nil, before.metrics != nil, probe.isEtch != before.isEtch {
+      // etch reports the etcd release that it is compatible with, which would look like a downgrade.
+      let programs = [probe, before].map { $0.isEtch ? "etch" : "etcd \($0.version ?? "")" }
+      sentence += ", and runs \(programs[0]) instead of \(programs[1])"
+      plain = sentence
+    } else if var running = version {
+      if let oldVersion = before?.version, oldVersion != version { running += " instead of \(oldVersion)" }
       sentence += ", and runs \(running)"
       plain += ", running version \(running)"
     }
