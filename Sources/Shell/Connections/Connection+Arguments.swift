@@ -17,6 +17,15 @@ extension Connection {
     return contextArguments + flags.joined()
   }
 
+  /// The same for a process on a member's machine, which needs no SSH and has none of this user's contexts.
+  package func argumentsOnMember(reaching endpoint: String) -> [String] {
+    var connection = self
+    connection.sshDestination = nil
+    connection.localConfiguration = nil
+    connection.endpoints = [endpoint]
+    return Array(connection.flags.joined())
+  }
+
   /// `--local` or `--local=FILE`.
   package var localArgument: String? {
     switch localSource {

@@ -130,7 +130,7 @@ package final class TypedFlag<Value: Sendable>: CommandFlag {
 
   package func withPlaceholder(_ name: String) -> TypedFlag { changed { $0.valueName = name } }
 
-  func withValueIfOmitted(_ value: String) -> TypedFlag { changed { $0.valueIfOmitted = value } }
+  package func withValueIfOmitted(_ value: String) -> TypedFlag { changed { $0.valueIfOmitted = value } }
 
   private func changed(_ change: (inout Flag) -> Void) -> TypedFlag {
     var flag = flag

@@ -12,8 +12,7 @@ public struct SuggestedCommand: Sendable, Hashable {
   public private(set) var needsSystemShell = false
   /// The endpoints to use instead of the session's; empty if the session's will do.
   public var endpoints: [String] = []
-  /// The text with `sudo` before each program; nil unless the command needs root.
-  private var textWithSudo: String?
+  private var needsRoot = false
 
   /// Marks a complete command line for the system shell.
   public static func system(_ command: SuggestedCommand) -> SuggestedCommand {
@@ -25,41 +24,18 @@ public struct SuggestedCommand: Sendable, Hashable {
   /// Marks one program with its arguments for the system shell, to be run by root.
   public static func asRoot(_ command: SuggestedCommand) -> SuggestedCommand {
     var command = system(command)
-    command.textWithSudo = "sudo \(command.text)"
+    command.needsRoot = true
     return command
   }
 
   /// The command for a user who becomes root through sudo.
   public var withSudo: SuggestedCommand {
     var command = self
-    command.text = textWithSudo ?? text
+    if needsRoot { command.text = "sudo \(text)" }
+    command.needsRoot = false
     return command
   }
 
-  /// A line that runs `next` if this command succeeds.
-  public func onSuccess(_ next: SuggestedCommand?) -> SuggestedCommand { joined(by: " && ", to: next) }
-
-  /// A line that runs `next` even if this command fails.
-  public func followed(by next: SuggestedCommand?) -> SuggestedCommand { joined(by: "; ", to: next) }
-
-  /// A line that runs this one if the test succeeds, and otherwise fails with the message.
-  public func guarded(by test: SuggestedCommand, otherwise message: String) -> SuggestedCommand {
-    func conditional(_ test: String, _ body: String) -> String {
-      "if \(test); then \(body); else echo \(shellQuoted(message.utf8)); false; fi"
-    }
-    var line = self
-    line.text = conditional(test.text, text)
-    line.textWithSudo = conditional(test.withSudo.text, withSudo.text)
-    return line
-  }
-
-  private func joined(by separator: String, to next: SuggestedCommand?) -> SuggestedCommand {
-    guard let next else { return self }
-    var line = self
-    line.text += separator + next.text
-    line.textWithSudo = withSudo.text + separator + next.withSudo.text
-    return line
-  }
 }
 
 extension SuggestedCommand: ExpressibleByStringInterpolation {

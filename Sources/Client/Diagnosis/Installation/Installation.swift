@@ -18,16 +18,41 @@ package struct Installation: Sendable, Equatable {
   /// A Kubernetes distribution that manages the members itself, and would undo changes that are made by hand.
   package struct Distribution: Sendable, Equatable {
     package let name: String
-    /// The systemd unit that runs etcd.
+    /// The systemd unit whose journal has etcd's log; nil if etcd runs in a pod.
     let unit: String?
-    package let restoreProcedure: String
-    let replacementProcedure: String
+    private let restorePage: String
+    private let membersPage: String
 
-    package init(_ name: String, unit: String? = nil, restore: String, replace: String) {
+    /// The pages are titles in the distribution's own documentation.
+    package init(_ name: String, unit: String? = nil, restorePage: String, membersPage: String) {
       self.name = name
       self.unit = unit
-      restoreProcedure = restore
-      replacementProcedure = replace
+      self.restorePage = restorePage
+      self.membersPage = membersPage
+    }
+
+    package var restoreAdvice: String {
+      "\(name) restores etcd in its own way; see \"\(restorePage)\" in its documentation"
+    }
+
+    package var membersAdvice: String {
+      "\(name) manages the members itself, and may undo other changes; see \"\(membersPage)\" in its documentation"
+    }
+  }
+
+  /// The file that has the member's `--initial-cluster`, or should get it.
+  package struct SettingsFile: Sendable, Equatable {
+    package enum Syntax: Sendable { case flags, manifest, yaml, variables, unitVariables }
+
+    package let path: String
+    package let syntax: Syntax
+    /// True for a unit or its drop-in, which systemd keeps in memory.
+    package let needsReload: Bool
+
+    package init(_ path: String, _ syntax: Syntax, needsReload: Bool = false) {
+      self.path = path
+      self.syntax = syntax
+      self.needsReload = needsReload
     }
   }
 
@@ -43,6 +68,11 @@ package struct Installation: Sendable, Equatable {
   package var initialMembers: [InitialMember] = []
   /// The member's certificates, keys and CA bundles.
   package var tlsFiles: [String] = []
+  package var settingsFile: SettingsFile?
+  /// The account that runs the member, if its unit names one.
+  package var user: String?
+  /// True if the member would join a running cluster, and not create one, if it had no data.
+  package var joinsExistingCluster = false
   package var forcesNewCluster = false
   package var disablesGateway = false
   /// The other files that define the member's pod. The kubelet runs only one of them.
@@ -55,6 +85,10 @@ package struct Installation: Sendable, Equatable {
   package var isControlPlaneStopped = false
 
   package init(_ manager: Manager) { self.manager = manager }
+
+  package var distribution: Distribution? {
+    if case .distribution(let distribution) = manager { distribution } else { nil }
+  }
 
   /// Goes by the address too, because a snapshot may lack a member's name.
   package func describes(name: String, peerURLs: [String]) -> Bool {

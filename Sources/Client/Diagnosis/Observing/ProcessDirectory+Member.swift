@@ -1,6 +1,5 @@
 import GoText
 import Platform
-import ProtobufWire
 
 extension ProcessDirectory {
   /// etcd derives its start time from a boot time in whole seconds.
@@ -51,8 +50,6 @@ func isSameFile(_ path: String, _ otherPath: String) -> Bool {
 }
 
 extension ProcessDirectory.OpenFile {
-  /// The IDs are in the second record of each WAL file.
-  private static let walHeaderSize = 64
 
   var isWAL: Bool { path.hasSuffix(".wal") }
 
@@ -62,16 +59,7 @@ extension ProcessDirectory.OpenFile {
   fileprivate var mayBeWAL: Bool { isWAL || hasLeftContainer }
 
   fileprivate func isWAL(ofMember memberID: UInt64, inCluster clusterID: UInt64) -> Bool {
-    guard mayBeWAL else { return false }
-    let file = open(link, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard file >= 0 else { return false }
-    defer { close(file) }
-    var metadata: [UInt8] = []
-    for (field, id) in [(1 as UInt64, memberID), (2, clusterID)] {
-      metadata.append(varint: field << 3)
-      metadata.append(varint: id)
-    }
-    var header = [UInt8](repeating: 0, count: Self.walHeaderSize)
-    return pread(file, &header, Self.walHeaderSize, 0) == Self.walHeaderSize && header.firstRange(of: metadata) != nil
+    guard mayBeWAL, let header = WALHeader(path: link) else { return false }
+    return header.memberID == memberID && header.clusterID == clusterID
   }
 }

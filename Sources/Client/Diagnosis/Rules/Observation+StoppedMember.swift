@@ -20,7 +20,9 @@ extension Observation {
     let log = inspection.log
     // A member that is new, or was left out of a restore, already has the remedy that fits it.
     let isJoining = probe.member.map { $0.name.isEmpty || $0.isAbsentInitialMember } == true
-    if log.fatalMessage?.contains(MemberLog.removal) == true {
+    if let distribution = installation?.distribution, log.showsDamagedData || inspection.lacksData {
+      finding.remedy = "its data is damaged or missing. \(distribution.membersAdvice)"
+    } else if log.fatalMessage?.contains(MemberLog.removal) == true {
       if !isJoining { finding.remedy = remedyForRemovedMember }
     } else if log.showsDamagedData {
       finding.remedy = "its data appears to be damaged or incomplete, so"
@@ -36,6 +38,12 @@ extension Observation {
         have moved its data aside, finish the restore or move the data back. Otherwise,
         """
       suggestReplacement(of: probe, in: &finding)
+    } else if probe.mayRespondLater, serving.isEmpty, let directory = installation?.dataDirectory {
+      let save: SuggestedCommand = "etch --from-snapshot \(directory) snapshot save survivor.db"
+      finding.remedy = """
+        unless it is frozen, the member is waiting for quorum, so start the other members. If they are permanently \
+        lost, stop this member, and save its data with `\(save.text)`. \(adviceToRestoreAlone(nil))
+        """
     } else if !probe.mayRespondLater, !isJoining, let installation {
       installation.suggestStart(after: log, in: &finding)
     }
@@ -89,7 +97,7 @@ extension Installation {
       let cause = wasStopped ? "the member was stopped" : "the cause is unknown, so check its log and `dmesg`"
       finding.remedy = "\(cause). Start it with its existing data directory"
       // Unless its data was seen, the member might start as an empty cluster.
-      if dataDirectory != nil, let startCommand { finding.commands = [startCommand] }
+      if dataDirectory != nil { finding.commands = startCommands }
     }
   }
 }

@@ -104,8 +104,8 @@ extension Rules {
       Finding(
         .restored, .note, "the Kubernetes control plane on this node is still stopped",
         remedy: """
-          finish the restore: every member must be restored and started, and the last step starts the control plane. \
-          To see the steps again, repeat the `snapshot restore` command
+          finish the restore: each member in its steps must be restored and started, and the last step starts the control plane. \
+          To see the steps again, repeat `snapshot restore` without --move-old-data
           """)
     ]
   }

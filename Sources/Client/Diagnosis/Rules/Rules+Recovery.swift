@@ -5,16 +5,7 @@ import Keyspace
 extension Rules {
   static func lostQuorum(_ text: String, _ voters: Voters, _ observation: Observation) -> Finding {
     let missing = voters.quorum - voters.up
-    var restore = """
-      Then stop all members, and run `etch snapshot restore survivor.db --member NAME` with each member's --data-dir; \
-      see `help recovery`
-      """
-    if case .distribution(let distribution) = observation.installation?.manager {
-      restore = "Then follow \(distribution.name)'s procedure: \(distribution.restoreProcedure)"
-    } else if let name = observation.installation?.name, let directory = observation.installation?.dataDirectory {
-      let command: SuggestedCommand = "etch snapshot restore survivor.db --member \(name) --data-dir \(directory)"
-      restore = "Then run `\(command.text)` as root on \(name), and follow the steps that it prints"
-    }
+    let restore = observation.adviceToRestoreAlone(observation.reached.first { !$0.isLearner }?.member)
     return Finding(
       .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
       remedy: """
@@ -78,6 +69,19 @@ extension Member {
 }
 
 extension Observation {
+  /// What to do with survivor.db. The host's own member is preferred, because its paths are known.
+  func adviceToRestoreAlone(_ survivor: Member?) -> String {
+    if let distribution = installation?.distribution { return distribution.restoreAdvice }
+    let member = localProbe?.member ?? survivor
+    let name = installation?.name ?? member?.name ?? "NAME"
+    let url = installation?.peerURLs.first ?? member?.peerUrls.first ?? "PEER-URL"
+    let flags = [
+      "--member", name, "--initial-cluster", "\(name)=\(url)", "--data-dir", installation?.dataDirectory ?? "DIR",
+    ]
+    let command: SuggestedCommand = "etch snapshot restore survivor.db \(arguments: flags)"
+    return "To continue with \(name) alone, run `\(command.text)` there as root, and follow the steps that it prints"
+  }
+
   /// Assigns an endpoint that no member advertises to the absent member on the same host, if that is unambiguous.
   mutating func matchAbsentInitialMembers() {
     func host(_ url: String) -> Substring {

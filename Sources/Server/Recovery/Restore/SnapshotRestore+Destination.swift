@@ -26,7 +26,7 @@ extension SnapshotRestore {
       throw notEmptyError(
         cause: "the directory contains a member's data, which a restore never overwrites",
         remedy: "specify another --data-dir, or stop the member, move its data aside and try again",
-        run: [try commandToMoveAside(names, on: disk)])
+        run: try commandsToMoveAside(names, on: disk))
     }
     if !names.isEmpty {
       throw notEmptyError(
@@ -66,7 +66,7 @@ extension SnapshotRestore {
   }
 
   /// The directory itself stays, because it may be a mount point, and the restored files get its owner.
-  private func commandToMoveAside(_ names: [String], on disk: any Disk) throws -> SuggestedCommand {
+  private func commandsToMoveAside(_ names: [String], on disk: any Disk) throws -> [SuggestedCommand] {
     let directory = PosixDisk.withoutLinks(folder)
     var destination = "\(directory).old"
     var number = 1
@@ -75,6 +75,6 @@ extension SnapshotRestore {
       destination = "\(directory).old-\(number)"
     }
     let sources = names.map { "\(directory)/\($0)" }
-    return .asRoot("mkdir -m 700 \(destination)").onSuccess(.asRoot("mv \(arguments: sources) \(destination)"))
+    return [.asRoot("mkdir -m 700 \(destination)"), .asRoot("mv \(arguments: sources) \(destination)/")]
   }
 }

@@ -1,6 +1,5 @@
 import Crypto
 import Diagnosis
-import DiskIO
 import EtcdAPI
 import ShellCore
 import ShellInput
@@ -19,6 +18,8 @@ struct GuidedRestore {
   private(set) var members: RestoredMembers?
   /// Nil unless this machine's configuration is for the member that is being restored.
   private(set) var installation: Installation?
+  /// The directory to restore into.
+  let data: MemberData
 
   /// - Parameters:
   ///   - given: the settings from the flags.
@@ -27,6 +28,7 @@ struct GuidedRestore {
     let file = SnapshotFile(path: given.snapshot)
     self.invocation = invocation
     restore = given
+    data = MemberData(at: given.folder, on: configured)
     snapshotRevision = try file.revision()
     contents = try file.kubernetesContents()
     if !invocation.isGiven(RestoreFlags.cluster) {
@@ -35,28 +37,55 @@ struct GuidedRestore {
       restore.initialMembers = found.voters
     }
     if let configured, try appliesToMember(configured) { installation = configured }
-    if hasKubernetesData, !invocation.isGiven(RestoreFlags.revisionBump) {
-      // The steps repeat the amount for the other members. Once data is written, they may already use the default.
-      restore.revisionBump = isBlockedByOldData ? requiredRevisionBump : Self.kubernetesRevisionBump
+    let fingerprint = try file.fingerprint()
+    guard hasKubernetesData, !invocation.isGiven(RestoreFlags.revisionBump) else {
+      setRevisionBump(given.revisionBump, fingerprint)
+      return
     }
-    if !invocation.isGiven(RestoreFlags.clusterToken) {
-      // Members with different data or revisions must not form a cluster, so the token depends on both.
-      let digest = SHA256.hash(data: try file.fingerprint() + Array(" \(restore.revisionBump)".utf8))
-      restore.clusterToken = "restored-\(digest.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })"
-    }
+    // The steps repeat the amount for every member. Once data is written, the others may already use the default.
+    setRevisionBump(Self.kubernetesRevisionBump, fingerprint)
+    guard isBlockedByOldData, !invocation[RestoreFlags.movesOldData] else { return }
+    // If this member has already followed the steps, they must stay the same for the others.
+    let required = requiredRevisionBump
+    setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)
+    if revisionsSinceRestore == nil { setRevisionBump(required, fingerprint) }
+  }
+
+  private mutating func setRevisionBump(_ bump: Int64, _ fingerprint: [UInt8]) {
+    restore.revisionBump = bump
+    if invocation.isGiven(RestoreFlags.clusterToken) { return }
+    // Members with different data or revisions must not form a cluster, so the token depends on both.
+    let digest = SHA256.hash(data: fingerprint + Array(" \(bump)".utf8))
+    restore.clusterToken = "restored-\(digest.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })"
   }
 
   var hasKubernetesData: Bool { contents != nil }
+  var clusterID: UInt64 { invocation.session.localNodes.clusterID(restore) }
+  var revision: Int64 { snapshotRevision + restore.revisionBump }
 
-  /// True if the member's configured data directory is the one to create.
-  var isInPlace: Bool { installation?.hasDataDirectory(restore.folder) == true }
+  /// True if the directory has, or has had, a member's data.
+  var isBlockedByOldData: Bool { data.exists || PeekedFile.isDirectory("\(data.path)/old-data-1") }
 
-  /// True if the steps have to begin with stopping this member and moving its data aside.
-  var isBlockedByOldData: Bool { isInPlace && PeekedFile.isDirectory("\(restore.folder)/member") }
+  /// Nil unless this very restore has already been made in the directory.
+  var revisionsSinceRestore: Int64? {
+    guard data.header?.clusterID == clusterID, !invocation.session.localNodes.reusesIDs(restore),
+      let current = try? SnapshotFile(path: data.databasePath).revision(), current >= revision
+    else { return nil }
+    return current - revision
+  }
+
+  /// The flags that make a second restore of the snapshot differ from the first.
+  var remedyToRestoreAgain: String {
+    let flags =
+      restore.revisionBump > 0
+      ? "`--bump-revision \(requiredRevisionBump) --mark-compacted`" : "a new --initial-cluster-token"
+    return "to discard the later writes, restore every member with \(flags)"
+  }
 
   /// Issues the warnings that belong before the restore.
   func warn() throws(ShellError) {
     let session = invocation.session
+    if let distribution = installation?.distribution { invocation.note("note: \(distribution.restoreAdvice)") }
     if let all = members?.allVoters {
       let missing = all.filter { !restore.initialMembers.contains($0) }.flatMap(\.peerURLs).joined(separator: ", ")
       try session.warn(
@@ -73,7 +102,7 @@ struct GuidedRestore {
           "\(own.text) is configured with another peer URL, \(installation.peerURLs.joined(separator: ","))",
           remedy: "if the addresses have changed, restore every member with `--initial-cluster NAME=PEER-URL,…`"))
     }
-    if hasKubernetesData, restore.revisionBump > 0, let reached = configuredRevision,
+    if hasKubernetesData, restore.revisionBump > 0, revisionsSinceRestore == nil, let reached = configuredRevision,
       reached >= snapshotRevision + restore.revisionBump
     {
       try session.warn(
@@ -83,7 +112,7 @@ struct GuidedRestore {
     }
   }
 
-  private var ownMember: InitialMember? { restore.initialMembers.first { $0.name == restore.name } }
+  var ownMember: InitialMember? { restore.initialMembers.first { $0.name == restore.name } }
 
   /// Throws if the command was meant for another machine.
   private func appliesToMember(_ configured: Installation) throws(ShellError) -> Bool {
@@ -95,13 +124,12 @@ struct GuidedRestore {
         "\(restore.folder) is the data directory of \(other.name), not of \(restore.name)",
         remedy: "run this command on the machine of \(restore.name), or use `--member \(other.name)` here")
     }
-    guard case .distribution = configured.manager else { return false }
-    return hasKubernetesData
+    return configured.distribution != nil && hasKubernetesData
   }
 
   /// The revision of the data that the member has now.
   private var configuredRevision: Int64? {
-    installation?.dataDirectory.flatMap { try? SnapshotFile(path: "\($0)/member/snap/db").revision() }
+    try? SnapshotFile(path: MemberData(at: installation?.dataDirectory ?? data.path, on: nil).databasePath).revision()
   }
 
   /// One more step than the earlier restores have taken since the snapshot.
@@ -109,12 +137,5 @@ struct GuidedRestore {
     let step = Self.kubernetesRevisionBump
     let lead = max(0, (configuredRevision ?? 0) - snapshotRevision)
     return ((lead + step / 2) / step + 1) * step
-  }
-}
-
-extension Installation {
-  func hasDataDirectory(_ path: String) -> Bool {
-    func components(_ path: String) -> [Substring] { PosixDisk.withoutLinks(path).split(separator: "/") }
-    return dataDirectory.map(components) == components(path)
   }
 }

@@ -11,7 +11,9 @@ struct RestoredMembers {
   /// The learners and unstarted members, which the new cluster doesn't have.
   private(set) var omitted: [Member] = []
   /// True if the snapshot lacks the name of one of the voters.
-  private(set) var hasAssumedNames = false
+  private var hasAssumedNames = false
+  /// False if the restore of another member might choose other voters. Their assumed names may differ in any case.
+  private(set) var areSameEverywhere = true
   /// The voters including those without a name; nil unless such a voter was omitted.
   private(set) var allVoters: [InitialMember]?
 
@@ -22,6 +24,7 @@ struct RestoredMembers {
     let unnamed = candidates.filter(\.member.name.isEmpty)
     // Restoring a member without a name shows that it did start, and so may the others have.
     hasAssumedNames = !unnamed.isEmpty && (list.isOutdated || unnamed.contains { $0.name == restore.name })
+    areSameEverywhere = list.isOutdated || !hasAssumedNames
     let included = candidates.filter { hasAssumedNames || !$0.member.name.isEmpty }
     voters = Self.initialMembers(included)
     omitted = list.members.filter { member in !included.contains { $0.member == member } }
@@ -39,7 +42,9 @@ struct RestoredMembers {
       return restoredName
     }
     if !member.name.isEmpty { return member.name }
-    if let listed = installation?.initialMembers.first(where: { $0.peerURLs == member.peerUrls.sorted() }),
+    // The machine that printed the steps may have known this member only by its address.
+    if member.host != restoredName,
+      let listed = installation?.initialMembers.first(where: { $0.peerURLs == member.peerUrls.sorted() }),
       !members.contains(where: { $0.name == listed.name })
     {
       return listed.name

@@ -1,10 +1,8 @@
 import Diagnosis
 import DiskIO
 import EtcdAPI
-import Platform
 import ShellCore
 import ShellFlags
-import ShellInput
 import ShellLanguage
 import ShellOutput
 
@@ -22,6 +20,9 @@ extension Command {
       member's machine, these are commands for the way that etcd is installed there, and they end with a check. The
       cluster gets new IDs, so members with old data can't join. If the addresses have changed, add --initial-cluster.
 
+      The steps use --move-old-data, which finds the data directory in the machine's configuration unless you pass
+      --data-dir. It refuses if the data belongs to another member or is in use. Repeating it changes nothing.
+
       Clients that use watches may have seen revisions that are newer than the snapshot. If you have such clients, pass
       `--bump-revision 1000000000 --mark-compacted`. These flags keep the revision from going backwards and force the
       clients to restart their watches. For Kubernetes data, --member implies them unless you pass `--bump-revision 0`.
@@ -31,7 +32,7 @@ extension Command {
     checkForm: { _ = try restoration(from: $0) }
   ) { invocation in
     let installation = await invocation.session.connection.installationOnThisMachine()
-    try await invocation.accountingForSignals { try restoreSnapshot(on: installation, invocation) }
+    try await invocation.accountingForSignals { try await restoreSnapshot(on: installation, invocation) }
   }
 }
 
@@ -61,22 +62,27 @@ enum RestoreFlags {
     "mark-compacted", "mark all earlier revisions as compacted; requires --bump-revision")
   static let mapSize = Flag.integer("initial-memory-map-size", "ignored; accepted for compatibility with etcdutl")
 
+  static let movesOldData = Flag.bool(
+    MemberData.flagName, "with --member, restore into the stopped member's data directory, and keep its old data")
+
   static let all = Flag.list(
-    member, dataDirectory, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted,
+    member, dataDirectory, movesOldData, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump,
+    marksCompacted,
     mapSize
   )
 }
 
-private func restoreSnapshot(on installation: Installation?, _ invocation: Invocation) throws(ShellError) {
+private func restoreSnapshot(on installation: Installation?, _ invocation: Invocation) async throws {
   invocation.noteMoveToEtcdutl("Deprecated: Use `etcdutl snapshot restore` instead.")
   var restoration = try restoration(from: invocation)
-  let path = restoration.snapshot
-  let folder = restoration.folder
-  var guide: GuidedRestore?
-  let alarms: Set<AlarmType>
-  let identity: LocalNodes.RestoredIdentity
+  let movesOldData = invocation[RestoreFlags.movesOldData]
+  if movesOldData, !invocation.isGiven(RestoreFlags.dataDirectory) {
+    restoration.folder = try MemberData.configuredPath(in: installation, remedy: "pass --data-dir")
+  }
+  let file = SnapshotFile(path: restoration.snapshot)
   do {
-    try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
+    try file.check(skippingHash: invocation[RestoreFlags.skipsHash])
+    var guide: GuidedRestore?
     if invocation.isGiven(RestoreFlags.member) {
       guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
     }
@@ -84,44 +90,42 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     if let warning = warning(about: restoration, invocation) { try invocation.warn(warning) }
     try guide?.warn()
     // An unreadable alarm must not prevent the restore.
-    alarms = (try? SnapshotFile(path: path).alarms()) ?? []
+    let alarms = (try? file.alarms()) ?? []
     for warning in warnings(about: alarms) { try invocation.warn(warning) }
-    try checkNoMemberUses(folder, installation)
+    if let guide, movesOldData { return try await guide.replaceOldData() }
+    let data = MemberData(at: restoration.folder, on: installation)
+    try checkNoMemberUses(data)
+    if guide != nil, data.installation?.user != nil, !data.exists { try data.create(data.path) }
     do {
-      identity = try invocation.session.localNodes.restore(restoration)
-    } catch  where guide?.isBlockedByOldData == true {
-      guard let procedure = guide?.procedure(isRestored: false, hasAlarm: !alarms.isEmpty) else { throw error }
+      invocation.report(restoration, as: try invocation.session.localNodes.restore(restoration))
+    } catch {
+      guard let guide, guide.isBlockedByOldData, guide.installation?.distribution == nil,
+        !invocation.isGiven(RestoreFlags.walDirectory)
+      else { throw error }
+      // A person has asked for the steps, but a script must learn that nothing was restored.
       var refusal = ShellError(any: error)
-      refusal.remedy = "follow the procedure below"
+      guide.showProcedure(isRestored: false, hasAlarm: !alarms.isEmpty)
+      if invocation.audience.hasPerson { throw ExitAfterReport(status: refusal.status, summary: refusal) }
+      refusal.remedy = "follow the steps above"
       refusal.commands = []
-      refusal.footnote = "\n" + procedure.joined(separator: "\n")
       throw refusal
     }
+    guide?.showProcedure(isRestored: true, hasAlarm: !alarms.isEmpty)
   } catch let error as DiskError {
     // etcdctl exits with status 1 here, unlike for other file errors.
     throw ShellError(error.description, remedy: error.remedy)
-  } catch {
-    throw ShellError(any: error)
+  } catch let error as EtcdError {
+    throw ShellError(error)
   }
-  let member = memberText(identity.memberID)
-  let cluster = memberText(identity.clusterID)
-  invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
-  invocation.console.writeErrorLine(
-    "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
-  guide?.procedure(isRestored: true, hasAlarm: !alarms.isEmpty)?.forEach(invocation.console.writeErrorLine)
 }
 
 /// The restore itself finds a member by the locks on its files, but those may have been moved aside.
-private func checkNoMemberUses(_ folder: String, _ installation: Installation?) throws(ShellError) {
-  let isConfigured = installation?.hasDataDirectory(folder) == true
-  guard !PeekedFile.isDirectory("\(folder)/member"),
-    ProcessDirectory.hasMember(using: PosixDisk.withoutLinks(folder), named: isConfigured ? installation?.name : nil)
-  else { return }
+private func checkNoMemberUses(_ data: MemberData) throws(ShellError) {
+  guard !data.exists, data.isInUse else { return }
   throw ShellError(
-    "cannot restore into \(folder)",
+    "cannot restore into \(data.path)",
     cause: "a member is still running with this data directory, although its files have been moved",
-    remedy: "stop the member, and try again when it has exited",
-    run: [isConfigured ? installation?.stopCommand : nil].compactMap(\.self))
+    remedy: "stop the member, and try again when it has exited", run: data.installation?.stopCommands ?? [])
 }
 
 private func warnings(about alarms: Set<AlarmType>) -> [String] {
@@ -176,6 +180,13 @@ private func restoration(from invocation: Invocation) throws(ShellError) -> Snap
       "--data-dir requires a path, but its value is empty", remedy: "specify the data directory to create",
       at: invocation.word(of: RestoreFlags.dataDirectory))
   }
+  if invocation[RestoreFlags.movesOldData],
+    !invocation.isGiven(RestoreFlags.member) || invocation.isGiven(RestoreFlags.walDirectory)
+  {
+    throw .badArguments(
+      "--\(MemberData.flagName) requires --member, and cannot be combined with --wal-dir",
+      remedy: "pass `--member NAME`, or move the old data yourself")
+  }
   let path = invocation.words[0].text
   let name = invocation.given(RestoreFlags.member) ?? invocation[RestoreFlags.name]
   let folder = invocation[RestoreFlags.dataDirectory].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.dataDirectory]
@@ -224,6 +235,13 @@ private func initialMembers(_ name: String, _ invocation: Invocation) throws(She
 }
 
 extension Invocation {
+  func report(_ restore: SnapshotRestore, as identity: LocalNodes.RestoredIdentity, saying sentence: String? = nil) {
+    let member = memberText(identity.memberID)
+    let cluster = memberText(identity.clusterID)
+    report(["folder": .text(restore.folder), "member": .text(member), "cluster": .text(cluster)]) {}
+    note(sentence ?? "restored \(restore.snapshot) into \(restore.folder): member \(member) of cluster \(cluster)")
+  }
+
   /// Throws if a flag is missing that etcdutl requires.
   func require(_ flag: any CommandFlag) throws(ShellError) {
     if isGiven(flag) { return }

@@ -15,6 +15,7 @@ struct MemberAddition {
     let urls = try invocation.peerURLs()
     let name = invocation.words[0].text
     let isLearner = invocation[Command.isLearner]
+    invocation.noteIfDistributionManagesMembers()
     let members = try await currentMembers()
     // A cluster that loses quorum through the addition can't update a peer URL afterwards.
     let urlWarnings = session.node.isEmbedded ? [] : PeerURLWarning.all(forAdding: urls, to: members)

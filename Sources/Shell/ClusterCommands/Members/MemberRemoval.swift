@@ -20,6 +20,7 @@ struct MemberRemoval {
     guard invocation.session.conventions.helpsWithMembers else {
       return try await invocation.etcd.memberRemove(request)
     }
+    invocation.noteIfDistributionManagesMembers()
     let cluster = await invocation.examiner(through: invocation.etcd).examine()
     if let member = cluster.members.first(where: { $0.id == id }),
       let hazard = Diagnosis(cluster).hazard(before: .remove(member))

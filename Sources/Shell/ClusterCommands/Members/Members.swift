@@ -104,6 +104,7 @@ extension Command {
     {
       try invocation.warn(of: PeerURLWarning.clientURLWarnings(urls, members))
     }
+    invocation.noteIfDistributionManagesMembers()
     let response = try await invocation.etcd.memberUpdate(
       .with {
         $0.id = id
@@ -122,6 +123,7 @@ extension Command {
     wordsMessage: "member ID is not provided"
   ) { invocation in
     let id = try await invocation.member(at: 0)
+    invocation.noteIfDistributionManagesMembers()
     try await invocation.show(.memberPromote(id: id, try await invocation.etcd.memberPromote(.with { $0.id = id })))
   }
 

@@ -1,10 +1,11 @@
+import EtcdAPI
+import Diagnosis
 import GoText
 import ShellCore
 
 /// The environment variables with which a new member joins its cluster.
 struct StartSettings {
-  /// The value of `--initial-cluster`.
-  let initialCluster: String
+
   private var variables: [(name: String, value: String)] = []
 
   /// - Parameters:
@@ -12,11 +13,38 @@ struct StartSettings {
   ///   - cluster: the peer URLs of all members, including the new one.
   init(name: String, peerURLs: [String]?, cluster: [(name: String, urls: [String])]) {
     let pairs = cluster.flatMap { member in member.urls.map { "\(member.name)=\($0)" } }
-    initialCluster = pairs.joined(separator: ",")
+
     variables.append(("ETCD_NAME", name))
-    variables.append(("ETCD_INITIAL_CLUSTER", initialCluster))
+    variables.append(("ETCD_INITIAL_CLUSTER", pairs.joined(separator: ",")))
     if let peerURLs { variables.append(("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerURLs.joined(separator: ","))) }
     variables.append(("ETCD_INITIAL_CLUSTER_STATE", "existing"))
+  }
+
+  /// For a learner that has been added to the cluster.
+  init(for new: Member, named name: String, in cluster: Observation) {
+    // The names in the initial cluster only have to be unique: etcd matches the entries to members by peer URL.
+    func uniqueName(of member: Member) -> String {
+      if member.id == new.id { return name }
+      if member.name == name { return memberText(member.id) }
+      return cluster.commandArgument(for: member)
+    }
+    self.init(name: name, peerURLs: new.peerUrls, cluster: cluster.members.map { (uniqueName(of: $0), $0.peerUrls) })
+  }
+
+  /// The two settings that make a member join, as they are written in its configuration.
+  func joinLines(in syntax: Installation.SettingsFile.Syntax) -> [String] {
+    variables.filter { $0.name.hasPrefix("ETCD_INITIAL_CLUSTER") }.map { name, value in
+      let flag = name.trimmingPrefix("ETCD_").lowercased().replacing("_", with: "-")
+      let text =
+        value.allSatisfy { $0.isLetter || $0.isNumber || "=:/,.-_[]".contains($0) } ? value : shellQuoted(value.utf8)
+      return switch syntax {
+      case .flags: "--\(flag)=\(text)"
+      case .manifest: "- --\(flag)=\(text)"
+      case .yaml: "\(flag): \(text)"
+      case .variables: "\(name)=\(text)"
+      case .unitVariables: "Environment=\(name)=\(text)"
+      }
+    }
   }
 
   /// Assignments to paste into a shell. They use etcdctl's double quotes unless a shell would misread the value.

@@ -86,25 +86,13 @@ struct ConfigurationLocation {
 }
 
 extension Installation.Distribution {
-  fileprivate static let k3s = rancher("k3s", program: "k3s", unit: "k3s")
-  fileprivate static let rke2 = rancher("RKE2", program: "rke2", unit: "rke2-server")
+  fileprivate static let k3s = Self(
+    "k3s", unit: "k3s", restorePage: "k3s etcd-snapshot", membersPage: "High Availability Embedded etcd")
+  fileprivate static let rke2 = Self("RKE2", restorePage: "Backup and Restore", membersPage: "High Availability")
   fileprivate static let k0s = Self(
-    "k0s", unit: "k0scontroller", restore: "run `k0s restore` with an archive from `k0s backup`",
-    replace: "run `k0s etcd leave` and `k0s reset`, and join the controller again")
-  fileprivate static let kops = Self(
-    "kops", restore: "run `etcd-manager-ctl restore-backup`", replace: "let etcd-manager replace the member")
+    "k0s", unit: "k0scontroller", restorePage: "Backup/Restore overview", membersPage: "Remove or replace a controller")
+  fileprivate static let kops = Self("kops", restorePage: "Restore backups", membersPage: "Etcd Administration Tasks")
   fileprivate static let openShift = Self(
-    "OpenShift", restore: "run /usr/local/bin/cluster-restore.sh",
-    replace: "see \"Replacing an unhealthy etcd member\" in its documentation")
-
-  private static func rancher(_ name: String, program: String, unit: String) -> Self {
-    let database = "/var/lib/rancher/\(program)/server/db"
-    return Self(
-      name, unit: unit,
-      restore: """
-        stop \(unit) on all servers, run `\(program) server --cluster-reset --cluster-reset-restore-path=FILE` on one, \
-        and start it. Then move \(database) aside on the others, and start them
-        """,
-      replace: "stop \(unit) there, delete its node with kubectl, move \(database) aside, and join the server again")
-  }
+    "OpenShift", restorePage: "Restoring to a previous cluster state", membersPage: "Replacing an unhealthy etcd member"
+  )
 }

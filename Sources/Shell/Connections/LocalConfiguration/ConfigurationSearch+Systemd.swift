@@ -22,11 +22,14 @@ extension ConfigurationSearch {
       unit.hostName = String(String(decoding: bytes, as: UTF8.self).trimmingWhitespace())
     }
     var sources = [path]
+    var commandSource = path
     for dropIn in try await dropIns(ofUnitAt: path) {
       let file = try await reader.read([dropIn])[0]
       if case .special = file { continue }
+      let command = unit.command
       unit.add(String(decoding: try reader.trustedContents(of: file, at: dropIn, remedy: "remove it"), as: UTF8.self))
       sources.append(dropIn)
+      if unit.command != command { commandSource = dropIn }
     }
     var environments: [String] = []
     for file in unit.environmentFiles {
@@ -40,6 +43,7 @@ extension ConfigurationSearch {
     }
     var file = try unit.configuration(with: environments)
     file.sources = sources
+    file.settingsPath = unit.command.contains("-initial-cluster") ? commandSource : sources.last
     return file
   }
 

@@ -92,6 +92,8 @@ struct ConfigurationSearch {
       {
         path = yamlPath
         file.sources.append(path)
+        file.settingsPath = path
+        file.isYAML = true
         let yaml = try await contents(of: path, isOptional: false, namedIn: location.path) ?? []
         // With a YAML file, etcd ignores its flags and environment variables.
         file.flags = try ConfigurationFile(yaml).flags

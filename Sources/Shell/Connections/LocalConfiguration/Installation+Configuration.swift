@@ -24,6 +24,9 @@ extension Installation {
       ((try? values.endpoints(file[etcdFlag: flag])) ?? []).compactMap { try? EtcdURL($0).text }
     }
     root = values.root
+    user = file.unit?.user
+    settingsFile = Self.settingsFile(of: file, at: file.settingsPath ?? values.path)
+    joinsExistingCluster = file[etcdFlag: "initial-cluster-state"] == "existing"
     isPodStopped = location.runningPath != nil
     forcesNewCluster = file[etcdFlag: "force-new-cluster"].flatMap(GoValue.bool) == true
     disablesGateway = file[etcdFlag: "enable-grpc-gateway"].flatMap(GoValue.bool) == false
@@ -37,6 +40,14 @@ extension Installation {
     initialMembers =
       (try? InitialCluster(values.literal(file[etcdFlag: "initial-cluster"]) ?? ""))?.initialMembers ?? []
     tlsFiles = Set(Self.tlsFlags.compactMap { try? values.hostPath(file[etcdFlag: $0]) }).sorted()
+  }
+
+  private static func settingsFile(of file: ConfigurationFile, at path: String) -> SettingsFile {
+    if file.isYAML { return SettingsFile(path, .yaml) }
+    if file.isPod { return SettingsFile(path, .manifest) }
+    let isUnit = path.hasSuffix(".service") || path.contains(".service.d/")
+    if file.flags["initial-cluster"] != nil { return SettingsFile(path, .flags, needsReload: isUnit) }
+    return SettingsFile(path, isUnit ? .unitVariables : .variables, needsReload: isUnit)
   }
 
   private static func manager(of file: ConfigurationFile, at location: ConfigurationLocation) -> Manager {

@@ -28,7 +28,7 @@ extension Command {
       compare them as numbers. A missing key has version 0, and any comparison of its value is false.
 
       cluster(id), cluster(revision) and cluster(health) compare the cluster's ID in hexadecimal, its current revision,
-      and the verdict of `status`, such as healthy.
+      and the verdict of `status`, such as healthy. On a terminal, etch also says when these have passed.
 
       With --fails, the rest of the line is a command that is expected to fail. Any failure counts, even an
       unreachable cluster, so use --fails-with to require a specific error message. A usage error in the command, such
@@ -73,6 +73,7 @@ extension Command {
         return ShellError(error)
       }
     }
+    if !clusterParts.isEmpty { invocation.hint("the check has passed") }
   }
 
   /// - Parameter attempt: returns the reason why the assertion doesn't hold; nil if it does.

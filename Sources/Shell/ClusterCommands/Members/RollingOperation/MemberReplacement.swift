@@ -10,12 +10,17 @@ extension Command {
   package static let memberReplace = Command(
     "member replace", group: .members, summary: "Replaces a member with a new one that starts empty",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
-    flags: [RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MetricsURLs.flag],
+    flags: [
+      RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MetricsURLs.flag, MemberRejoin.movesOldData,
+    ],
     details: """
       Use this command when a member's data is lost or corrupt, or to move a member to another host. Specify the
       member by name or ID. etch removes the member, adds it back as a learner, and prints its startup settings. Start
       the member with those settings and an empty data directory. etch promotes it to a voting member once it has
       caught up with the leader.
+
+      While it waits, etch prints the steps for the member's machine. One of them is this command with --move-old-data,
+      which only moves the data aside. It refuses unless the data's member has left the cluster and has exited.
 
       To move a member, also specify its new peer URL. If the old member is still working, it is removed only after
       the new member has been promoted.
@@ -45,6 +50,9 @@ struct MemberReplacement {
 
   static func replace(for invocation: Invocation) async throws {
     let words = invocation.words
+    if invocation.isGiven(MemberRejoin.movesOldData) {
+      return try await MemberRejoin(name: words[0].text, invocation: invocation).moveOldData()
+    }
     let urls = words.count > 1 ? try normalized(invocation.peerURLs(words[1].text, from: words[1])) : nil
     let cluster = try await RollingOperation.preflight(for: invocation, to: "replace a member")
     try invocation.checkHasMemberProcesses()
@@ -78,6 +86,7 @@ struct MemberReplacement {
   private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
 
   private func run(after preflight: Observation) async throws {
+    invocation.noteIfDistributionManagesMembers()
     let cluster = try await checkingData(in: preflight)
     try await RollingOperation.run(plan(for: cluster), for: invocation, after: cluster) { operation in
       var new = try await registerLearner(on: operation)
@@ -292,26 +301,14 @@ struct MemberReplacement {
   }
 
   private func showStartSettings(of new: Member, in cluster: Observation) {
-    // The names in the initial cluster only have to be unique: etcd matches the entries to members by peer URL.
-    func uniqueName(of member: Member) -> String {
-      if member.id == new.id { return name }
-      if member.name == name { return memberText(member.id) }
-      return cluster.commandArgument(for: member)
-    }
-    let initialCluster = cluster.members.map { (uniqueName(of: $0), $0.peerUrls) }
-    let settings = StartSettings(name: name, peerURLs: new.peerUrls, cluster: initialCluster)
+    let settings = StartSettings(for: new, named: name, in: cluster)
     console.writeErrorLine("start \(name) on \(new.host) with an empty data directory and these settings:")
     let lines = settings.lines(for: invocation.audience)
     invocation.reportRow(["settings": .texts(settings.assignments)]) { lines.forEach(console.writeLine) }
     // With -w json, the document ends only after the member has started. `writeErrorLine` would wrap these lines.
     if invocation.format == .json { for line in lines { console.writeError(line + "\n") } }
     console.flush()
-    // The members of a cluster are presumably installed alike.
-    let installation = invocation.session.connection.localConfiguration?.installation ?? Installation(.plain)
-    let (text, command) = installation.instructionToRejoin(
-      settings.initialCluster, as: InitialMember(name: name, peerURLs: new.peerUrls), id: new.id)
-    console.writeErrorLine("to do that on \(new.host), \(text)")
-    if let command { console.writeErrorLine("  " + invocation.session.formatted(command)) }
+    MemberRejoin(name: name, invocation: invocation).showSteps(for: new, in: cluster)
   }
 
   /// Waits until the new member has caught up, and promotes it unless it is meant to remain a learner.

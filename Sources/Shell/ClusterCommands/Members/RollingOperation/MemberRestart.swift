@@ -71,6 +71,7 @@ private struct MemberRestart {
     let preflight = try await RollingOperation.preflight(for: invocation, to: "restart members")
     try invocation.checkHasMemberProcesses()
     let members = try selectedMembers(in: preflight)
+    invocation.noteIfDistributionManagesMembers()
     try check(members, preflight)
     let cluster = await invocation.examiner(through: invocation.etcd).comparingDataBeforeRestart(in: preflight)
     try Task.checkCancellation()
@@ -232,9 +233,14 @@ private struct MemberRestart {
       try await Self.restart(member.name, in: lab)
       wasDown.set()
     } else if program.isEmpty {
-      invocation.console.writeErrorLine("restart \(member.title) on \(member.host) now")
-      if let command = invocation.session.connection.localConfiguration?.installation?.restartCommand {
-        invocation.console.writeErrorLine("  " + invocation.session.formatted(command))
+      let installation = invocation.session.connection.localConfiguration?.installation
+      invocation.note("restart \(member.title) on \(member.host) now", run: installation?.restartCommands ?? [])
+      if let installation, installation.restartCommands.isEmpty, !installation.stopCommands.isEmpty {
+        invocation.show([
+          ManualStep(text: "Stop its pod.", commands: installation.stopCommands),
+          ManualStep(
+            text: "When etch reports that it does not answer, start it.", commands: installation.startCommands),
+        ])
       }
     }
     // A restarted member serves no requests until the cluster has quorum, so waiting for it would never end.

@@ -8,6 +8,7 @@ extension ConfigurationFile {
         try readPod(pod)
         isPod = true
       } else {
+        isYAML = true
         addFlags(in: document)
         addFlags(in: document["client-transport-security"])
         addFlags(in: document["peer-transport-security"], prefix: "peer-")

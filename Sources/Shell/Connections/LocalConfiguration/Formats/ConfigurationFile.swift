@@ -9,10 +9,13 @@ struct ConfigurationFile {
   var variables: [String: String] = [:]
   var mounts: [ConfigurationLocation.Mount] = []
   var isPod = false
+  var isYAML = false
   /// A unit's settings are known only once its environment files have been read.
   var unit: SystemdUnit?
   /// The files that were read for these settings, in order.
   var sources: [String] = []
+  /// The last of them that has, or could have, the effective `--initial-cluster`.
+  var settingsPath: String?
 
   /// The value of one of etcd's flags, which can also come from an environment variable.
   subscript(etcdFlag name: String) -> String? {

@@ -33,6 +33,10 @@ struct SystemdUnit {
     }
   }
 
+  var command: String { values(of: "ExecStart").last ?? "" }
+
+  var user: String? { values(of: "User").last }
+
   var workingDirectory: String { String(values(of: "WorkingDirectory").last?.trimmingPrefix("-") ?? "/") }
 
   var environmentFiles: [EnvironmentFile] {
@@ -56,7 +60,7 @@ struct SystemdUnit {
       let environment = try ConfigurationFile(Array(text.replacing(/export\s+ETCD_.*/, with: "").utf8))
       file.variables.merge(environment.variables) { _, new in new }
     }
-    let command = (values(of: "ExecStart").last ?? "").replacing(/\$\{(\w+)\}/) {
+    let command = command.replacing(/\$\{(\w+)\}/) {
       file.variables[String($0.1)] == nil ? "" : $0.0
     }
     var words: [String] = []

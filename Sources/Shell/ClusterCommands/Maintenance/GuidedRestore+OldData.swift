@@ -1,0 +1,62 @@
+import Diagnosis
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+
+// `snapshot restore --move-old-data`
+extension GuidedRestore {
+  func replaceOldData() async throws {
+    try data.checkIsControllable()
+    try checkOwner()
+    if let count = revisionsSinceRestore, let header = data.header {
+      let done = "\(restore.name) has already been restored from this snapshot"
+      if count > 0 { throw data.refusal("\(done), and clients have written since", remedy: remedyToRestoreAgain) }
+      return invocation.report(restore, as: (header.memberID, header.clusterID), saying: "nothing to do: \(done)")
+    }
+    if let installation = data.installation, installation.isKeptRunning {
+      throw data.refusal(
+        "the member's pod has not been stopped", remedy: "stop it on every member's machine, and repeat this command",
+        run: installation.stopCommandsForRestore)
+    }
+    var identity: LocalNodes.RestoredIdentity = (0, 0)
+    try await data.replace(for: invocation) { directory in
+      var staged = restore
+      staged.folder = directory
+      staged.walDirectory = "\(directory)/member/wal"
+      identity = try invocation.session.localNodes.restore(staged)
+    }
+    invocation.report(restore, as: identity)
+    invocation.note("to see the remaining steps, run this command without --\(MemberData.flagName)\(dataDirectoryHint)")
+  }
+
+  private var dataDirectoryHint: String {
+    invocation.isGiven(RestoreFlags.dataDirectory) ? "" : ", and with `--data-dir \(data.path)`"
+  }
+
+  /// The ID in the WAL decides. Only if it is unknown, as after a change of address, the configuration does.
+  private func checkOwner() throws(ShellError) {
+    let urls = ownMember?.peerURLs ?? []
+    func refusal(_ cause: String) -> ShellError {
+      data.refusal(cause, remedy: "run this command on the machine of \(restore.name), with its own data directory")
+    }
+    if let configured = data.installation, !configured.describes(name: restore.name, peerURLs: urls) {
+      throw refusal("this machine is configured for \(configured.name ?? "another member"), not for \(restore.name)")
+    }
+    guard data.exists else { return }
+    let nodes = invocation.session.localNodes
+    let id = data.header?.memberID
+    let inSnapshot = nodes.storedMembers(in: restore.snapshot).first { $0.id == id }
+    let owner = nodes.storedMembers(in: data.databasePath).first { $0.id == id } ?? inSnapshot
+    if let owner {
+      let sharedURLs = owner.peerUrls.filter(urls.contains)
+      // Every machine has the loopback addresses, so these need the name too.
+      if !sharedURLs.allSatisfy(ClusterIdentity.isLocal) { return }
+      if [restore.name, ""].contains(owner.name), !sharedURLs.isEmpty || inSnapshot?.name == restore.name { return }
+    }
+    let isOfOtherMember = restore.initialMembers.contains { $0 != ownMember && $0.peerURLs == owner?.peerUrls }
+    if !isOfOtherMember, data.installation?.hasAddress(among: urls) == true { return }
+    guard let owner else { throw refusal("nothing shows that it belongs to \(restore.name)") }
+    throw refusal("it belongs to \(owner.title) at \(owner.peerUrls.joined(separator: ",")), not to \(restore.name)")
+  }
+}

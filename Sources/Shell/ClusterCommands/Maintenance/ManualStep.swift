@@ -1,0 +1,31 @@
+import EtcdAPI
+import ShellCore
+
+/// A step of a procedure that the user carries out on the members' machines.
+struct ManualStep {
+  var text: String
+  /// The lines to put into a file.
+  var lines: [String] = []
+  var commands: [SuggestedCommand] = []
+}
+
+extension Invocation {
+  func show(_ steps: [ManualStep]) {
+    for (index, step) in steps.enumerated() {
+      note("  \(index + 1).  \(step.text)")
+      // These must not be wrapped.
+      for line in step.lines + step.commands.map(session.formatted) { console.writeError("      \(line)\n") }
+    }
+  }
+
+  /// A command of etch's, for the system shell on a member's machine.
+  func etchAsRoot(_ arguments: SuggestedCommand) -> SuggestedCommand {
+    .asRoot("\(session.executablePath) \(arguments)")
+  }
+
+  /// For every command that changes the members, before it does so.
+  func noteIfDistributionManagesMembers() {
+    guard let distribution = session.connection.localConfiguration?.installation?.distribution else { return }
+    note("note: \(distribution.membersAdvice)")
+  }
+}

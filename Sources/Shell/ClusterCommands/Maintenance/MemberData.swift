@@ -1,0 +1,136 @@
+import Diagnosis
+import DiskIO
+import Essentials
+import EtcdAPI
+import Platform
+import ShellCore
+import ShellInput
+import ShellLanguage
+
+/// A data directory on this machine, whose contents `--move-old-data` moves aside.
+///
+///     member/              what etcd reads
+///     restoring/member/    new data, until it is complete
+///     old-data-1/member/   the earlier contents
+///
+/// Everything stays inside the directory, because that may be a mount point, and only a rename is atomic.
+struct MemberData {
+  static let flagName = "move-old-data"
+  /// The kubelet looks at its manifests every 20 seconds, and then gives a pod 30 seconds to exit.
+  private static let podExitTime = Duration.seconds(60)
+  /// Long enough for a member that keeps crashing to crash again.
+  private static let exitTime = Duration.seconds(5)
+
+  let path: String
+  /// Nil unless this machine's configuration uses the directory.
+  let installation: Installation?
+
+  init(at path: String, on configured: Installation?) {
+    self.path = path
+    installation = configured?.hasDataDirectory(path) == true ? configured : nil
+  }
+
+  /// - Parameter remedy: how to name the directory.
+  static func configuredPath(in installation: Installation?, remedy: String) throws(ShellError) -> String {
+    if let path = installation?.dataDirectory { return path }
+    throw .badArguments(
+      "found no data directory in this machine's etcd configuration",
+      remedy: "run this command as root on the member's machine, or \(remedy)")
+  }
+
+  private var memberPath: String { "\(path)/member" }
+  var databasePath: String { "\(memberPath)/snap/db" }
+  var exists: Bool { PeekedFile.isDirectory(memberPath) }
+
+  /// Nil if the WAL is missing or damaged.
+  var header: WALHeader? {
+    let names = ((try? PosixDisk().list("\(memberPath)/wal")) ?? []).filter { $0.hasSuffix(".wal") }
+    return names.lazy.compactMap { WALHeader(path: "\(memberPath)/wal/\($0)") }.first
+  }
+
+  /// A server's locks don't show it if its files have been moved.
+  var isInUse: Bool {
+    FileLockProbe.lockedFile(inMemberDirectory: memberPath) != nil
+      || ProcessDirectory.hasMember(using: PosixDisk.withoutLinks(path), named: installation?.name)
+  }
+
+  func refusal(_ cause: String, remedy: String, run commands: [SuggestedCommand] = []) -> ShellError {
+    ShellError("the data in \(path) was not moved", cause: cause, remedy: remedy, run: commands)
+  }
+
+  /// Throws if something other than etch's steps decides what runs on this data.
+  func checkIsControllable() throws(ShellError) {
+    if access(path, R_OK | W_OK) != 0, errno != ENOENT {
+      throw refusal(SystemCalls.errorText(), remedy: "run etch as root")
+    }
+    if let distribution = installation?.distribution {
+      throw refusal("it belongs to \(distribution.name)", remedy: distribution.restoreAdvice)
+    }
+    if let duplicate = installation?.duplicateManifests.first {
+      throw refusal("\(duplicate) also defines etcd's pod", remedy: "move this file out of the directory of manifests")
+    }
+  }
+
+  func waitUntilUnused(for invocation: Invocation) async throws {
+    guard isInUse else { return }
+    invocation.note("waiting for the member to exit")
+    let deadline = ContinuousClock.now + (installation?.isPodStopped == true ? Self.podExitTime : Self.exitTime)
+    while isInUse {
+      guard .now < deadline else {
+        throw refusal(
+          "a member is still running with this data directory", remedy: "stop the member, and repeat this command",
+          run: installation?.stopCommands ?? [])
+      }
+      try await Task.sleep(for: .milliseconds(100))
+    }
+  }
+
+  /// Moves the old data aside, once its replacement is complete.
+  ///
+  /// - Parameter write: creates a data directory at the given path; nil leaves the member without data.
+  func replace(for invocation: Invocation, with write: ((String) throws -> Void)? = nil) async throws {
+    try await waitUntilUnused(for: invocation)
+    try create(path)
+    let lock = try await BackendLock(path, until: .now)
+    let staging = "\(path)/restoring"
+    defer { withExtendedLifetime(lock) { _ = rmdir(staging) } }
+    if let write {
+      try? FileManager.default.removeItem(atPath: "\(staging)/member")
+      try create(staging)
+      try write(staging)
+      try await waitUntilUnused(for: invocation)
+    }
+    try Task.checkCancellation()
+    let disk = PosixDisk(keepingOwnerOf: path)
+    var old: String?
+    if exists { old = (1...).lazy.map { "\(path)/old-data-\($0)" }.first { access($0, F_OK) != 0 } }
+    if let old {
+      try disk.createDirectory(old)
+      try disk.rename(memberPath, to: "\(old)/member")
+    }
+    defer { if let old { invocation.note("moved the old data to \(old); keep it until the cluster is healthy") } }
+    if write != nil { try disk.rename("\(staging)/member", to: memberPath) }
+    if let old { try disk.syncDirectory(old) }
+    try disk.syncDirectory(path)
+  }
+
+  /// Creates a directory if necessary, and gives it to the user that runs etcd. New files get their directory's owner.
+  func create(_ directory: String) throws {
+    // Unlike the directory itself, its parents must be open to that user.
+    try FileManager.default.createDirectory(atPath: PosixDisk.folder(of: directory), withIntermediateDirectories: true)
+    try PosixDisk(keepingOwnerOf: path).createDirectory(directory)
+    guard geteuid() == 0, let name = installation?.user,
+      let user = (getpwnam(name) ?? uid_t(name).flatMap(getpwuid))?.pointee
+    else { return }
+    // The data directory may be a link, but nothing in it is followed.
+    let target = directory == path ? PosixDisk.withoutLinks(path) : directory
+    if lchown(target, user.pw_uid, user.pw_gid) != 0 { throw DiskError(.create, directory, errno: errno) }
+  }
+}
+
+extension Installation {
+  func hasDataDirectory(_ path: String) -> Bool {
+    func components(_ path: String) -> [Substring] { PosixDisk.withoutLinks(path).split(separator: "/") }
+    return dataDirectory.map(components) == components(path)
+  }
+}

@@ -1,0 +1,137 @@
+import Diagnosis
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// The part of a replacement that happens on the member's machine.
+///
+/// The settings change before the data moves, so the member can never start as a new cluster. No step stops etcd,
+/// because that would cost the quorum on the wrong machine, and a removed member exits by itself.
+struct MemberRejoin {
+  static let movesOldData = Flag.text(
+    MemberData.flagName, "only move the removed member's data aside, in this machine's data directory or in DIR"
+  ).withPlaceholder("DIR").withValueIfOmitted("auto")
+  private static let reload = SuggestedCommand.asRoot("systemctl daemon-reload")
+
+  let name: String
+  let invocation: Invocation
+
+  func showSteps(for new: Member, in cluster: Observation) {
+    let connection = invocation.session.connection
+    // The members of a cluster are presumably installed alike.
+    let installation = connection.localConfiguration?.installation
+    guard installation?.distribution == nil, let peer = cluster.serving.first else { return }
+    let place = "On \(new.host)"
+    var steps = [ManualStep(text: "\(place), put the settings above in place of the member's flags or variables.")]
+    if let file = installation?.settingsFile {
+      steps[0] = ManualStep(
+        text: "\(place), add or replace these settings in \(file.path):",
+        lines: StartSettings(for: new, named: name, in: cluster).joinLines(in: file.syntax),
+        commands: file.needsReload ? [Self.reload] : [])
+    }
+    let endpoint = peer.member?.clientUrls.first { !ClusterIdentity.isLocal($0) } ?? peer.endpoint
+    let flag = Self.movesOldData.spelling + (installation?.dataDirectory == nil ? "=DATA-DIR" : "")
+    let move = invocation.etchAsRoot(
+      "\(arguments: connection.argumentsOnMember(reaching: endpoint)) member replace \(name) \(syntax: flag)")
+    if installation?.isKeptRunning == true {
+      steps.append(
+        ManualStep(text: "\(place), move any old data aside. The kubelet then starts etcd.", commands: [move]))
+    } else {
+      steps.append(ManualStep(text: "\(place), move any old data aside.", commands: [move]))
+      steps.append(ManualStep(text: "\(place), start etcd.", commands: installation?.startCommands ?? []))
+    }
+    invocation.note("Leave this command running, and follow these steps in another terminal:")
+    invocation.show(steps)
+  }
+
+  func moveOldData() async throws {
+    let data = try await dataDirectory()
+    try data.checkIsControllable()
+    let cluster = await invocation.examiner.observe(.readOnly)
+    try Task.checkCancellation()
+    // Without quorum, the member list may be out of date.
+    guard !cluster.serving.isEmpty, !cluster.members.isEmpty, !cluster.isBehindProxy else {
+      throw data.refusal(
+        "no member with quorum could confirm that \(name) has been removed: \(Diagnosis(cluster).findings.first?.text ?? "")",
+        remedy: "pass the client URL of a working member with --endpoints")
+    }
+    let new = try newMember(for: data, in: cluster)
+    if let installation = data.installation { try checkSettings(installation, of: new, data, cluster) }
+    if !data.exists { invocation.note("\(data.path) has no data to move") }
+    if invocation[RollingOperation.dryRun] { return invocation.note("all checks have passed; nothing was changed") }
+    try await data.replace(for: invocation)
+    if data.installation?.isKeptRunning == true {
+      invocation.note("the kubelet will start \(name) at its next attempt, within five minutes")
+    } else {
+      invocation.note("now start \(name)", run: data.installation?.startCommands ?? [])
+    }
+  }
+
+  private func dataDirectory() async throws(ShellError) -> MemberData {
+    let session = invocation.session
+    guard session.connection.sshDestination == nil, !session.node.isEmbedded, invocation.words.count == 1 else {
+      throw .badArguments(
+        "\(Self.movesOldData.spelling) cannot be combined with --ssh, an embedded cluster or a second argument",
+        remedy: "run it on the member's machine; to name a directory, write \(Self.movesOldData.spelling)=DIR")
+    }
+    let installation = await session.connection.installationOnThisMachine()
+    var path = invocation[Self.movesOldData]
+    if path == Self.movesOldData.flag.valueIfOmitted {
+      path = try MemberData.configuredPath(in: installation, remedy: "pass \(Self.movesOldData.spelling)=DIR")
+    }
+    let data = MemberData(at: path, on: installation)
+    guard data.installation != nil || data.exists else {
+      throw data.refusal("there is none", remedy: "check the path. If the member has no data, just start it")
+    }
+    return data
+  }
+
+  /// The member that is waiting to start in this directory. Throws unless the old data is the named member's.
+  private func newMember(for data: MemberData, in cluster: Observation) throws(ShellError) -> Member {
+    let elsewhere = "run this command on the machine of \(name), with its own data directory"
+    let header = data.header
+    if let current = cluster.members.first(where: { $0.id == header?.memberID }) {
+      let remedy = "if \(name) has not been replaced yet, first run this command without \(Self.movesOldData.spelling)"
+      throw data.refusal(
+        "it belongs to \(current.title), which is a member of the cluster",
+        remedy: [name, ""].contains(current.name) ? remedy : elsewhere)
+    }
+    let owner = invocation.session.localNodes.storedMembers(in: data.databasePath).first { $0.id == header?.memberID }
+    if let other = data.installation?.name ?? owner?.name, other != name, !other.isEmpty {
+      throw data.refusal("it is the data directory of \(other), not of \(name)", remedy: elsewhere)
+    }
+    let urls = data.installation?.peerURLs ?? owner?.peerUrls ?? []
+    // A member that has learned of its removal no longer lists itself.
+    let isFormerMember = header?.clusterID == cluster.clusterID
+    guard
+      let new = cluster.members.first(where: {
+        $0.name.isEmpty && (isFormerMember || $0.peerUrls.contains(where: urls.contains))
+      })
+    else {
+      throw data.refusal(
+        "the cluster is not waiting for a new member with this directory's peer URL",
+        remedy:
+          "check --initial-advertise-peer-urls, and first run `member replace NAME` or `member add NAME URL --wait`")
+    }
+    return new
+  }
+
+  private func checkSettings(
+    _ installation: Installation, of new: Member, _ data: MemberData, _ cluster: Observation
+  ) throws(ShellError) {
+    if installation.isUnitOutdated() {
+      throw data.refusal(
+        "systemd has not read the changed unit", remedy: "reload it, and repeat this command", run: [Self.reload])
+    }
+    let hasAllMembers = Set(installation.initialMembers.flatMap(\.peerURLs)) == Set(cluster.members.flatMap(\.peerUrls))
+    guard !(hasAllMembers && installation.joinsExistingCluster), let file = installation.settingsFile else { return }
+    var refusal = data.refusal(
+      "without it, \(name) would fail or form a separate, empty cluster",
+      remedy: "add or replace these settings in \(file.path), and repeat this command:")
+    let lines = StartSettings(for: new, named: name, in: cluster).joinLines(in: file.syntax)
+    refusal.footnote = lines.map { "    \($0)" }.joined(separator: "\n")
+    throw refusal
+  }
+}
