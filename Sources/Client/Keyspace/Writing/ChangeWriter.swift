@@ -48,6 +48,15 @@ package struct ChangeWriter: Sendable {
       steps.isEmpty || size + step.size <= bytes && operationCount + step.operationCount <= operations
     }
 
+    /// kine accepts only the transactions with which Kubernetes creates or updates a single key.
+    var requestForKine: TxnRequest {
+      var request = request
+      guard operationCount == 1, let change = steps.first?.changes.first, change.new != nil else { return request }
+      if request.compare.isEmpty { request.compare = [change.condition] }
+      if change.old != nil { request.failure = [.with { $0.requestRange.key = change.key }] }
+      return request
+    }
+
     var request: TxnRequest {
       var request = TxnRequest()
       request.success.reserveCapacity(operationCount)
@@ -84,6 +93,7 @@ package struct ChangeWriter: Sendable {
 
   /// Writes all steps that were added.
   package mutating func flush() async throws {
+    if etcd.isKine { limits = TransactionLimits(operations: 1) }
     let whole = pending
     pending = Batch()
     pendingKeys = KeySet()
@@ -123,7 +133,9 @@ package struct ChangeWriter: Sendable {
     try Task.checkCancellation()
     let start = ContinuousClock.now
     let answers = await askAll(batches) { [etcd] batch in
-      await uncancelledOutcome { () async throws(EtcdError) in try await etcd.txn(batch.request) }
+      await uncancelledOutcome { () async throws(EtcdError) in
+        try await etcd.txn(etcd.isKine ? batch.requestForKine : batch.request)
+      }
     }
     var refused: [ChangeSet.Step] = []
     var failure: (any Error)?

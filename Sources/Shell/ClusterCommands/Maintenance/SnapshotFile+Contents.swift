@@ -1,3 +1,4 @@
+import Keyspace
 import BoltFile
 import DiskIO
 import Essentials
@@ -62,7 +63,7 @@ extension SnapshotFile {
       try Task.checkCancellation()
       let kv = try KeyValue(serializedBytes: Array(value))
       if kv.key.suffix(systemNamespace.count) == systemNamespace { isFound = true }
-      guard PendingDeletion.namespaces.contains(kv.key) else { return }
+      guard kv.key.split(separator: DirectoryPath.separator).dropLast().last == Data("namespaces".utf8) else { return }
       guard var deletion = PendingDeletion(kv) else {
         deletions[kv.key] = nil
         unmarkedKeys.insert(kv.key)

@@ -135,7 +135,12 @@ struct Plan: Sendable {
 
   func list(_ changes: ChangeSet) async throws -> Outcome {
     let differences = Differences(invocation)
-    let summary = try await changes.walk { step in step.changes.forEach(show ?? differences.showKey) }
+    var owners = OwnerCheck()
+    let summary = try await changes.walk { step in
+      step.changes.forEach(show ?? differences.showKey)
+      owners.add(step)
+    }
+    await owners.report(for: invocation)
     showRemarks(of: summary)
     return Outcome(summary: summary)
   }
@@ -209,9 +214,11 @@ struct Plan: Sendable {
         progress.advance(by: steps.count)
       }
       var largest = ChangeSet.Step()
+      var owners = OwnerCheck()
       do {
         let summary = try await changes.walk { step in
           if step.size > largest.size { largest = step }
+          owners.add(step)
           try await writer.add(step)
         }
         try await writer.flush()
@@ -226,6 +233,8 @@ struct Plan: Sendable {
           )
         }
         showRemarks(of: summary)
+        // Only now is it known which owners have come back too.
+        await owners.report(for: invocation)
         return Outcome(summary: summary, revision: revisions?.upperBound)
       } catch var error {
         progress.end()

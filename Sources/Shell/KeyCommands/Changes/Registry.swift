@@ -52,17 +52,24 @@ extension Invocation {
       guard let kv = change.new, var deletion = PendingDeletion(kv), change.old.flatMap(PendingDeletion.init) == nil
       else { continue }
       if let history { await deletion.findLastRevisionWithoutMark(before: kv, in: history) }
-      try session.warn(Warning(deletion.text, remedy: deletion.remedy, repetition: .once))
+      let warning = Warning(deletion.text, remedy: deletion.remedy, repetition: .once)
+      // Under another prefix, the object may be just a copy.
+      if Registry.contains(kv.key) { try session.warn(warning) } else { session.note(warning) }
     }
   }
 
-  /// The same for a value that the user has saved, as with `put KEY < FILE`.
-  func warnOfDeletionMark(in put: PutRequest) async throws(ShellError) {
+  /// Says why Kubernetes would delete an object that the user has saved, as with `put KEY < FILE`.
+  func checkObjectStays(in put: PutRequest) async throws(ShellError) {
+    guard KubernetesObject.mayBe(put.value) else { return }
     let kv = KeyValue(put.key, put.value, lease: put.lease)
+    let step = ChangeSet.Step(changes: [KeyChange(key: put.key, new: kv)])
+    var owners = OwnerCheck()
+    owners.add(step)
+    await owners.report(for: self)
     guard PendingDeletion(kv) != nil else { return }
     // Changing an object that exists is no recovery.
     guard (try? await etcd.pairs(of: [put.key], at: 0))?.isEmpty == true else { return }
-    try await warnOfDeletionMarks(in: ChangeSet.Step(changes: [KeyChange(key: put.key, new: kv)]), from: nil)
+    try await warnOfDeletionMarks(in: step, from: nil)
   }
 
   func harm(of value: Data, at key: Data) async -> String? {

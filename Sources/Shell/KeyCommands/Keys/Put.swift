@@ -77,7 +77,7 @@ extension Command {
   private static func plainPut(_ invocation: Invocation) async throws -> RequestOp? {
     if PutFlags.notInTransactions.contains(where: invocation.isGiven) { return nil }
     let request = try await invocation.putRequest()
-    if Registry.contains(request.key) { try await invocation.warnOfDeletionMark(in: request) }
+    try await invocation.checkObjectStays(in: request)
     return .with { $0.requestPut = request }
   }
 }

@@ -17,7 +17,7 @@ extension Invocation {
     if let timeToLive, timeToLive.wholeSeconds <= 0 {
       throw ShellError.badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
     }
-    if Registry.contains(request.key) { try await warnOfDeletionMark(in: request) }
+    try await checkObjectStays(in: request)
     if self[DryRun.flag] { return try await preview(request, when: condition) }
     if asks { try await confirmValue(of: request) }
     guard let timeToLive else { return try await etcd.put(request, when: condition) }

@@ -20,7 +20,7 @@ extension Command {
       current keys and values, but not the history stored in the database. Because etcd does not report sizes, du
       reads every value; use --count-only to avoid this.
 
-      Under /registry/, du also counts the values that Kubernetes has encrypted with each key, and the Secrets that
+      du also counts the values that Kubernetes has encrypted with each key, and the Secrets that
       are not encrypted.
       """,
     examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
@@ -44,7 +44,7 @@ extension Command {
     if isMeasured || !invocation.filter.isEmpty {
       var scan = invocation.scan(KeyRange(prefix: prefix), keysOnly: !isMeasured)
       try await scan.measure(below: prefix, take) { page in
-        if isMeasured, Registry.contains(prefix) { for kv in page { encryption.add(kv) } }
+        if isMeasured { for kv in page { encryption.add(kv) } }
       }
     } else {
       try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take)

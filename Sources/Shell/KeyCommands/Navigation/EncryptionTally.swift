@@ -5,7 +5,8 @@ import StoredValues
 
 /// Counts the values that Kubernetes has encrypted, by provider and key, and the Secrets that it has not.
 struct EncryptionTally {
-  private static let secrets = KubernetesClock.prefix + Data("secrets/".utf8)
+  /// The directory of the Secrets that are not encrypted.
+  private var secrets = Data()
 
   private var counts: [String: Int] = [:]
   private var plainSecretCount = 0
@@ -13,7 +14,10 @@ struct EncryptionTally {
   mutating func add(_ kv: KeyValue) {
     if let encrypted = EncryptedValue(kv.value) {
       counts[encrypted.description, default: 0] += 1
-    } else if kv.key.starts(with: Self.secrets) {
+    } else if KubernetesObject.mayBe(kv.value), let directory = kv.key.firstRange(of: Data("/secrets/".utf8)),
+      KubernetesObject(kv.value)?.kind == "Secret"
+    {
+      secrets = kv.key[..<directory.upperBound]
       plainSecretCount += 1
     }
   }
@@ -26,7 +30,7 @@ struct EncryptionTally {
     guard plainSecretCount > 0 else { return }
     invocation.console.writeErrorLine(
       "Secrets that are not encrypted: \(plainSecretCount); to list them:")
-    let command = invocation.suggestion("grep -l '^kind: Secret$'", keys: [Self.secrets])
+    let command = invocation.suggestion("grep -l '^kind: Secret$'", keys: [secrets])
     invocation.console.writeErrorLine("  " + invocation.session.formatted(command))
   }
 }

@@ -48,7 +48,7 @@ extension Command {
         at: invocation.words[0])
     }
     let now = try await invocation.etcd.currentRevision()
-    let revision = if let typed { typed } else { try await invocation.revisionOfPreviousValue(of: key, at: now) }
+    let revision = if let typed { typed } else { try await invocation.revisionToRecover(key, at: now) }
     let plan = Plan(invocation: invocation, isWide: isPrefix) {
       Differences(invocation).show($0, between: (now, revision))
     }
@@ -85,6 +85,20 @@ extension Command {
     invocation.report(
       count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(done)",
       ["keys": .count(count), "reverted to": .count(revision)] + outcome.fields)
+  }
+}
+
+extension Invocation {
+  /// The revision of the previous value, or of an earlier one if Kubernetes would delete that version again.
+  fileprivate func revisionToRecover(_ key: Data, at now: Int64) async throws -> Int64 {
+    let revision = try await revisionOfPreviousValue(of: key, at: now)
+    guard let kv = try await etcd.readablePair(key, at: revision), var deletion = PendingDeletion(kv) else {
+      return revision
+    }
+    await deletion.findLastRevisionWithoutMark(before: kv, in: etcd)
+    guard let unmarked = deletion.lastRevisionWithoutMark else { return revision }
+    note("note: the previous version is marked for deletion, so etch uses the last one without the mark")
+    return unmarked
   }
 }
 

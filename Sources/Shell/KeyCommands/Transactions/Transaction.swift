@@ -101,7 +101,7 @@ extension Invocation {
     }
     let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
     for put in (request.success + request.failure).map(\.requestPut) {
-      try await warnOfDeletionMark(in: put)
+      try await checkObjectStays(in: put)
       if asks, !plan.isPreviewed { try await confirmValue(of: put) }
     }
     let sent = try await plan.carryOut(request) {

@@ -7,15 +7,15 @@ import StoredValues
 /// A Kubernetes object that is marked for deletion. Kubernetes sets the mark some revisions before it deletes the key,
 /// and deletes the object again if that version is brought back.
 package struct PendingDeletion: Sendable {
-  package static let namespaces = KeyRange(prefix: KubernetesClock.prefix + Data("namespaces/".utf8))
+  private static let namespaces = KeyRange(prefix: KubernetesClock.prefix + Data("namespaces/".utf8))
 
   package let key: Data
   private let time: String
   package var lastRevisionWithoutMark: Int64?
 
-  /// Nil for any other key.
+  /// Nil for any other value.
   package init?(_ kv: KeyValue) {
-    guard kv.key.starts(with: KubernetesClock.prefix),
+    guard KubernetesObject.mayBe(kv.value),
       let time = KubernetesObject(kv.value)?.document["metadata"]?["deletionTimestamp"]?.string
     else { return nil }
     key = kv.key

@@ -57,6 +57,9 @@ extension Session {
     show(warning)
   }
 
+  /// Prints the same kind of message for something that a correct job may also do. It never changes the exit status.
+  package func note(_ note: Warning) { show(note, label: "note: ") }
+
   /// The same for a command of etcdctl. Under that name, scripts expect only etcdctl's own output.
   package func warnUnlessEtcdctl(_ warning: Warning) throws(ShellError) { if program == .etch { try warn(warning) } }
 
@@ -90,7 +93,7 @@ extension Session {
     }
   }
 
-  private func show(_ warning: Warning) {
+  private func show(_ warning: Warning, label: String = Warning.label) {
     let problem = warning.problem
     if warning.repetition == .once, !script.noteShown(problem) { return }
     if warning.repetition == .limited, !isAttended {
@@ -105,7 +108,7 @@ extension Session {
     if let name = input.scriptName, let line = problem.line, let column = problem.column {
       location = "\(name):\(line):\(column): "
     }
-    console.writeErrorLine(Warning.label + location + describe(problem))
+    console.writeErrorLine(label + location + describe(problem))
   }
 }
 

@@ -58,6 +58,13 @@ enum KubectlSpelling {
   }
 
   static func translate(_ words: [Word]) -> Rewrite? {
+    // In `log deploy web -n shop`, the namespace can't be the number that `-n` otherwise takes.
+    if words.count == 5, ["log", "watch", "diff", "edit", "revert"].contains(words[0].text), words[3].text == "-n",
+      Int(words[4].text) == nil, var rewrite = translate([Word("get")] + words.dropFirst())
+    {
+      rewrite.words[0] = words[0]
+      return rewrite
+    }
     guard let request = request(in: words), let resource = resources.first(where: { $0.names.contains(request.type) })
     else { return nil }
     return Rewrite(words: translate(request, for: resource), reason: "etch reads the keys that Kubernetes stores")

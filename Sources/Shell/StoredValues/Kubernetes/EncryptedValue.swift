@@ -9,10 +9,10 @@ package struct EncryptedValue {
 
   /// Nil for any other value.
   package init?(_ value: Data) {
-    guard value.starts(with: "k8s:enc:".utf8) else { return nil }
-    let parts = value.split(separator: UInt8(ascii: ":"), maxSplits: 5, omittingEmptySubsequences: false)
-    let names = parts.dropFirst(2).dropLast().filter { $0.allSatisfy { (0x20..<0x7f).contains($0) } }
-      .map { String(decoding: $0, as: UTF8.self) }
-    description = "encrypted by Kubernetes" + (names.count == 3 ? " (\(names[0]) \(names[1]), \(names[2]))" : "")
+    guard value.withUnsafeBytes({ $0.starts(with: "k8s:enc:".utf8) }) else { return nil }
+    let text = String(decoding: value.prefix { (0x20..<0x7f).contains($0) }, as: UTF8.self)
+    // k3s names a rotated key after the time, which contains colons.
+    let match = text.prefixMatch(of: /k8s:enc:([^:]*):([^:]*):([^:]*T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d)|[^:]*):/)
+    description = "encrypted by Kubernetes" + (match.map { " (\($0.1) \($0.2), \($0.3))" } ?? "")
   }
 }

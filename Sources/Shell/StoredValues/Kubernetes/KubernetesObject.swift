@@ -19,6 +19,13 @@ package struct KubernetesObject {
   /// The data that the API server would send, before it adds the resource version and defaults.
   package let document: Document
 
+  private static let beginnings = [mark, Document.cborMark, Array(#"{"apiVersion""#.utf8), Array(#"{"kind""#.utf8)]
+
+  /// A quick test for code that sees every value: the API server writes an object's type first.
+  package static func mayBe(_ value: Data) -> Bool {
+    value.withUnsafeBytes { bytes in beginnings.contains { bytes.starts(with: $0) } }
+  }
+
   /// Nil for any other value.
   package init?(_ value: Data) {
     if value.starts(with: Self.mark) {

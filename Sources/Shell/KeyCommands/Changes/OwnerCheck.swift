@@ -1,0 +1,77 @@
+import Documents
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import StoredValues
+
+/// Finds the recovered Kubernetes objects that the garbage collector will delete, because their owners are gone.
+struct OwnerCheck {
+  private struct Owner: Hashable {
+    let uid: String
+    let kind: String
+    let name: String
+    let group: String
+
+    init(_ reference: Document) {
+      uid = reference["uid"]?.string ?? ""
+      kind = reference["kind"]?.string ?? ""
+      name = reference["name"]?.string ?? ""
+      group = String((reference["apiVersion"]?.string ?? "").prefix { $0 != "/" })
+    }
+  }
+
+  /// Each lookup reads the names of all objects of a kind.
+  private static let lookupsMax = 50
+
+  /// The key of one dependent object for each list of owners.
+  private var dependents: [[Owner]: Data] = [:]
+  private var writtenUIDs: Set<String> = []
+
+  mutating func add(_ step: ChangeSet.Step) {
+    for change in step.changes {
+      guard let value = change.new?.value, KubernetesObject.mayBe(value),
+        let metadata = KubernetesObject(value)?.document["metadata"]
+      else { continue }
+      writtenUIDs.insert(metadata["uid"]?.string ?? "")
+      let owners = (metadata["ownerReferences"]?.items ?? []).map(Owner.init)
+      if !owners.isEmpty { dependents[owners] = change.key }
+    }
+  }
+
+  func report(for invocation: Invocation) async {
+    let doubtful = dependents.filter { writtenUIDs.isDisjoint(with: $0.key.map(\.uid)) }
+    for (owners, key) in doubtful.sorted(by: { $0.value.lexicographicallyPrecedes($1.value) }).prefix(Self.lookupsMax) {
+      guard (try? await Self.areMissing(owners, of: key, in: invocation.etcd)) == true else { continue }
+      let owner = "\(owners[0].kind) \(owners[0].name)".escapingControls
+      invocation.session.note(
+        Warning(
+          "Kubernetes will delete \(Quoting.quoted(key)) again, because its owner, the \(owner), is gone",
+          remedy: "recover the owner first, and then this object", repetition: .once))
+    }
+  }
+
+  /// False if no API server keeps its objects above this key.
+  private static func areMissing(_ owners: [Owner], of key: Data, in etcd: any Etcd) async throws -> Bool {
+    let landmark = Data("namespaces/kube-system".utf8)
+    let candidates = key.indices.filter { key[$0] == DirectoryPath.separator }.map { Data(key[...$0]) + landmark }
+    guard let root = try await etcd.pairs(of: candidates).keys.first?.dropLast(landmark.count) else { return false }
+    for owner in owners {
+      // A directory has the plural of the kind, whose last letter may change. Nodes kept their earlier name.
+      let stem = owner.kind == "Node" ? "minions" : String(owner.kind.lowercased().dropLast())
+      let ending = Data("/\(owner.name)".utf8)
+      for directory in [stem, "\(owner.group)/"] {
+        var scan = KeyScan(KeyRange(prefix: root + Data(directory.utf8)), on: etcd, keysOnly: true)
+        while let page = try await scan.next() {
+          for kv in try await etcd.pairs(of: page.map(\.key).filter { $0.suffix(ending.count) == ending }).values {
+            // An encrypted object may be the owner too.
+            let uid = KubernetesObject(kv.value)?.document["metadata"]?["uid"]?.string
+            if uid == nil || uid == owner.uid { return false }
+          }
+        }
+      }
+    }
+    return true
+  }
+}
