@@ -375,7 +375,7 @@ let interopTests = Target.testTarget(
     "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Tours",
     "Guides/README.md",
     "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
-    "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
+    "Incidents/matrix.py", "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
     "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm",
   ])
 switch Context.environment["ETCH_TEST_TIER"] ?? "" {

@@ -1,3 +1,4 @@
+import Foundation
 import TestSupport
 import Testing
 
@@ -44,7 +45,7 @@ struct InstallationTests {
         "etcd at http://127.0.0.1:1"))
     let steps = try await restore("a", into: data).errorText
     #expect(steps.contains("run: sudo systemctl stop etcd.service"), "\(steps)")
-    #expect(steps.contains("&& sudo systemctl start --no-block") && steps.hasSuffix("--within 2m\n"), "\(steps)")
+    #expect(steps.contains("run: sudo systemctl start --no-block") && steps.contains("--within 2m\n"), "\(steps)")
   }
 
   @Test("A second restore goes past the first one's revision, and another member's directory is refused")
@@ -53,7 +54,7 @@ struct InstallationTests {
     #expect(try await restore("b", into: data).errorText.contains("data directory of a, not of b"))
     #expect(try await restore("a", into: data).status == 0)
     let inPlace = try await restore("a", into: data)
-    #expect(inPlace.status == 1 && inPlace.errorText.contains("--bump-revision 2000000000 --mark-compacted &&"))
+    #expect(inPlace.status == 1 && !inPlace.errorText.contains("2000000000"), "the steps must not change")
     let beside = try await restore("a", into: data + "2", ["--warnings-as-errors"])
     #expect(beside.status == 128 && beside.errorText.contains("--bump-revision 2000000000"), "\(beside)")
   }
@@ -62,6 +63,30 @@ struct InstallationTests {
   func distribution(_ distribution: Distribution) async throws {
     try machine.write("name: a\ndata-dir: /db", to: "/var/lib/rancher/\(distribution)/server/db/etcd/config")
     let text = try await restore("a", into: data).errorText
-    #expect(text.contains("\(distribution) server --cluster-reset") && !text.contains("Remaining steps"), "\(text)")
+    #expect(text.contains("in its documentation") && !text.contains("Remaining steps"), "\(text)")
+  }
+
+  @Test("--move-old-data keeps the old data, moves only the named member's, and can be repeated")
+  func movingOldData() async throws {
+    try installUnit()
+    func names() throws -> [String] { try FileManager.default.contentsOfDirectory(atPath: data).sorted() }
+    #expect(try await restore("a", into: data, ["--bump-revision", "0"]).status == 0)
+    let old = try Data(contentsOf: URL(filePath: "\(data)/member/snap/db"))
+    #expect(try await restore("b", into: data, ["--move-old-data"]).status == 1 && names() == ["member"])
+    for expected in ["moved the old data", "nothing to do"] {
+      let output = try await restore("a", into: data, ["--move-old-data"])
+      #expect(output.status == 0 && output.errorText.contains(expected), "\(output)")
+      #expect(try names() == ["member", "old-data-1"])
+    }
+    #expect(try Data(contentsOf: URL(filePath: "\(data)/old-data-1/member/snap/db")) == old)
+  }
+
+  @Test("Without a configuration, the data itself must show whose it is, and the snapshot is verified first")
+  func withoutConfiguration() async throws {
+    #expect(try await restore("a", into: data, ["--bump-revision", "0"]).status == 0)
+    #expect(try await restore("b", into: data, ["--move-old-data"]).errorText.contains("belongs to a at"))
+    try machine.write("damaged", to: "/backup.db")
+    #expect(try await restore("a", into: data, ["--move-old-data"]).status != 0)
+    #expect(try FileManager.default.contentsOfDirectory(atPath: data) == ["member"])
   }
 }

@@ -39,6 +39,17 @@ class Machine:
     def run(self, script: str) -> str:
         return shell(script, self.enter)
 
+    def retry(self, script: str) -> str:
+        """Runs the script until it succeeds."""
+        attempts = []
+
+        def succeeds() -> bool:
+            attempts.append(subprocess.run([*self.enter, "sh", "-ec", script], stdin=subprocess.DEVNULL, capture_output=True,
+                                           text=True, timeout=PATIENCE))
+            return attempts[-1].returncode == 0
+        wait_until(succeeds, lambda: attempts[-1], interval=0.4)
+        return attempts[-1].stdout.strip()
+
     def file(self, path: str | pathlib.Path) -> pathlib.Path:
         """The name by which other machines reach a file of this one."""
         return pathlib.Path(f"/proc/{self.pid}/root{path}")

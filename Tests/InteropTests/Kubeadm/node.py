@@ -4,14 +4,13 @@ import contextlib
 import json
 import pathlib
 import shlex
-import subprocess
 import sys
 from collections.abc import Callable, Iterator
 
 import kubelet
 import yaml
 from container import Pod
-from machines import PATIENCE, STAGE, Machine, wait_until
+from machines import STAGE, Machine, wait_until
 
 KUBERNETES_PODS = ["kube-apiserver", "kube-controller-manager"]
 ETCD_PKI = "/etc/kubernetes/pki/etcd"
@@ -22,6 +21,8 @@ FILLER = "/var/lib/filler"
 
 
 class Node(Machine):
+    etcdctl_command = ETCDCTL
+
     def __init__(self, name: str, address: str, runs_kubernetes: bool, back_off: float) -> None:
         super().__init__(name)
         self.address = address
@@ -33,17 +34,6 @@ class Node(Machine):
     def start_kubelet(self) -> None:
         programs = ["etcd", *(KUBERNETES_PODS if self.runs_kubernetes else [])]
         self.start("kubelet", [sys.executable, "-B", kubelet.__file__, str(self.pod_state), str(self.back_off), *programs])
-
-    def retry(self, script: str) -> str:
-        """Runs the script until it succeeds."""
-        attempts = []
-
-        def succeeds() -> bool:
-            attempts.append(subprocess.run([*self.enter, "sh", "-ec", script], stdin=subprocess.DEVNULL, capture_output=True,
-                                           text=True, timeout=PATIENCE))
-            return attempts[-1].returncode == 0
-        wait_until(succeeds, lambda: attempts[-1], interval=0.4)
-        return attempts[-1].stdout.strip()
 
     def etcdctl(self, *words: str) -> str:
         return self.run(f"{ETCDCTL} {shlex.join(words)}")

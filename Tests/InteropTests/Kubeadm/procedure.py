@@ -1,16 +1,21 @@
 """Follows the numbered steps that etch prints, as an administrator with sudo would."""
 
 import re
+import shlex
 import subprocess
 from typing import NamedTuple
 
+from hosts import DATA, FLAGS_FILE
 from machines import PATIENCE, STAGE
 from node import Node
+
+COMMAND_LENGTH_MAX = 160
 
 
 class Action(NamedTuple):
     node: Node
     line: str
+    is_for_one_machine: bool = True
 
 
 def home(node: Node) -> str:
@@ -41,23 +46,50 @@ def commands(output: str) -> list[str]:
     return re.findall(r"^ *run: (.*)", output, re.MULTILINE)
 
 
+def typed_lines(step: str, output: str) -> list[str]:
+    """The commands of a step, or of an operator who does what its text says."""
+    if edit := re.search(r"settings in (\S+):\n *(.*)\n *(.*)", step):
+        file, *lines = edit.groups()
+        script = "$a " + "\\n".join(lines)
+        if file.endswith(".yaml"):
+            script = "/--initial-cluster\\(-state\\)\\?=/d; s|^\\( *\\)- etcd$|&" + "".join(f"\\n\\1{line}" for line in lines) + "|"
+        return [f"sudo sed -i {shlex.quote(script)} {file}"]
+    if "put the settings above" in step:
+        flags = [f"--{name.lower().replace('_', '-')}={value}" for name, value in re.findall(r'ETCD_(\w+)="(.*)"', output)]
+        return [f"sudo sed -i '$a {' '.join(flags)}' {FLAGS_FILE}"]
+    for line in commands(step):
+        assert len(line) <= COMMAND_LENGTH_MAX and not re.search(r"[;&|]|\b(if|sed|flock)\b", line), line
+    by_hand = [f"sudo systemctl {verb} etcd" for verb in ("stop", "start") if f"{verb} etcd" in step]
+    return [line.replace("DATA-DIR", DATA) for line in commands(step)] or by_hand
+
+
 def actions(output: str, origin: Node, nodes: dict[str, Node]) -> list[Action]:
     """One action for each line that has to be typed."""
     found = []
     for step in re.split(r"^ +\d+\.  ", output, flags=re.MULTILINE)[1:]:
         if copy := re.match(r"Copy (\S+) to", step):
             folders = " ".join(home(node) for node in nodes.values() if node is not origin)
-            found.append(Action(origin, f"for to in {folders}; do sudo cp {copy[1]} $to; done"))
-            continue
-        place = re.match(r"On ([^,]+),", step)
-        assert place and len(commands(step)) == 1, f"this step has no place or no command: {step}"
-        chosen = [node for node in nodes.values() if place[1] in (node.name, node.address, "every member's machine")]
-        assert chosen, step
-        found += [Action(node, commands(step)[0]) for node in chosen]
+            found.append(Action(origin, f"for to in {folders}; do sudo cp {copy[1]} $to; done", False))
+        elif not step.startswith("Take a new backup"):
+            named = [node for node in nodes.values() if step.split()[1].rstrip(",") in (node.name, node.address)]
+            chosen = named or (list(nodes.values()) if step.startswith("On every") else [origin])
+            assert typed_lines(step, output), f"this step has no command: {step}"
+            found += [Action(node, line, bool(named)) for node in chosen for line in typed_lines(step, output)]
     assert found, output
     return found
 
 
+def read_steps(process: subprocess.Popen[str]) -> str:
+    """The output of `member replace` or `member add --wait`, until it waits for the new member."""
+    assert process.stdout
+    output = ""
+    while not re.search(r"--move-old-data[\s\S]*the new member", output):
+        line = process.stdout.readline()
+        assert line, output
+        output += line
+    return output
+
+
 def follow(steps: list[Action]) -> None:
-    for node, line in steps:
+    for node, line, _ in steps:
         as_ops(node, line)

@@ -14,10 +14,9 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
 import control_plane  # noqa: E402
 from machines import wait_until  # noqa: E402
 from node import KUBECTL, Node  # noqa: E402
-from procedure import Action, actions, as_ops, commands, follow, is_refused, start_as_ops  # noqa: E402
+from procedure import Action, actions, as_ops, commands, follow, is_refused, read_steps, start_as_ops  # noqa: E402
 
 DATA = "/var/lib/etcd"
-STEPS_MAX = 12
 SHOP_KEYS = "/registry/namespaces/shop '/registry/*/shop/' '/registry/*/*/shop/'"
 
 
@@ -67,34 +66,36 @@ def repair_manifests() -> None:
         node.run("sed -i /--broken/d /etc/kubernetes/*/etcd.yaml")
 
 
-def restore(directory: str) -> None:
-    before = revision()
+def save_survivor() -> str:
+    """Returns the restore command that `status` advises."""
     lose_quorum()
     reports = []
     wait_until(lambda: reports.append(as_ops(cp1, "sudo etch --local status || true")) or "quorum requires 2" in reports[-1],
                lambda: reports[-1])
     as_ops(cp1, commands(reports[-1])[-1])
-    advised = re.search(r"`(etch snapshot restore .*?)`", reports[-1])
-    assert advised, reports[-1]
-    line = "sudo " + advised[1].replace(DATA, directory)
-    output = as_ops(cp1, line, fails=directory == DATA)
-    if larger_bump := re.search(r"`(--bump-revision .*?)`", output):
-        output = as_ops(cp1, f"sudo rm -r {directory}; {line} {larger_bump[1]}")
-    steps = actions(output, cp1, nodes)
-    assert len(steps) + 2 <= STEPS_MAX, output
-    follow(steps[:3])
+    return "sudo " + re.findall(r"`(etch snapshot restore .*?)`", reports[-1])[-1]
+
+
+def restore_in_place() -> None:
+    before = revision()
+    request = re.sub(r"--initial-cluster \S+", "", save_survivor())
+    steps = actions(as_ops(cp1, request, fails=True), cp1, nodes)
+    first_restore = next(index for index, step in enumerate(steps) if "snapshot restore" in step.line)
+    follow(steps[:first_restore])
     repair_manifests()
-    follow(steps[3:])
+    follow(steps[first_restore:])
     assert revision() > before + 500_000_000
     check_shop()
 
 
-def restore_in_place() -> None:
-    restore(DATA)
-
-
-def restore_into_new_directory() -> None:
-    restore("/var/lib/etcd-restored")
+def restore_survivor() -> None:
+    follow(actions(as_ops(cp1, save_survivor(), fails=True), cp1, {"cp1": cp1}))
+    for node in cp2, cp3:
+        process = start_as_ops(cp1, f"sudo etch --local member add {node.name} {node.peer_url} --wait --yes")
+        follow(actions(read_steps(process), cp1, nodes))
+        node.set_flags("etcd", {"broken": None})
+        assert "is a voting member" in (output := process.communicate()[0]), output
+    check_shop()
 
 
 def restore_with_mistakes() -> None:
@@ -104,7 +105,7 @@ def restore_with_mistakes() -> None:
     restores = [step for step in steps if "snapshot restore" in step.line]
     # etch prints the members in another order if the snapshot lacks their names, as etcd 3.5.1's can.
     first, second, third = sorted(restores, key=lambda step: step.node.name)
-    check = steps[-1].line.replace("--within 2m", "--within 2s")
+    check = next(step.line for step in steps if " assert " in step.line).replace("--within 2m", "--within 2s")
     is_refused(cp1, check, "cluster(id) is")
     # The data is moved aside under a running member.
     cp1.run(f"mv {DATA}/member {DATA}.early")
@@ -120,27 +121,27 @@ def restore_with_mistakes() -> None:
     is_refused(cp1, check, "cluster(id) is")
     is_refused(cp1, "sudo etch --local status", "never stored a key")
     cp1.run("mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/stopped")
-    is_refused(cp3, second.line, "is not for")
-    follow([first, second])
+    is_refused(cp3, second.line, "is the data directory of")
+    starts = steps[steps.index(restores[-1]) + 1:][:3]
+    follow([first, second, *starts[:2]])
     cp1.wait_for_etcd()
     is_refused(cp1, check, "cluster(health) is degraded")
-    follow([third])
+    follow([third, starts[2]])
     assert "still stopped" in as_ops(cp1, "sudo etch --local status || true")
-    follow(steps[-3:])
+    follow(steps[-4:])
     check_shop()
 
 
-def replace(member: Node, helper: Node) -> None:
+def replace(member: Node, helper: Node, keeps_running: bool = False) -> None:
     process = start_as_ops(helper, f"sudo etch --local member replace {member.name} --yes")
-    assert process.stdout
-    output = ""
-    while not commands(output):
-        line = process.stdout.readline()
-        assert line, output
-        output += line
-    assert f"on {member.address}, " in output, output
-    is_refused(cp2, commands(output)[0], "is not for")
-    follow([Action(member, commands(output)[0])])
+    output = read_steps(process)
+    settings, move = actions(output, helper, nodes)
+    is_refused(cp2, move.line, "is a member of the cluster")
+    follow([settings])
+    if keeps_running:
+        member.wait_for_etcd()
+        follow([Action(member, line) for line in commands(as_ops(member, move.line, fails=True))])
+    follow([Action(member, line) for line in commands(as_ops(member, move.line))])
     output += process.communicate()[0]
     assert process.returncode == 0 and "is a voting member" in output, output
     check_shop()
@@ -165,7 +166,7 @@ def split_off_member() -> None:
     cp1.etcdctl("put", "written", "by the API server")
     for command in "status", "health 1s":
         is_refused(cp1, f"sudo etch --local {command}", "may have split off")
-    replace(cp1, cp2)
+    replace(cp1, cp2, keeps_running=True)
 
 
 def deleted_namespace() -> None:
@@ -182,6 +183,26 @@ def deleted_namespace() -> None:
     as_ops(cp1, f"{replay} --until {good[1]} snapshot save before.db")
     assert "warning" not in (output := as_ops(cp1, f"sudo etch --local import before.db {SHOP_KEYS}")), output
     check_shop()
+
+
+def recovered_objects() -> None:
+    """`revert` skips a version with a deletion mark, and names an owner that is gone."""
+    def patch(name: str, metadata: dict) -> None:
+        cp1.kubectl("patch", "configmap", name, "--type=merge", "-p", json.dumps({"metadata": metadata}))
+
+    for name in "owner", "child":
+        cp1.kubectl("create", "configmap", name)
+    uid = cp1.kubectl("get", "configmap", "owner", "-o", "jsonpath={.metadata.uid}")
+    patch("child", {"ownerReferences": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": uid}]})
+    cp1.kubectl("delete", "configmap", "owner", "--cascade=foreground")
+    revert = "sudo etch --local revert /registry/configmaps/default/"
+    cp1.retry(f"! {KUBECTL} get configmap child")
+    assert "the ConfigMap owner, is gone" in (output := as_ops(cp1, revert + "child")), output
+    cp1.retry(f"! {KUBECTL} get configmap child")
+    assert "without the mark" in (output := as_ops(cp1, revert + "owner")), output
+    assert "is gone" not in (output := as_ops(cp1, revert + "child")), output
+    check_shop()
+    cp1.kubectl("get", "configmap", "owner", "child")
 
 
 def replay_until_a_time() -> None:
@@ -225,7 +246,8 @@ def quiet_health() -> None:
 
 # restore_with_mistakes needs the first node's original flags, which its replacement changes.
 SCENARIOS = [quiet_health, deleted_namespace, replay_until_a_time, replace_other_member, restore_in_place,
-             restore_into_new_directory, restore_with_mistakes, replace_first_member, split_off_member, encryption_keys]
+             restore_survivor, restore_with_mistakes, replace_first_member, split_off_member, encryption_keys,
+             recovered_objects]
 
 if __name__ == "__main__":
     by_name = {scenario.__name__: scenario for scenario in SCENARIOS}

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Runs the scripts that stage a kubeadm cluster. In the release tier, every recovery runs, also on
-/// etcd 3.5.1. That takes about half an hour.
+/// etcd 3.5.1. That takes about two hours.
 @Suite(
   .serialized, .timeLimit(.minutes(60)), .needsEtcd35, .needsOpenSSL, .needsProgram("python3"),
   .needsProgram("sshd", package: "openssh-server"), .needsProgram("sudo"),
@@ -30,9 +30,44 @@ struct ControlPlaneTests {
   @Test("So does every other procedure", .releaseTier, arguments: [RealEtcd.Release.v35, .newest])
   func allRecoveries(release: RealEtcd.Release) async throws { try await run("../Kubeadm/recovery.py", on: release) }
 
+  @Test("No command is more optimistic than an injected fault allows", .needsProgram("socat"), .needsDebianUnit)
+  func faultMatrix() async throws {
+    // Seed 0 is a machine without power.
+    for seed in [0, TestSeed.make() % 1_000_000] {
+      try await run("../Incidents/matrix.py", on: RealEtcd.newest, ["--busy", "--seconds", "5", "\(seed)"])
+    }
+  }
+
+  @Test("So it is for every fault and size", .releaseTier, .needsProgram("socat"), .needsDebianUnit, arguments: 0..<42)
+  func wholeFaultMatrix(seed: Int) async throws {
+    let releases = RealEtcd.releases + [.etch]
+    try await run("../Incidents/matrix.py", on: releases[seed / 6 % releases.count], ["\(seed)"])
+  }
+
+  @Test("A slip in a printed procedure loses nothing", .needsDebianUnit, arguments: ["restore_all", "replace_first"])
+  func slips(procedure: String) async throws {
+    let sample = ["--seed", "\(TestSeed.make())", "--count", "2"]
+    try await run("../Kubeadm/slips.py", on: RealEtcd.newest, sample + ["debian", procedure])
+  }
+
+  @Test(
+    "Nor does any other slip", .releaseTier, .needsDebianUnit, arguments: ["kubeadm", "debian", "plain"],
+    ["restore_all", "restore_survivor", "replace_first", "replace_other"])
+  func allSlips(layout: String, procedure: String) async throws {
+    try await run("../Kubeadm/slips.py", on: RealEtcd.newest, [layout, procedure])
+  }
+
   @Test("health says why etcd won't start", .releaseTier, arguments: [RealEtcd.Release.v35, .newest])
   func startFailures(release: RealEtcd.Release) async throws {
     try await run("../Kubeadm/start_failures.py", on: release)
+  }
+}
+
+extension Trait where Self == ConditionTrait {
+  fileprivate static var needsDebianUnit: Self {
+    .enabled(
+      if: FileManager.default.fileExists(atPath: "/lib/systemd/system/etcd.service"),
+      "Debian's etcd-server is not installed")
   }
 }
 

@@ -79,7 +79,7 @@ def replace_system_files(programs: dict[str, str]) -> None:
         mkdir -p bin tmp keys root/.ssh root/.kube ops guest etc/kubernetes etc/pam.d
         ln -s /etc/kubernetes/admin.conf root/.kube/config
         cp -a /etc/ld.so.cache /etc/alternatives etc/""")
-    users = {"root": 0, "sshd": 100, "ops": 1000, "guest": 1001}
+    users = {"root": 0, "sshd": 100, "etcd": 101, "ops": 1000, "guest": 1001}
     hashed = shell(f"openssl passwd -6 {PASSWORD}")
     files = {
         "passwd": [f"{user}:x:{number}:{number}::{STAGE}/{user}:/bin/bash" for user, number in users.items()],
