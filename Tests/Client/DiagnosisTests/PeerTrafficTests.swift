@@ -39,4 +39,16 @@ struct PeerTrafficTests {
       #expect(traffic.heardIDs.count == (running == peerCount ? peerCount : 1), "\(phases)")
     }
   }
+
+  @Test("A member that is cut off doesn't take the others for stopped")
+  func isolatedObserver() {
+    var scene = Scene().with {
+      $0.cutOff("a")
+      for name in ["b", "c"] { $0.stop(name) }
+    }
+    #expect(scene.observation.obstacle(toTakingDown: Scene.member("b"), acceptsPause: false) == nil)
+    for name in ["b", "c"] { scene[name].failure?.connectionProblem = .network }
+    #expect(scene.observation.obstacle(toTakingDown: Scene.member("b"), acceptsPause: false) != nil)
+    #expect(scene.advice.contains("only this side is cut off"))
+  }
 }

@@ -38,6 +38,13 @@ extension Observation {
       unknown: conditions.count { $0 == .unknown || $0 == .refusing })
   }
 
+  /// True if so many voters are out of reach that this machine may be the one that is cut off from a working cluster.
+  var mayHaveQuorumElsewhere: Bool {
+    let outOfReach = probes.filter { $0.failure?.connectionProblem == .network && !$0.isLearner }.compactMap(
+      \.member?.id)
+    return Set(outOfReach).count > voterCount / 2
+  }
+
   /// Why writes might fail while this member is stopped or busy; nil if they are known to continue.
   package func objection(toStopping member: Member) -> String? {
     if member.isLearner { return nil }

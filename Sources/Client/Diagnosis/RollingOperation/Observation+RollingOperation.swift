@@ -40,6 +40,9 @@ extension Observation {
   /// - Parameter acceptsPause: true if the user was warned that the cluster will be unavailable in the meantime.
   package func obstacle(toTakingDown member: Member, acceptsPause: Bool) -> String? {
     guard let voters, !serving.isEmpty else {
+      if mayHaveQuorumElsewhere {
+        return "most members are out of reach, and may need \(member.title) for their quorum"
+      }
       if condition(of: member) == .down { return nil }
       // A surviving member can still provide a snapshot, but responds to nothing if it is restarted without quorum.
       return "the cluster has no quorum, so \(member.title) could not rejoin after a restart"

@@ -5,12 +5,15 @@ import Keyspace
 extension Rules {
   static func lostQuorum(_ text: String, _ voters: Voters, _ observation: Observation) -> Finding {
     let missing = voters.quorum - voters.up
+    let caution =
+      observation.mayHaveQuorumElsewhere
+      ? " First run `status` on their machines, in case only this side is cut off." : ""
     let restore = observation.adviceToRestoreAlone(observation.reached.first { !$0.isLearner }?.member)
     return Finding(
       .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
       remedy: """
-        \(voters.shortage), so start \(missing) more. If the stopped members are permanently lost, save a snapshot \
-        from a surviving member before you restart anything. \(restore)
+        \(voters.shortage), so start \(missing) more.\(caution) If the stopped members are permanently lost, save a \
+        snapshot from a surviving member before you restart anything. \(restore)
         """,
       run: ["snapshot save survivor.db"])
   }
