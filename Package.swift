@@ -254,7 +254,7 @@ let package = Package(
         name: "EndToEndTests",
         dependencies: [
           "etch", "Documents", "EtcdAPI", "GRPCWire", "EtcdServer", "Keyspace", "EtcdClient", "Connections",
-          "ShellCore", "EtcdShell", "TestSupport", protobuf, nioCore, nioPosix,
+          "ShellCore", "EtcdShell", "TestSupport", "Diagnosis", protobuf, nioCore, nioPosix,
         ], exclude: ["Released"]),
     ],
     tests(
@@ -324,7 +324,7 @@ let package = Package(
       .testTarget(
         name: "EtcdClientTests",
         dependencies: ["EtcdClient", "GRPCWire", "EtcdAPI", "TestSupport", nioCore, nioPosix]),
-      .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis", "EtcdAPI", "EtcdClient"])
+      .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis", "EtcdAPI", "EtcdClient", "TestSupport"])
     ),
     tests(
       "Shell",

@@ -130,7 +130,7 @@ _etch() {
     member,promote)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     member,replace)
-      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --wait-timeout --metrics-urls $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --wait-timeout --metrics-urls --move-old-data $everywhere"; fi ;;
     member,restart)
       if [[ $current == -* ]]; then _etch_words "--dry-run --yes --wait-timeout --watch-time --metrics-urls $everywhere"; fi ;;
     move-leader,*)
@@ -192,7 +192,7 @@ _etch() {
     snapshot,status)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     snapshot,restore)
-      if [[ $current == -* ]]; then _etch_words "--member --data-dir --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--member --data-dir --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     hashkv,*)
       if [[ $current == -* ]]; then _etch_words "--rev --timeout $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     migrate,*)

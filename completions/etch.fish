@@ -471,6 +471,7 @@ complete -c etch -n '__etch_at member replace' -l dry-run -d 'print the planned 
 complete -c etch -n '__etch_at member replace' -s y -l yes -d 'do not ask for confirmation'
 complete -c etch -n '__etch_at member replace' -l wait-timeout -x -d 'maximum time to wait for each member to become ready'
 complete -c etch -n '__etch_at member replace' -l metrics-urls -x -d 'comma-separated metrics URLs of the members, if different from their client URLs'
+complete -c etch -n '__etch_at member replace' -l move-old-data -x -d 'only move the removed member\'s data aside, in this machine\'s data directory or in DIR'
 complete -c etch -n '__etch_at member restart' -l dry-run -d 'print the planned steps without running them'
 complete -c etch -n '__etch_at member restart' -s y -l yes -d 'do not ask for confirmation'
 complete -c etch -n '__etch_at member restart' -l wait-timeout -x -d 'maximum time to wait for each member to become ready'
@@ -521,6 +522,7 @@ complete -c etch -n '__etch_at snapshot save' -F
 complete -c etch -n '__etch_at snapshot status' -F
 complete -c etch -n '__etch_at snapshot restore' -l member -x -d 'the member to restore, using the names and peer URLs in the snapshot'
 complete -c etch -n '__etch_at snapshot restore' -l data-dir -r -F -d 'the data directory to create; defaults to the member\'s name followed by .etcd'
+complete -c etch -n '__etch_at snapshot restore' -l move-old-data -d 'with --member, restore into the stopped member\'s data directory, and keep its old data'
 complete -c etch -n '__etch_at snapshot restore' -l wal-dir -r -F -d 'write the WAL to this directory instead of the data directory'
 complete -c etch -n '__etch_at snapshot restore' -l name -x -d 'the name of the restored member'
 complete -c etch -n '__etch_at snapshot restore' -l initial-cluster -x -d 'the members of the new cluster, as NAME=PEER-URL,NAME=PEER-URL'

@@ -67,7 +67,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'member add' { '--peer-urls --learner --wait --dry-run --yes --wait-timeout' }
       'member remove' { '--yes' }
       'member update' { '--peer-urls --yes' }
-      'member replace' { '--dry-run --yes --wait-timeout --metrics-urls' }
+      'member replace' { '--dry-run --yes --wait-timeout --metrics-urls --move-old-data' }
       'member restart' { '--dry-run --yes --wait-timeout --watch-time --metrics-urls' }
       'status' { '--metrics-urls' }
       'health' { '--metrics-urls' }
@@ -89,7 +89,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'role revoke-permission' { '--prefix --from-key --yes --recursive' }
       'compaction' { '--physical --yes' }
       'defrag' { '--rolling --dry-run --yes --cluster --data-dir --timeout --metrics-urls' }
-      'snapshot restore' { '--member --data-dir --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size' }
+      'snapshot restore' { '--member --data-dir --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size' }
       'hashkv' { '--rev --timeout' }
       'migrate' { '--data-dir --target-version --force --timeout' }
       'alarm disarm' { '--yes' }

@@ -45,9 +45,12 @@ struct PastedCommandTests {
     let server = try await RealEtcd.start(.etch)
     defer { server.kill() }
     let url = "http://127.0.0.1:\(FreePort.pick())"
-    let command = try suggestion(after: [
+    let terminal = try start([
       "--endpoints", server.clientURL, "member", "add", Self.awkwardName, url, "--wait", "--wait-timeout", "1s",
     ])
+    try terminal.wait(for: "Error")
+    let command = try copySuggestion(from: terminal)
+    _ = try terminal.waitForExit()
     let output = try await paste("eval \"$(\(command) | grep ^ETCD_)\"; printf %s \"$ETCD_NAME\"")
     #expect(output.text == Self.awkwardName, "\(output)")
   }

@@ -5,6 +5,8 @@ import TransportSecurity
 extension RemoteEtcd {
   /// The certificates of `--cert`.
   package var ownChain: CertificateChain? { CertificateChain(dialer.tls.ownCertificates, known: authorities) }
+
+  package var commonName: String? { dialer.tls.ownCertificate?.commonName }
   /// The certificates of `--cacert`.
   package var authorities: [ParsedCertificate] { dialer.tls.authorities }
   /// One for each part of `--cacert` that was skipped.

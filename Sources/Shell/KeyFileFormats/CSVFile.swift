@@ -68,7 +68,7 @@ struct CSVFile {
       if name == "ttl" || name == "lease" {
         try text.reportGap("\(column), which is left out", plainly: what, line: start + 1)
       } else {
-        try text.warn(what, kind: name, line: start + 1)
+        text.note(what, kind: name, line: start + 1)
       }
     }
     var file = CSVFile(rest: bytes[(lines[start].endIndex + 1)...], delimiter: header.delimiter, line: start + 2)

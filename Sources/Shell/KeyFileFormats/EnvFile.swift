@@ -51,6 +51,7 @@ struct EnvFile {
 
   private mutating func value(_ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
     let typed = restOfLine
+    let restBefore = rest
     let start = line
     let quote = typed.trimmed.first.flatMap { "\"'`".utf8.contains($0) ? $0 : nil }
     let value: [UInt8]
@@ -70,8 +71,12 @@ struct EnvFile {
       value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
       try checkUnquoted(value, &text)
     }
-    let hasVariable = zip(value, value.dropFirst()).contains {
-      $0 == UInt8(ascii: "$") && ($1 >= UInt8(ascii: "A") || $1 == UInt8(ascii: "("))
+    let source = quote == nil ? value : Array(restBefore[..<rest.startIndex])
+    let hasVariable = source.indices.dropLast().contains { index in
+      let isEscaped = quote != nil && source[..<index].last == UInt8(ascii: "\\")
+      let next = source[index + 1]
+      return source[index] == UInt8(ascii: "$") && !isEscaped
+        && (next >= UInt8(ascii: "A") || next == UInt8(ascii: "("))
     }
     if hasVariable, quote != UInt8(ascii: "'") {
       try text.warn(
@@ -106,7 +111,7 @@ struct EnvFile {
       let isEscape = byte == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"")
       let escaped = isEscape ? rest.dropFirst().first.flatMap { Self.escapes[$0] } : nil
       if let escaped, escaped < 0x20 {
-        try text.warn(
+        text.note(
           #"has \n, \r or \t in double quotes, which is read as an escape; use single quotes to prevent this"#,
           kind: "\\", line: line)
       }

@@ -55,8 +55,8 @@ package struct ExportForm {
   }
 
   /// The text of a nested map or a `.env` file, after the reader of `import` has found the same keys in it.
-  func checkedText(of keys: [KeyValue], warn: WarningHandler) async throws -> [UInt8] {
-    if format == .env { try checkVariables(keys, warn: warn) }
+  func checkedText(of keys: [KeyValue], warn: WarningHandler, note: NoteHandler) async throws -> [UInt8] {
+    if format == .env { try checkVariables(keys, note: note) }
     let map = nesting?.nestedMap(of: keys)
     if let text = text(of: keys, map), await readsBack(text, as: keys) {
       if let map, UnreadFormat(map) != nil || (format == .json ? KeyRecords.isRecord(map) : KeyRecords.hasPrevious(map))
@@ -84,7 +84,7 @@ package struct ExportForm {
       remedy: "omit --nested, --depth and --spread-lists to export a flat map")
   }
 
-  private func checkVariables(_ keys: [KeyValue], warn: WarningHandler) throws(ShellError) {
+  private func checkVariables(_ keys: [KeyValue], note: NoteHandler) throws(ShellError) {
     if let kv = keys.first(where: { !EnvFile.isHarmless($0.key) }) {
       throw ShellError(
         "\(Quoting.shown(Array(kv.key))) cannot be a name in a .env file",
@@ -92,7 +92,7 @@ package struct ExportForm {
         remedy: "export with --format yaml")
     }
     if let kv = keys.first(where: { $0.value.contains(UInt8(ascii: "\r")) }) {
-      try warn(
+      note(
         """
         the value of \(Quoting.quoted(kv.key)) contains a carriage return, which is written as \\r; `import` restores \
         it, but a shell does not
@@ -100,7 +100,7 @@ package struct ExportForm {
     }
     if let kv = keys.first(where: { !EnvFile.isVariable($0.key) }) {
       let advice = kv.key.first == DirectoryPath.separator ? "; use --strip to remove the directory from the names" : ""
-      try warn("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")
+      note("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")
     }
   }
 

@@ -10,6 +10,7 @@ package struct ExportedPages {
   private let etcd: any Etcd
   private let form: ExportForm
   private let warn: WarningHandler
+  private let note: NoteHandler
   /// The warning for an export of no keys, whose prefix may be mistyped.
   private let noKeysWarning: String?
   private var pages: FilteredScan
@@ -17,18 +18,19 @@ package struct ExportedPages {
   private var leases: Set<Int64> = []
   private var isEmpty = true
   private var isAtEnd = false
-  private var hasWarnedOfLeases = false
+  private var hasNotedLeases = false
   /// The members of a JSON map that could make it look like a record, and one other.
   private var recordLikeMembers: [Document.Member] = []
 
   package init(
     of prefix: Data, _ filter: KeyFilter = KeyFilter(), on etcd: any Etcd, at revision: Int64, as form: ExportForm,
     expectsKeys: Bool,
-    warn: @escaping WarningHandler
+    warn: @escaping WarningHandler, note: @escaping NoteHandler
   ) {
     self.etcd = etcd
     self.form = form
     self.warn = warn
+    self.note = note
     let warning = filter.isEmpty ? "no key begins with \(Quoting.quoted(prefix))" : "no keys are selected"
     noKeysWarning = expectsKeys ? warning : nil
     pages = FilteredScan(KeyRange(prefix: prefix), filter, on: etcd, at: revision)
@@ -45,7 +47,7 @@ package struct ExportedPages {
     if isAtEnd { return nil }
     if !form.isStreamed {
       let keys = try await allKeys()
-      return (try await form.checkedText(of: keys, warn: warn), keys.count)
+      return (try await form.checkedText(of: keys, warn: warn, note: note), keys.count)
     }
     guard let page = try await nextKeys() else { return (try end(), 0) }
     if page.isEmpty { return ([], 0) }
@@ -68,9 +70,9 @@ package struct ExportedPages {
       if pages.count == 0, let noKeysWarning { try warn(noKeysWarning) }
       return nil
     }
-    if format != .ndjson, !hasWarnedOfLeases, let leased = page.first(where: { $0.lease != 0 }) {
-      hasWarnedOfLeases = true
-      try warn(
+    if format != .ndjson, !hasNotedLeases, let leased = page.first(where: { $0.lease != 0 }) {
+      hasNotedLeases = true
+      note(
         """
         --format \(format.rawValue) does not store leases, so keys such as \(Quoting.quoted(leased.key)) would never \
         expire after an import

@@ -9,12 +9,15 @@ import ShellOutput
 
 /// Prints a warning, or throws it if the session treats warnings as errors.
 package typealias WarningHandler = (_ message: String) throws(ShellError) -> Void
+/// The same for what a correct file may also have.
+package typealias NoteHandler = (_ message: String) -> Void
 
 /// The lines of a file of keys, and the errors and warnings that point into it.
 package struct KeyFileText {
   package let name: String
   private let input: any LineInput
   private let warn: WarningHandler
+  package var showNote: NoteHandler = { _ in }
   /// Nil if a gap is only warned of.
   private let remedyForGaps: String?
   private var warnings: Set<String> = []
@@ -174,6 +177,15 @@ package struct KeyFileText {
   /// - Parameter kind: only the first warning of a kind is shown.
   package mutating func warn(_ what: String, kind: String, line: Int? = nil) throws(ShellError) {
     try warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
+  }
+
+  /// Like a warning, for what a correct file may also have.
+  mutating func note(_ what: String, kind: String, line: Int? = nil) {
+    noteOnWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
+  }
+
+  mutating func noteOnWhole(_ message: String, kind: String) {
+    if warnings.insert(kind).inserted { showNote(message.escapingControls) }
   }
 
   mutating func warnOfWhole(_ message: String, kind: String) throws(ShellError) {

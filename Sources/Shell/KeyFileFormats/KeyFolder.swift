@@ -110,7 +110,7 @@ package struct KeyFolder {
   // MARK: Reading
 
   /// - Parameter directory: the place of the keys.
-  package func keys(in directory: Data, warn: WarningHandler) throws -> KeptKeys {
+  package func keys(in directory: Data, warn: WarningHandler, note: NoteHandler) throws -> KeptKeys {
     do {
       let listing = try listing(followsLinks: true)
       if let mark = listing.hidden.first(where: { $0.hasSuffix(Self.unfinishedMark) }) {
@@ -130,7 +130,7 @@ package struct KeyFolder {
       for name in listing.hidden where name != FolderLock.fileName && !name.contains(expectedName) {
         hidden.add(Data(name.utf8))
       }
-      if hidden.count > 0 { try warn("hidden files in \(path) are ignored: \(hidden.listed)") }
+      if hidden.count > 0 { note("hidden files in \(path) are ignored: \(hidden.listed)") }
       var marked = ChangeSet.Sample()
       var padded = ChangeSet.Sample()
       var meter = InputMeter(path, limit: .database)
@@ -149,7 +149,7 @@ package struct KeyFolder {
         return kv
       }
       if marked.count > 0 {
-        try warn(
+        note(
           """
           files in \(path) have a byte order mark or Windows line endings, which are kept in the values: \
           \(marked.listed)
@@ -157,7 +157,7 @@ package struct KeyFolder {
         )
       }
       if padded.count > 0 {
-        try warn("files in \(path) end in a blank line, so their values end in a newline: \(padded.listed)")
+        note("files in \(path) end in a blank line, so their values end in a newline: \(padded.listed)")
       }
       let submodules = listing.empty.filter { GitSubmodule.isDeclared(at: "\(path)/\($0)") }
       return KeptKeys(

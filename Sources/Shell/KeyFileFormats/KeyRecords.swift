@@ -128,7 +128,7 @@ struct KeyRecords {
     }
     let flags = record["flags"]?.string
     if let flags, flags != "0" {
-      try text.warn("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
+      text.note("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
     }
     let file = text
     let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }

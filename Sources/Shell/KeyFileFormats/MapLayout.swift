@@ -70,7 +70,7 @@ package struct MapLayout: Equatable {
       if level < depth ?? .max, let inner = parts(of: member.value) {
         // The author has written out a key, so the map is likely to be its value.
         if depth == nil, member.value.members != nil, member.key.dropFirst().dropLast().contains(Self.slash) {
-          try text.warn(
+          text.note(
             "has a map at \(name), which is split into keys; use --depth \(level) to store it as one JSON value",
             kind: "map", line: line)
         }
@@ -81,7 +81,7 @@ package struct MapLayout: Equatable {
         try text.warn("has a null value for \(name); the value is stored as the text \(word)", kind: "null", line: line)
       }
       if depth == nil, member.value.items != nil {
-        try text.warn(
+        text.note(
           "has a list at \(name); lists are stored as JSON in one key, unless you pass --spread-lists", kind: "list",
           line: line)
       }

@@ -31,7 +31,10 @@ package struct TextFileReader {
       if wide != nil { text.removeFirst(2) }
     }
     if let converted = wide?.read(text) { text = converted }
-    if isFirst, isFile, !text.contains(Self.newline) {
+    if isFirst, text.first == UInt8(ascii: "#"), !text.dropLast().contains(Self.newline) {
+      // Otherwise, the whole text would be one comment.
+      hasOldLineEnds = text.dropLast(2).contains(Self.carriageReturn)
+    } else if isFirst, isFile, !text.contains(Self.newline) {
       // A single one is more likely to be part of a value.
       hasOldLineEnds = text.last == Self.carriageReturn || text.count { $0 == Self.carriageReturn } > 1
     }

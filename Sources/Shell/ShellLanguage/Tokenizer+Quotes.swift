@@ -29,6 +29,7 @@ extension Tokenizer {
     case .single, .double: if isInData { losesCharacters = true }
     default: break
     }
+    endBareRange()
     if bareCount == nil {
       bareCount = current.count
       verbatim = current
@@ -38,6 +39,13 @@ extension Tokenizer {
     variables.end(at: current.count)
     variables.begin(at: current.count)
     self.mode = mode
+  }
+
+  mutating func endBareRange() {
+
+    let start = bareCount == nil ? 0 : countAtQuoteEnd
+    if start < current.count { bareRanges.append(start..<current.count) }
+    countAtQuoteEnd = current.count
   }
 
   mutating func endQuote() {

@@ -57,6 +57,8 @@ public struct Tokenizer {
   var bareCount: Int?
   /// The number of bytes in the current word when its last quote or escape ended.
   var countAtQuoteEnd = 0
+  /// The parts of the current word that precede a quote or escape, and are outside any.
+  var bareRanges: [Range<Int>] = []
   /// The current word as typed, from its first quote or escape on with what precedes it.
   var verbatim: [UInt8] = []
   /// True if the current word has quotes or backslashes that a shell drops, but that were probably meant to stay.
@@ -475,6 +477,11 @@ public struct Tokenizer {
       current, line: wordStart.line, column: wordStart.column, origin: bareCount == nil ? .bare : .quoted,
       endsBare: bareCount == nil || current.count > countAtQuoteEnd)
     variables.end(at: current.count)
+    if bareCount != nil {
+      endBareRange()
+      word.markBareSymbols(in: bareRanges)
+      bareRanges.removeAll(keepingCapacity: true)
+    }
     if !variables.found.isEmpty { word.variableParts = variables.found }
     variables = VariableParts()
     if let template = template.take(), template.count == current.count { word.template = template.kind }
@@ -582,6 +589,7 @@ public struct Tokenizer {
     hasGluedComment = false
     isCommentNew = false
     bareCount = nil
+    bareRanges.removeAll(keepingCapacity: true)
     tail = nil
     tailIsReread = false
     size = 0

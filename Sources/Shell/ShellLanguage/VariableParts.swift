@@ -48,6 +48,7 @@ extension Word {
   ) throws(ShellError) {
     if variableParts.isEmpty { return }
     let references = references
+    if bytes.contains(where: Self.isSymbol) { rememberBareSymbols() }
     var json = keepsJSON && isJSONWithVariables ? JSONFiller() : nil
     var result: [UInt8] = []
     var position = 0

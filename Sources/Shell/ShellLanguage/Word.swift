@@ -20,6 +20,7 @@ public struct Word: Sendable, Equatable {
     var verbatim: [UInt8]?
     var variableParts: [Range<Int>] = []
     var valueParts: [Range<Int>] = []
+    var bareSymbols: [Bool]?
   }
 
   private var allMarks: Marks {
@@ -45,6 +46,12 @@ public struct Word: Sendable, Equatable {
     set { allMarks.valueParts = newValue }
   }
 
+  /// For each typed ``isSymbol(_:)``, whether it was outside quotes; nil if ``origin`` tells.
+  var bareSymbols: [Bool]? {
+    get { allMarks.bareSymbols }
+    set { allMarks.bareSymbols = newValue }
+  }
+
   /// Set if the word has a `$` that only strict mode takes for a variable.
   public var template: Template?
 
@@ -61,7 +68,7 @@ public struct Word: Sendable, Equatable {
     case text
   }
 
-  /// How the word was written. Quotes don't change what a word means, as in a shell. A here-document, and a word that
+  /// How the word was written. Quotes don't keep a word from being a flag. A here-document, and a word that
   /// begins with the value of a variable, is never a flag, even if it starts with a dash.
   public enum Origin: Sendable, Equatable { case bare, quoted, hereDocument, variable }
 

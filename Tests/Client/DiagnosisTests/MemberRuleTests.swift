@@ -22,8 +22,8 @@ struct MemberRuleTests {
       scene.diagnosis.text == """
         cluster is degraded
           c at c:2379 is not responding: connection refused
-            remedy: the member appears to be stopped; start it with its existing data directory, \
-        and check its log if it exits again. Use `member replace c` only if that directory is lost or damaged
+            remedy: nothing listens there, so find the reason in the member's log, and start it \
+        with its existing data directory. Use `member replace c` only if that directory is lost or damaged
         """)
     #expect(scene.diagnosis.faultTolerance == 0)
     scene.stop("a")

@@ -12,7 +12,7 @@ struct RecoveryRuleTests {
     scene.stop("a")
     scene.stop("c")
     scene.cutOff("b")
-    #expect(scene.advice.contains("`etch snapshot restore survivor.db --member NAME`"))
+    #expect(scene.advice.contains("`etch snapshot restore survivor.db --member b --initial-cluster 'b=http://b:2380'"))
   }
 
   @Test("So does a missing leader if the members can't be listed, as when logging in needs quorum")

@@ -48,7 +48,7 @@ struct ErrorTests {
   func noSocket() async throws {
     let error = await get(try RemoteEtcd("unix:///nowhere/etcd.sock"))
     #expect(error?.message == "cannot reach etcd at unix:///nowhere/etcd.sock")
-    #expect(error?.cause?.contains("No such file") == true, "\(error as Any)")
+    #expect(error?.cause?.contains("no such file") == true, "\(error as Any)")
   }
 
   @Test("A forwarded port with no server behind it")

@@ -43,6 +43,7 @@ class Host(Machine):
         super().__init__(name)
         self.address = f"10.0.0.{number}"
         self.url, self.peer_url = f"http://{self.address}:2379", f"http://{self.address}:2380"
+        shell(f"echo {self.address} {name} >> /etc/hosts")
         shell(f"ip link add name port{number} up master lan type veth peer name lan netns {self.pid}")
         self.run(f"ip address add {self.address}/24 dev lan; ip link set lan up; mount -t tmpfs -o mode=755 tmpfs /etc/default")
 

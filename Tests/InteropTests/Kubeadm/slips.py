@@ -24,6 +24,9 @@ ROWS_MAX = 30
 # How long the final check may take after a slip. If it fails, the test goes on to repeat the procedure.
 CHECK_SECONDS = 8
 
+# A process that is exiting has closed its database.
+RUNNING_MEMBERS = "for pid in $(pgrep --ns $$ --nslist net -x etcd); do find /proc/$pid/fd -lname '*/snap/db' || true; done"
+
 Slip = Callable[[list[Action]], list[Action]]
 NO_SLIP: Slip = list
 
@@ -31,7 +34,7 @@ NO_SLIP: Slip = list
 def attempt(node, line: str) -> tuple[bool, str]:
     """Runs a line that may fail, but must not move a running member's data."""
     def state() -> tuple[str, str]:
-        return node.run("pgrep --ns $$ --nslist net -x etcd || true"), databases(node, "member")
+        return node.run(RUNNING_MEMBERS), databases(node, "member")
     before = state()
     process = start_as_ops(node, line)
     output = process.communicate(timeout=2 * PATIENCE)[0]

@@ -28,7 +28,7 @@ import Testing
     let screen = try Tmux("'\(Program.etch)' --endpoints \(etcd.clientURL)", columns: 60, rows: 20)
     try await screen.waitForText { $0.hasSuffix(">") }
     try screen.press("watch --prefix /app/ &", "Enter")
-    try await screen.waitForText { $0.contains("[1] watching /app/ from revision") }
+    try await screen.waitForText { $0.contains("[1] watching the prefix /app/ from revision") }
     try screen.press("put /other a-value-that-is-being-ty")
     try await screen.waitForText { $0.contains("being-ty") }
     for number in 1...3 { _ = try await etcd.etcdctl(["put", "/app/\(number)", "value-\(number)"]) }

@@ -18,6 +18,7 @@ package struct Replacement: Sendable {
   package private(set) var removesFirst = false
   package private(set) var promotes = true
   package private(set) var warnings: [String] = []
+  package private(set) var notes: [String] = []
 
   package var needsStarting: Bool { new?.name.isEmpty ?? true }
 
@@ -178,7 +179,7 @@ package struct Replacement: Sendable {
         """)
     }
     if removesFirst, !old.isLearner, otherVoters.count <= 2 {
-      warnings.append("the cluster will have no fault tolerance until the new member is promoted")
+      notes.append("the cluster will have no fault tolerance until the new member is promoted")
     }
   }
 

@@ -8,6 +8,8 @@ package struct KeyFilter: Sendable {
   /// Empty to select the whole range. The first that matches decides ``match(in:)``.
   package var patterns: [KeyPattern]
   package var exclusions: [KeyPattern]
+  /// Called with each key that would have been selected without the exclusions.
+  package var didExclude: (@Sendable (Data) -> Void)?
 
   package init(patterns: [KeyPattern] = [], exclusions: [KeyPattern] = []) {
     self.patterns = patterns
@@ -20,7 +22,10 @@ package struct KeyFilter: Sendable {
   package func match(in key: Data) -> Data? { patterns.lazy.compactMap { $0.match(in: key) }.first }
 
   package func contains(_ key: Data) -> Bool {
-    (patterns.isEmpty || match(in: key) != nil) && exclusions.allSatisfy { $0.match(in: key) == nil }
+    guard patterns.isEmpty || match(in: key) != nil else { return false }
+    if exclusions.allSatisfy({ $0.match(in: key) == nil }) { return true }
+    didExclude?(key)
+    return false
   }
 
   package func keys(in page: [KeyValue]) -> [KeyValue] { isEmpty ? page : page.filter { contains($0.key) } }

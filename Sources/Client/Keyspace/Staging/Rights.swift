@@ -8,7 +8,7 @@ import EtcdAPI
 enum Rights: Sendable {
   case all
   case ranges(user: String, readable: [KeyRange], writable: [KeyRange])
-  /// The user is known only to the server, from a certificate or a token.
+  /// The user is known only to the server, from a token.
   case unknown
 
   init(of user: String?, on etcd: any Etcd) async throws(EtcdError) {

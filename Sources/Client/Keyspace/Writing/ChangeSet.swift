@@ -90,7 +90,7 @@ package struct ChangeSet: Sendable {
   /// A survey keeps the steps of a set up to this many bytes, and computes those of a larger one again.
   private static let keptMax = 16 << 20
 
-  private let isRepeatable: Bool
+  package let isRepeatable: Bool
   private let produce: @Sendable (_ take: (Step) async throws -> Void) async throws -> Void
 
   /// - Parameter isRepeatable: false if a second run could give other steps, as with a pipe.

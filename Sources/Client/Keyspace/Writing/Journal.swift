@@ -86,7 +86,12 @@ package final class Journal: Sendable {
   package func savePreviousValues(from etcd: any Etcd) async throws -> Saving {
     let writes = state.withLock { state in
       let attempted = exchange(&state.attemptedSerial, with: state.lastSerial)
-      return Array(state.writes.reversed().prefix { $0.serial > attempted })
+      let writes = Array(state.writes.reversed().prefix { $0.serial > attempted })
+      // From now on, these values count toward the limit.
+      for index in state.writes.indices.suffix(writes.count) {
+        for commit in state.writes[index].commits.indices { state.writes[index].commits[commit].replaced = nil }
+      }
+      return writes
     }
     let commits = writes.flatMap(\.commits)
     guard let newest = writes.first, let oldest = writes.last, !commits.isEmpty else { return .complete }

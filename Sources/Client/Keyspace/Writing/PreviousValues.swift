@@ -3,7 +3,7 @@ import EtcdAPI
 
 /// Copies of the values that some commits replaced or deleted, so that `undo` works after a compaction.
 ///
-/// The values are read from the history right after the write. Setting `prev_kv` on the write would save a round trip,
+/// Most are read from the history right after the write. Setting `prev_kv` on every write would save a round trip,
 /// but it requires read permission, and the response to a range deletion would have no size limit.
 package struct PreviousValues: Sendable {
   struct TooLarge: Error {}
@@ -26,6 +26,7 @@ package struct PreviousValues: Sendable {
     for some in commits.chunks(of: RecordedWrite.concurrentReads) {
       try Task.checkCancellation()
       let named = try await askAll(orFail: some) { commit async throws(EtcdError) -> [KeyValue] in
+        if let replaced = commit.replaced { return replaced }
         let deleted = try await etcd.pairs(of: commit.deletions.all, at: commit.revision - 1)
         let replaced = try await etcd.pairs(of: commit.puts.all, at: commit.revision - 1)
         return Array(deleted.values) + replaced.values

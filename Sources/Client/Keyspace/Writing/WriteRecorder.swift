@@ -11,6 +11,8 @@ package struct RecordedWrite: Sendable {
     var puts = KeyList()
     var deletions = KeyList()
     var deletedRanges: [KeyRange] = []
+    /// The previous values, if the response had them all.
+    package internal(set) var replaced: [KeyValue]?
   }
 
   /// Keys in one buffer, because a command may write millions.
@@ -71,10 +73,14 @@ package struct RecordedWrite: Sendable {
 package final class WriteRecorder: EtcdWrapper {
   package let base: any Etcd
   private let isReversible: Bool
+  private let keepsValues: Bool
   private let record: Mutex<RecordedWrite>
 
-  /// - Parameter isReversible: true if restoring the keys undoes the command.
-  package init(_ base: any Etcd, title: String, isReversible: Bool) {
+  /// - Parameters:
+  ///   - isReversible: true if restoring the keys undoes the command.
+  ///   - keepsValues: true if the journal will save the previous values, so that it need not read them again.
+  package init(_ base: any Etcd, title: String, isReversible: Bool, keepsValues: Bool = false) {
+    self.keepsValues = keepsValues
     self.base = base
     self.isReversible = isReversible
     record = Mutex(RecordedWrite(title: title, mayHaveChangedKeys: isReversible))
@@ -88,7 +94,7 @@ package final class WriteRecorder: EtcdWrapper {
   package func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
     let response: PutResponse
     do throws(EtcdError) { response = try await base.put(request) } catch { throw noted(error, for: request) }
-    note(at: response.header.revision) { $0.puts.append(request.key) }
+    note(at: response.header.revision) { $0.add(request, response) }
     return response
   }
 
@@ -102,7 +108,7 @@ package final class WriteRecorder: EtcdWrapper {
     }
     switch (request, response) {
     case (let request as PutRequest, let response as PutResponse):
-      note(at: response.header.revision) { $0.puts.append(request.key) }
+      note(at: response.header.revision) { $0.add(request, response) }
     case (let request as DeleteRangeRequest, let response as DeleteRangeResponse):
       note(at: response.header.revision) { $0.add(request, response) }
     case (let request as TxnRequest, let response as TxnResponse):
@@ -133,7 +139,9 @@ package final class WriteRecorder: EtcdWrapper {
   private func note(at revision: Int64, _ fill: (inout RecordedWrite.Commit) -> Void) {
     var commit = RecordedWrite.Commit(revision: revision)
     fill(&commit)
-    let hasKeys = commit.puts.count + commit.deletions.count + commit.deletedRanges.count > 0
+    let count = commit.puts.count + commit.deletions.count + commit.deletedRanges.count
+    let hasKeys = count > 0
+    if count > 1 || !keepsValues { commit.replaced = nil }
     guard isReversible else { return note(.irreversible, mayHaveChangedKeys: hasKeys) }
     guard hasKeys else { return }
     record.withLock { [commit] in $0.commits.append(commit) }
@@ -141,6 +149,11 @@ package final class WriteRecorder: EtcdWrapper {
 }
 
 extension RecordedWrite.Commit {
+  fileprivate mutating func add(_ request: PutRequest, _ response: PutResponse) {
+    puts.append(request.key)
+    if request.prevKv { replaced = response.hasPrevKv ? [response.prevKv] : [] }
+  }
+
   fileprivate mutating func add(_ request: DeleteRangeRequest, _ response: DeleteRangeResponse) {
     if response.deleted == 0 { return }
     let range = request.range
@@ -151,7 +164,7 @@ extension RecordedWrite.Commit {
   fileprivate mutating func add(_ request: TxnRequest, _ response: TxnResponse) {
     for (operation, result) in zip(response.succeeded ? request.success : request.failure, response.responses) {
       switch operation.request {
-      case .requestPut(let put): puts.append(put.key)
+      case .requestPut(let put): add(put, result.responsePut)
       case .requestDeleteRange(let deletion): add(deletion, result.responseDeleteRange)
       case .requestTxn(let nested): add(nested, result.responseTxn)
       default: break

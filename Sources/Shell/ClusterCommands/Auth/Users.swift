@@ -179,7 +179,14 @@ private struct NewPassword {
           remedy: isAddingUser ? "to create a user without a password, pass --no-password" : nil,
           at: invocation.words[0])
       }
-      let text = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first ?? ""
+      let parts = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace)
+      if parts.count > 1 {
+        try session.warn(
+          Warning(
+            "only the first word of the line becomes the password, as in etcdctl",
+            remedy: "to use a password with spaces, omit --interactive=false and give the line twice"))
+      }
+      let text = parts.first ?? ""
       var word = Word(String(text), line: input.lineNumber)
       if input.scriptName != nil { word.template = .text }
       guard let password = try? session.filled(word) else {

@@ -34,6 +34,11 @@ extension GuidedRestore {
     if restore.revisionBump > 0 {
       return notes + ["The revision jumps to \(revision), so that clients reload their caches."]
     }
+    // An earlier restore leaves no trace in the snapshot. A larger bump gives a new cluster ID as well.
+    if installation == nil, !invocation.isGiven(RestoreFlags.clusterToken) {
+      notes.append(
+        "If a cluster has already run from this snapshot, keep its members out with a new --initial-cluster-token.")
+    }
     return notes + [
       """
       The data goes back to revision \(revision), so restart all clients that watch keys, or restore with \

@@ -2,7 +2,6 @@ import Crypto
 import Diagnosis
 import EtcdAPI
 import ShellCore
-import ShellInput
 import ShellLanguage
 
 /// `snapshot restore --member`, which takes from the snapshot whatever the flags leave open.
@@ -44,7 +43,7 @@ struct GuidedRestore {
     }
     // The steps repeat the amount for every member. Once data is written, the others may already use the default.
     setRevisionBump(Self.kubernetesRevisionBump, fingerprint)
-    guard isBlockedByOldData, !invocation[RestoreFlags.movesOldData] else { return }
+    guard data.hasEverExisted, !invocation[RestoreFlags.movesOldData] else { return }
     // If this member has already followed the steps, they must stay the same for the others.
     let required = requiredRevisionBump
     setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)
@@ -62,9 +61,6 @@ struct GuidedRestore {
   var hasKubernetesData: Bool { contents != nil }
   var clusterID: UInt64 { invocation.session.localNodes.clusterID(restore) }
   var revision: Int64 { snapshotRevision + restore.revisionBump }
-
-  /// True if the directory has, or has had, a member's data.
-  var isBlockedByOldData: Bool { data.exists || PeekedFile.isDirectory("\(data.path)/old-data-1") }
 
   /// Nil unless this very restore has already been made in the directory.
   var revisionsSinceRestore: Int64? {

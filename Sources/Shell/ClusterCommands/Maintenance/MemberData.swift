@@ -42,6 +42,10 @@ struct MemberData {
   var databasePath: String { "\(memberPath)/snap/db" }
   var exists: Bool { PeekedFile.isDirectory(memberPath) }
 
+  var hasEverExisted: Bool { exists || PeekedFile.isDirectory(oldPath(1)) }
+
+  private func oldPath(_ number: Int) -> String { "\(path.hasSuffix("/") ? path : path + "/")old-data-\(number)" }
+
   /// Nil if the WAL is missing or damaged.
   var header: WALHeader? {
     let names = ((try? PosixDisk().list("\(memberPath)/wal")) ?? []).filter { $0.hasSuffix(".wal") }
@@ -103,7 +107,7 @@ struct MemberData {
     try Task.checkCancellation()
     let disk = PosixDisk(keepingOwnerOf: path)
     var old: String?
-    if exists { old = (1...).lazy.map { "\(path)/old-data-\($0)" }.first { access($0, F_OK) != 0 } }
+    if exists { old = (1...).lazy.map(oldPath).first { access($0, F_OK) != 0 } }
     if let old {
       try disk.createDirectory(old)
       try disk.rename(memberPath, to: "\(old)/member")

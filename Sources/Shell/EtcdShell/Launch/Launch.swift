@@ -462,8 +462,11 @@ struct Launch: Sendable {
     if let flag = V2GlobalFlags.successor(ofVariable: variable) {
       return warnings.append(Warning("\(variable) is ignored unless ETCDCTL_API=2; use \(flag.variable)"))
     }
-    let near = NearMiss.best(for: variable, among: GlobalFlags.withVariable.map(\.variable))
-    warnings.append(
-      Warning("\(variable) is not a known environment variable" + (near.map { "; did you mean \($0)?" } ?? "")))
+    let near = NearMiss.best(
+      for: String(variable.trimmingPrefix("ETCDCTL_")),
+      among: GlobalFlags.withVariable.map { String($0.variable.trimmingPrefix("ETCDCTL_")) })
+    let warning = Warning(
+      "\(variable) is not a known environment variable" + (near.map { "; did you mean ETCDCTL_\($0)?" } ?? ""))
+    warnings.append(near == nil ? warning.asNote : warning)
   }
 }

@@ -1,3 +1,4 @@
+import ShellPrompt
 import EtcdAPI
 import ShellCore
 import ShellInput
@@ -53,7 +54,7 @@ struct ScriptCheck {
     while true {
       var line: Line?
       do {
-        line = try await reader.nextStatement().map(session.line)
+        line = try await reader.nextStatement().map { PastedCommandRunner.command(in: session.line($0), of: session) }
         guard let line else { return status }
         try await check(line)
       } catch {
@@ -141,7 +142,7 @@ struct ScriptCheck {
     let invocation = Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: etcd)
     try invocation.checkFormat()
     try parsed.command.checkForm?(invocation)
-    if effects.writes { try Guards(of: session).checkRange(of: parsed) }
+    if effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
     if effects.contains(.readsInput), input == nil, let data = try? await session.input.data(), data.scriptName != nil {
       // The rest of the script is the command's data.
       while try await data.nextLine(prompt: "") != nil {}

@@ -1,3 +1,4 @@
+import Essentials
 import Connections
 import EtcdAPI
 import KeyCommands
@@ -181,6 +182,8 @@ public struct Shell: Sendable {
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
     session.script.nodeWarning = launch.nodeWarning
+    session.runForeignLines(
+      with: PastedCommandRunner(session: session, environment: ProcessInfo.processInfo.environment).runInScript)
     return session
   }
 

@@ -1,3 +1,6 @@
+import StoredValues
+import Essentials
+import Documents
 import EtcdAPI
 import Keyspace
 import ShellCore
@@ -27,10 +30,24 @@ extension Invocation {
   func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
     let head = head ?? change.kind.sign + Quoting.quoted(change.key)
     let values = [change.old, change.new].compactMap { $0?.value }
-    let shown = lines(of: change, after: "").joined(separator: " ").withoutColors
-    if Secrets.mayBeSecret(values, named: change.key, shownAs: shown) { return ["\(head) \(Secrets.mask)"] }
+    if values.contains(where: { Secrets.mayBeSecret($0, named: change.key) }) {
+      return secretLines(of: change, after: head)
+    }
     guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
     return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
+  }
+
+  /// Names the fields of a JSON value that have changed, and shows those that are not secret.
+  private func secretLines(of change: KeyChange, after head: String) -> [String] {
+    var masked = change
+    masked.old?.value = change.old.flatMap { Secrets.maskingFields(in: $0.value) } ?? Data()
+    masked.new?.value = change.new.flatMap { Secrets.maskingFields(in: $0.value) } ?? Data()
+    let shown = Secrets.isSecretName(change.key) ? [] : masked.fields.map(\.name)
+    // A name may itself be a token.
+    let hidden = change.fields.map(\.name).filter { !shown.contains($0) && !Secrets.hasGeneratedToken($0[...]) }
+    let tail = hidden.isEmpty ? "" : " \(hidden.joined(separator: ", ").escapingControls)"
+    if shown.isEmpty { return ["\(head)\(tail) \(Secrets.mask)"] }
+    return lines(of: masked, after: head) + (hidden.isEmpty ? [] : [" \(tail) \(Secrets.mask)"])
   }
 
   func show(_ change: KeyChange, after head: String, before tail: String) {
@@ -46,5 +63,13 @@ extension Invocation {
       after: "\(style.paint(lead, TerminalStyle.dim))\(style.paint(event.type)) "
         + style.paint(style.text(ofKey: key), TerminalStyle.key),
       before: " " + style.paint("@\(event.kv.modRevision)", TerminalStyle.dim))
+  }
+}
+
+extension KeyChange {
+  /// The fields that differ; empty unless both values are JSON.
+  var fields: [FieldChange] {
+    let documents = [old, new].compactMap { try? Document(json: Array($0?.value ?? Data())) }
+    return documents.count == 2 ? FieldChange.all(from: documents[0], to: documents[1]).filter { !$0.path.isEmpty } : []
   }
 }

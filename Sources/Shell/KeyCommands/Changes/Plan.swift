@@ -52,6 +52,7 @@ struct Plan: Sendable {
   func carryOut(_ changes: ChangeSet, as done: String, afterConfirmation: () async throws -> Void = {}) async throws
     -> Outcome?
   {
+    let changes = invocation.checkingExclusions(of: changes)
     if try await showIfDryRun(changes) { return nil }
     guard isPreviewed else { return try await write(changes, as: done) }
     let survey = try await survey(changes)
@@ -118,7 +119,7 @@ struct Plan: Sendable {
   }
 
   /// A node that answers writes as the real one would, and keeps them to itself.
-  var dryRunEtcd: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.connection.user, isAtomic: false) }
+  var dryRunEtcd: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.node.user, isAtomic: false) }
 
   // MARK: The stages
 

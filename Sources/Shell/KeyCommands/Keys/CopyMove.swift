@@ -9,7 +9,7 @@ import ShellOutput
 extension Command {
   fileprivate static let replacedRevision = Flag.integer(
     "if-rev", "overwrite a key only if it has not changed after this revision; use 0 to never overwrite")
-  private static let places = [Parameter("key", .key), Parameter("new_key", .key)]
+  private static let places = [Parameter("key", .key), Parameter("new_key", .key, .receives)]
 
   package static let cp = Command(
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
@@ -46,11 +46,7 @@ private struct Transfer {
   func run(isMove: Bool) async throws {
     let old = invocation.words[0].data
     let isPrefix = invocation[Scope.prefix]
-    var destination = invocation.words[1].data
-    let directory = DirectoryPath.prefix(of: destination)
-    if !isPrefix, invocation.session.isAttended, invocation.session.declaredDirectories.contains(directory) {
-      destination = directory
-    }
+    let destination = invocation.words[1].data
     let isIntoDirectory = !isPrefix && destination.last == DirectoryPath.separator
     let name = old.split(separator: DirectoryPath.separator, omittingEmptySubsequences: false).last ?? Data()
     let new = destination + (isIntoDirectory ? name : Data())
@@ -62,7 +58,8 @@ private struct Transfer {
     }
     try refuseDotSegments()
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
-    let target = isPrefix || !invocation.asks ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
+    let target =
+      isPrefix || !invocation.session.isAttended ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
     if replaced == 0, target != nil {
       throw ShellError("\(Quoting.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
     }

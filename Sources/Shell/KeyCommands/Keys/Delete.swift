@@ -46,7 +46,7 @@ extension Command {
       try await invocation.show(.range(.with { $0.kvs = response.prevKvs }))
     }
     if response.deleted > 0 {
-      if invocation.session.conventions.givesAdvice {
+      if invocation.session.conventions.givesAdvice, await invocation.canRead(range) {
         let keys = response.deleted == 1 ? "the key" : "the keys"
         invocation.console.writeErrorLine(
           await invocation.etcd.isFull
@@ -107,6 +107,12 @@ enum DeleteFlags {
 }
 
 extension Invocation {
+  /// `undo` needs to read the previous values.
+  fileprivate func canRead(_ range: KeyRange) async -> Bool {
+    guard let user = session.node.user, user != "root" else { return true }
+    return (try? await etcd.range(RangeRequest(range) { $0.countOnly = true })) != nil
+  }
+
   /// The request of a `del`, on its own or in a transaction.
   func deleteRequest() throws(ShellError) -> DeleteRangeRequest {
     let range = try keyRange(isFromKey: self[DeleteFlags.fromKey])

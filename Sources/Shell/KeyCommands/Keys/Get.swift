@@ -18,7 +18,7 @@ extension Command {
 
   package static let get = Command(
     "get", group: .keys, summary: "Reads a key, or a range of keys",
-    parameters: [Parameter("key", .key, .reads), Parameter("range_end", .key, optional: true)],
+    parameters: [Parameter("key", .key, .reads).triedAsTyped, Parameter("range_end", .key, optional: true)],
     flags: GetFlags.all + [isStreamed.flag],
     details: """
       Prints each key on one line and its value on the next. Use --prefix to read all keys that begin with a prefix.
@@ -27,7 +27,7 @@ extension Command {
       When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
       the value is written, with no newline added. With -w yaml, a Kubernetes object is printed as kubectl prints it.
 
-      At the prompt, a Kubernetes object that you pipe to jq is converted to JSON, and to YAML for grep.
+      At the prompt, a Kubernetes object that you pipe to jq is converted to JSON, and to YAML for text tools.
 
       If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
       range, or in a machine-readable format (-w fields, json, protobuf or ndjson).
@@ -64,7 +64,10 @@ extension Command {
         remedy: "name one key, or add --print-value-only", at: invocation.words[0])
     }
     let (response, part) = try await reader.read(request, isStreamed: invocation[isStreamed])
-    if response.count == 0, invocation.isPattern(at: 0) { throw ShellError.noMatch(for: invocation.words[0]) }
+    if response.count == 0, !invocation[GetFlags.missingOK] {
+      try await invocation.retryAfterMiss()
+      if invocation.isPattern(at: 0) { throw ShellError.noMatch(for: invocation.words[0]) }
+    }
     if showsCount {
       return invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }
     }
@@ -81,7 +84,11 @@ extension Command {
       return try invocation.show(
         KeyRows(kvs: response.kvs, showsValues: !invocation[GetFlags.keysOnly]).records(for: invocation))
     }
-    if try ObjectPipe(invocation, request)?.write(response.kvs) == true { return }
+    if isOneKey, let stored = response.kvs.first?.value, let value = invocation.pipedValue(stored),
+      invocation.format == .simple || (invocation.format == .json && invocation.pipeNamesFields(of: stored))
+    {
+      return invocation.console.writeLine(value)
+    }
     // A program or a file gets the value alone, so that it can be read as JSON, or put back as it was.
     let isPlain = invocation.format == .simple && !invocation.isHex && !request.keysOnly
     if invocation.audience.isPipe, isPlain, isOneKey, !invocation[GetFlags.valueOnly] {
@@ -114,7 +121,7 @@ enum GetFlags {
   static let minCreateRevision = Flag.integer("min-create-rev", "omit keys created before this revision")
   static let maxCreateRevision = Flag.integer("max-create-rev", "omit keys created after this revision")
   static let valueOnly = Flag.bool("print-value-only", "print only the values, without their keys (requires -w simple)")
-  static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error").withLiteralKeys
+  static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error")
 
   static let all = Flag.list(
     Scope.prefix, fromKey, limit, order, target, keysOnly, countOnly, Consistency.flag, minModRevision,
@@ -206,11 +213,10 @@ private struct RangeReader {
       response.header = scan.header ?? ResponseHeader()
       response.kvs += page
       guard printsPages else { continue }
-      if try ObjectPipe(invocation, request)?.write(response.kvs) != true {
-        try await invocation.show(
-          .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
-          part: RangePart(isFirst: isFirst, isLast: false))
-      }
+
+      try await invocation.show(
+        .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
+        part: RangePart(isFirst: isFirst, isLast: false))
       response.kvs = []
       isFirst = false
     }

@@ -7,7 +7,7 @@ import ShellLanguage
 extension Invocation {
   /// Asks for confirmation before a put of a value that is probably a mistake.
   func confirmValue(of put: PutRequest) async throws {
-    if put.ignoreValue { return }
+    guard asks, !put.ignoreValue else { return }
     var problem = Registry.contains(put.key) ? await harm(of: put.value, at: put.key) : nil
     if problem == nil { problem = await jsonProblem(of: put) }
     if let problem { try await confirm("\(problem); write it anyway?") }

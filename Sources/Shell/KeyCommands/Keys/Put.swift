@@ -8,7 +8,7 @@ import ShellOutput
 extension Command {
   package static let put = Command(
     "put", group: .keys, summary: "Writes a value to a key",
-    parameters: [Parameter("key", .key, .creates), Parameter("value", .value, optional: true)],
+    parameters: [Parameter("key", .key, .creates).triedAsTyped, Parameter("value", .value, optional: true)],
     flags: PutFlags.all,
     details: """
       Stores the value under the key, creating the key or replacing its current value. Use --ttl or --lease to make
@@ -54,12 +54,11 @@ extension Command {
         "--if-absent and --if-rev cannot be combined", at: invocation.word(of: PutFlags.ifRevision))
     }
     let revision = invocation[PutFlags.ifAbsent] ? 0 : expected ?? revisionBeforePipeline
-    let showsChange = await typed?.mayRead(request.key) == true
-    if showsChange { request.prevKv = true }
+    if typed != nil, !invocation[DryRun.flag] { request.prevKv = true }
     switch try await invocation.put(request, when: revision.map { .modified($0) }, leasedFor: timeToLive) {
     case nil: break
     case .done(let response):
-      if let typed, showsChange { return try await typed.show(response, to: request) }
+      if let typed, !invocation.hasWrittenBlindly { return try await typed.show(response, to: request) }
       try await invocation.show(.put(response))
     case .refused(let current, let revision):
       if let revisionBeforePipeline, revisionBeforePipeline != current?.modRevision ?? 0 {

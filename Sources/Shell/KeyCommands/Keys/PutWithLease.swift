@@ -18,18 +18,34 @@ extension Invocation {
       throw ShellError.badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
     }
     try await checkObjectStays(in: request)
+    let isPlain = condition == nil && timeToLive == nil && !self[DryRun.flag]
+    if !self[DryRun.flag] { try await confirmValue(of: request) }
+    if let response = try await overwriteOrCheckName(with: isPlain ? request : nil) { return .done(response) }
     if self[DryRun.flag] { return try await preview(request, when: condition) }
-    if asks { try await confirmValue(of: request) }
-    guard let timeToLive else { return try await etcd.put(request, when: condition) }
+    guard let timeToLive else { return try await send(request, when: condition) }
     var request = request
     request.lease = try await etcd.leaseGrant(.with { $0.ttl = timeToLive.wholeSeconds }).id
     do throws(EtcdError) {
-      let outcome = try await etcd.put(request, when: condition)
+      let outcome = try await send(request, when: condition)
       if case .refused = outcome { await revoke(request.lease) }
       return outcome
     } catch {
       if error.isRefusal { await revoke(request.lease) }
       throw error
+    }
+  }
+
+  /// The prompt asks for the previous value by itself, which etcd denies to a user who may only write.
+  private func send(_ request: PutRequest, when condition: WriteCondition?) async throws(EtcdError) -> WriteOutcome<
+    PutResponse
+  > {
+    do throws(EtcdError) {
+      return try await etcd.put(request, when: condition)
+    } catch {
+      guard error.code == .permissionDenied, request.prevKv, !flags[PutFlags.previous] else { throw error }
+      var blind = request
+      blind.prevKv = false
+      return try await etcd.put(blind, when: condition)
     }
   }
 

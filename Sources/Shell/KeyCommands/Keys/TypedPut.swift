@@ -1,3 +1,4 @@
+import StoredValues
 import Documents
 import Essentials
 import EtcdAPI
@@ -35,8 +36,23 @@ struct TypedPut {
     }
     guard let old else { return (request, 0) }
     if invocation.inner?.redirection != nil { request.value = try inStoredForm(request.value, of: old) }
+    try await confirmRounding(in: KeyChange(key: old.key, old: old, new: KeyValue(old.key, request.value, lease: 0)))
     if old.lease != 0, request.lease == 0, !invocation.isGiven(PutFlags.timeToLive) { request.ignoreLease = true }
     return (request, old.modRevision)
+  }
+
+  /// Some versions of jq turn every number into a floating-point one, which changes large IDs.
+  private func confirmRounding(in change: KeyChange) async throws {
+    let exactIntegerMax = 0x1p53
+    let rounded = change.fields.filter { field in
+      guard case .plain(let old) = field.old?.content, case .plain(let new) = field.new?.content,
+        let number = Double(old)
+      else { return false }
+      return abs(number) >= exactIntegerMax && number == Double(new)
+    }
+    if rounded.isEmpty { return }
+    try await invocation.confirm(
+      "the pipeline seems to have rounded \(rounded.map(\.name).joined(separator: ", ")); write it anyway?")
   }
 
   /// As with `edit`, JSON keeps its spacing, a Kubernetes object its encoding, and any text its final newline.
@@ -52,16 +68,6 @@ struct TypedPut {
     }
   }
 
-  /// False if asking for the previous value would make etcd refuse the write.
-  func mayRead(_ key: Data) async -> Bool {
-    let request = RangeRequest(KeyRange(key: key)) {
-      $0.countOnly = true
-      $0.serializable = true
-    }
-    return await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await invocation.etcd.range(request) }
-      != nil
-  }
-
   /// - Parameter request: has asked for the previous value.
   func show(_ response: PutResponse, to request: PutRequest) async throws {
     let old = response.hasPrevKv ? response.prevKv : nil
@@ -69,10 +75,15 @@ struct TypedPut {
       let name = Quoting.quoted(request.key)
       let new = KeyValue(request.key, request.ignoreValue ? old?.value ?? Data() : request.value)
       var lines = ["OK, created \(name)"]
+      // A comment or an operator may have cut the typed value short.
+      if invocation.words.count > 1, !Secrets.mayBeSecret(new.value, named: new.key) {
+        lines[0] += " = " + ValuePreview.text(of: new.value, named: new.key)
+      }
       if let old {
         let head = "OK, \(old.value == new.value ? "rewrote" : "changed") \(name)"
         lines = invocation.maskedLines(of: KeyChange(key: request.key, old: old, new: new), after: head)
-        if invocation.inner?.words.contains(where: { Secrets.isSecretName($0.bytes) }) == true {
+        if invocation.inner?.words.contains(where: { Secrets.isSecretName($0.bytes) && $0.data != request.key }) == true
+        {
           lines = ["\(head) \(Secrets.mask)"]
         }
       }

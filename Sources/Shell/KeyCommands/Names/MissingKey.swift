@@ -58,6 +58,8 @@ extension Invocation {
   /// The command for keys that begin with the text before a `*`, which is an ordinary character in a key.
   func wildcardHint(for key: Data) async -> KeyHint? {
     guard key.last == UInt8(ascii: "*"), filter.patterns.isEmpty else { return nil }
+    // Where wildcards work, this one was quoted on purpose, and the advice must not delete the key's neighbours.
+    if session.expandsPatterns, command.effects.writes { return nil }
     let range = KeyRange(prefix: key.dropLast())
     let request = RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
     guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
@@ -104,7 +106,7 @@ extension Invocation {
   private func misspelledKey(for key: Data) async -> Data? {
     let name = Data(key.reversed().prefix { $0 != DirectoryPath.separator }.reversed())
     // Any two short names look alike.
-    guard session.isAttended, name.count >= 4 else { return nil }
+    guard showsExtras, name.count >= 4 else { return nil }
     let directory = Data(key.dropLast(name.count))
     // The first letter is rarely wrong, and keeps the range small.
     let request = RangeRequest(KeyRange(prefix: directory + name.prefix(1)), at: viewpoint.revision) {

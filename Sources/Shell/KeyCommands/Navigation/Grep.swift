@@ -23,7 +23,7 @@ extension Command {
   ) { invocation in
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
     var range = KeyRange(prefix: invocation.prefix(at: 1))
-    if invocation.session.isAttended, invocation.words.count == 2, !invocation[Scope.prefix],
+    if invocation.session.expandsPatterns, invocation.words.count == 2, !invocation[Scope.prefix],
       !invocation.isPattern(at: 1)
     {
       // The argument may name a single key, as it would name a file.

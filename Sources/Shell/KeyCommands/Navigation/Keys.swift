@@ -8,7 +8,7 @@ import ShellLanguage
 extension Command {
   package static let keys = Command(
     "keys", group: .navigation, summary: "Lists key names by prefix or pattern",
-    parameters: [.prefix(optional: true)],
+    parameters: [Parameter.prefix(optional: true).asPattern],
     details: """
       Lists the keys that begin with a prefix. Without an argument, lists all keys under the current directory.
 
@@ -23,8 +23,10 @@ extension Command {
     let isPattern = pattern.hasWildcards && !invocation[Scope.prefix] || invocation.isPattern(at: 0)
     let filter = invocation.filter
     var listing = Listing(["key"], by: invocation)
+    var exclusions = filter
+    exclusions.patterns = []
     var pages = invocation.scan(
-      KeyRange(prefix: isPattern ? pattern.head : text), KeyFilter(exclusions: filter.exclusions), keysOnly: true)
+      KeyRange(prefix: isPattern ? pattern.head : text), exclusions, keysOnly: true)
     while let page = try await pages.next() {
       for kv in page where !isPattern || pattern.matches(kv.key) || filter.match(in: kv.key) != nil {
         listing.add(kv.key)

@@ -105,9 +105,16 @@ extension Invocation {
 
   /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
   func file(_ directory: Data) async throws -> KeyValue {
-    let (file, revision) = try await etcd.pair(directory, at: viewpoint.revision)
-    if let file, filter.contains(file.key) { return file }
+    var found: (file: KeyValue?, revision: Int64)
+    do throws(EtcdError) {
+      found = try await etcd.pair(directory, at: viewpoint.revision)
+    } catch {
+      // A role for a directory usually doesn't cover the key of the same name.
+      guard error.code == .permissionDenied else { throw error }
+      found = (nil, try await etcd.currentRevision())
+    }
+    if let file = found.file, filter.contains(file.key) { return file }
     if isGiven(Scope.exclusions) { throw ShellError.noMatch(for: Word(Array(directory))) }
-    throw await missingKey(directory, at: revision, isDirectory: true)
+    throw await missingKey(directory, at: found.revision, isDirectory: true)
   }
 }

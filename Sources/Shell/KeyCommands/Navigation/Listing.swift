@@ -100,6 +100,7 @@ struct Listing {
         + (showsValues ? [$0.preview] : [])
     }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
+    if showsValues { columns.merge(["lease": .low, "value": .high]) { $1 } }
     if invocation.words.count == 1, !invocation.isPattern(at: 0) {
       let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
       columns[records.names[0]] = .key(in: String(decoding: directory, as: UTF8.self))

@@ -90,7 +90,7 @@ extension Command {
     }
     let comparer = Comparer(invocation: invocation)
     let (old, new) = try await comparer.sides(isPrefix: invocation.selectsMany)
-    let mayCompareDirectories = old.key != new.key && invocation.session.isAttended
+    let mayCompareDirectories = old.key != new.key && invocation.session.expandsPatterns
     let differences = Differences(invocation)
     if invocation.selectsMany {
       if old.key != new.key, invocation.isPattern(at: 0) {
@@ -102,7 +102,7 @@ extension Command {
       guard old.key == new.key else {
         throw ShellError.badArguments(
           "--prefix compares one prefix at two revisions; it cannot compare two different prefixes",
-          remedy: "two prefixes can be compared at the interactive prompt", at: invocation.words[1])
+          remedy: "two prefixes can be compared at the prompt, or after `:set patterns on`", at: invocation.words[1])
       }
       var changes = KeyChanges(
         KeyRange(prefix: invocation.prefix(at: 0)), invocation.filter, on: invocation.etcd, from: old.revision,

@@ -11,7 +11,7 @@ extension Command {
 
   package static let log = Command(
     "log", group: .revisions, summary: "Shows the change history of a key",
-    parameters: [Parameter("key", .key, .reads), .start],
+    parameters: [Parameter("key", .key, .reads).triedAsTyped, .start],
     flags: [Scope.prefix, limit, WholeValues.flag],
     details: """
       Lists the changes since the last compaction, oldest first. Each change has a label, such as /app/port@3, that
@@ -47,6 +47,7 @@ extension Command {
       waiting.append((entry, old))
       if waiting.count - limit > limit { waiting.removeFirst(limit) }
     }
+    if isEmpty { try await invocation.retryAfterMiss() }
     for (entry, old) in waiting.suffix(limit) { try await printer.show(entry, after: old) }
     if extent.compacted != 0 {
       let advice = invocation.session.replayAdvice == nil ? "" : "; see `help replay`"

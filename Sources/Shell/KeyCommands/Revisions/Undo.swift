@@ -53,6 +53,16 @@ extension Command {
     }
     do {
       try await undoWrite(write, of: log, by: invocation)
+    } catch let error as EtcdError where error.code == .permissionDenied {
+      let cause = "undoing `\(write.title)` needs permission to read and write its keys"
+      guard invocation[isPartial] else {
+        throw ShellError(
+          error.message, cause: cause,
+          remedy: "leave its changes in place, so that the next `undo` applies to the command before it",
+          run: ["undo --partial"])
+      }
+      if !invocation[DryRun.flag] { invocation.session.forget(undone: write) }
+      invocation.note("skipped, because \(cause)")
     } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
         "\(write.title) can no longer be taken back", plainly: "`\(write.title)` can no longer be undone",

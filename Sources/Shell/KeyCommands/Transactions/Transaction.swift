@@ -102,7 +102,7 @@ extension Invocation {
     let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
     for put in (request.success + request.failure).map(\.requestPut) {
       try await checkObjectStays(in: put)
-      if asks, !plan.isPreviewed { try await confirmValue(of: put) }
+      if !plan.isPreviewed { try await confirmValue(of: put) }
     }
     let sent = try await plan.carryOut(request) {
       viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)
@@ -248,6 +248,7 @@ struct TransactionReader {
       throw ShellError("a pattern or --exclude cannot be part of a transaction", remedy: "use --prefix", at: words[1])
     }
     var operation = RequestOp()
+    try Guards(of: invocation.session).checkKeys(of: parsed, mayWrite: parsed.effects.writes)
     switch words[0].text {
     case "put":
       guard nested.words.count == 2 || nested[PutFlags.ignoresValue] else {
@@ -258,9 +259,7 @@ struct TransactionReader {
       }
       operation.requestPut = try await nested.putRequest()
     case "get": operation.requestRange = try nested.rangeRequest()
-    default:
-      try Guards(of: invocation.session).checkRange(of: parsed)
-      operation.requestDeleteRange = try nested.deleteRequest()
+    default: operation.requestDeleteRange = try nested.deleteRequest()
     }
     return operation
   }

@@ -74,7 +74,7 @@ extension Command {
     let form = try form(of: invocation)
     var pages = ExportedPages(
       of: invocation.prefix(at: 0), invocation.filter, on: invocation.etcd, at: invocation.viewpoint.revision,
-      as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn)
+      as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn, note: invocation.remark)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
     let isStandardOutput = name == "-" || name == "/dev/stdout"

@@ -14,7 +14,7 @@ extension Command {
     details: """
       Writes the keys from a file, or from standard input if the file is -. Keys that already have the same value are
       skipped, so you can safely repeat an interrupted import. An expired lease is granted again with the TTL recorded
-      in the file.
+      in the file. --exclude applies to the keys under their new names.
 
       Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
       deletes a key that has a lease. With --max-delete, an import that would delete more keys changes nothing.

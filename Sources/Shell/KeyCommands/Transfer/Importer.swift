@@ -114,7 +114,7 @@ struct Importer {
 
   /// - Parameter isGuarded: false overwrites keys as `put` does. With `--prune`, all changes have conditions.
   func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
-    ChangeSet(isRepeatable: false) { takeUnchecked in
+    let changes = ChangeSet(isRepeatable: false) { takeUnchecked in
       try await withScope(checksFileFirst: !prunes) { scope, keys, history in
         func take(_ step: ChangeSet.Step) async throws {
           try await invocation.warnOfDeletionMarks(in: step, from: history)
@@ -146,6 +146,7 @@ struct Importer {
         }
       }
     }
+    return invocation.checkingExclusions(of: changes)
   }
 
   /// The same changes for a caller that keeps them all in memory.
@@ -304,13 +305,13 @@ struct Importer {
 
   private func warnOfNames(in keys: ImportScope.ImportedKeys) throws(ShellError) {
     if keys.outside.count > 0 {
-      try invocation.warn("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
+      invocation.remark("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
     }
     if invocation.isGiven(KeyFileFlags.into), invocation[KeyFileFlags.into].isEmpty {
       try invocation.warn("--into is empty, so the keys keep their original names")
     }
     if !renaming.strip.isEmpty, keys.leased.count > 0 {
-      try invocation.warn(
+      invocation.remark(
         """
         these keys share their leases with the keys that they were copied from, and will expire at the same \
         time: \(keys.leased.listed)

@@ -95,10 +95,11 @@ extension Invocation {
     let remedy =
       self[KeyFileFlags.prunes]
       ? "fix the source or omit --prune, which requires a complete source" : KeyFileFlags.remedyForGap
-    let text = KeyFileText(input, named: name, remedyForGaps: refusesIncomplete ? remedy : nil) {
+    var text = KeyFileText(input, named: name, remedyForGaps: refusesIncomplete ? remedy : nil) {
       message throws(ShellError) in
       if !isSilent { try warn(message) }
     }
+    if !isSilent { text.showNote = remark }
     var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)
     file.isForPruning = self[KeyFileFlags.prunes]
     file.warnsOfRelativeNames = !session.isAttended && !isGiven(KeyFileFlags.strip)

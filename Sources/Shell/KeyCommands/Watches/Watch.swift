@@ -74,11 +74,8 @@ extension Command {
     }
 
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
-    let scope = request.lacksPrefix && invocation.session.isAttended ? "only the key " : ""
-    let title = "watching \(scope)\(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
-    if request.rangeEnd.isEmpty, program.isEmpty || !request.lacksPrefix {
-      await invocation.findHints { await invocation.warnOfDirectory(request.key) }
-    }
+    let title = "watching \(watch.subject(of: request)) from revision \(start)"
+    if program.isEmpty || !request.lacksPrefix { await invocation.findHints { await watch.noteIfEmpty(request) } }
     await invocation.warnOfWildcard(in: request.key)
     if invocation.isBackground {
       let number = Mutex(0)
@@ -164,6 +161,23 @@ struct Watch {
         "\(number)\(ClockTime.now) and \(skipped) more \(skipped == 1 ? "change" : "changes")")
       invocation.console.flush()
     }
+  }
+
+  /// Scripts see only the first argument in the list of jobs.
+  fileprivate func subject(of request: WatchCreateRequest) -> String {
+    let name = Quoting.quoted(invocation.words[0].bytes)
+    guard invocation.audience.hasPerson else { return name }
+    if invocation.isPattern(at: 0) { return "the pattern \(name)" }
+    if request.rangeEnd.isEmpty { return "only the key \(name)" }
+    if invocation.selectsMany { return "the prefix \(name)" }
+    return "the keys from \(name) up to, but not including, \(Quoting.quoted(request.rangeEnd)),"
+  }
+
+  fileprivate func noteIfEmpty(_ request: WatchCreateRequest) async {
+    if request.rangeEnd.isEmpty { return await invocation.warnOfDirectory(request.key) }
+    guard invocation.isPattern(at: 0) else { return }
+    var names = invocation.scan(request.range, keysOnly: true)
+    if (try? await names.next() == nil) == true { invocation.note("no keys match yet") }
   }
 
   fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {

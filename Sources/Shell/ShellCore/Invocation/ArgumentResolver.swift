@@ -25,7 +25,7 @@ struct ArgumentResolver: Sendable {
     hasFlagsToResolve = takesRevision || takesDirectory
   }
 
-  func resolve(_ typed: Invocation) async throws -> Invocation {
+  func resolve(_ typed: Invocation, isNested: Bool = false) async throws -> Invocation {
     var invocation = typed
     if typed.flags[Scope.directory], typed.flags[Scope.prefix] {
       throw ShellError.badArguments("--prefix and --recursive cannot be combined", at: typed.word(of: Scope.directory))
@@ -38,7 +38,15 @@ struct ArgumentResolver: Sendable {
       throw ShellError.badArguments(
         "--exclude needs a pattern, but its value is empty", at: typed.word(of: Scope.exclusions))
     }
-    if typed.session.isAttended { invocation = try await invocation.resolvingTypedKeys() }
+    if typed.isGiven(Scope.exclusions) {
+      invocation.exclusions = Exclusions(typed.flags.all(Scope.exclusions), from: typed.viewpoint)
+    }
+    if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
+    return resolvingDirectories(in: invocation)
+  }
+
+  func resolvingDirectories(in typed: Invocation) -> Invocation {
+    var invocation = typed
     if turnsDirectoryIntoPrefix, invocation.flags[Scope.directory], let word = invocation.word(of: Scope.directory) {
       for (index, parameter) in zip(invocation.keyIndices, typed.command.parameters)
       where (parameter.isKey || parameter.kind == .directory) && invocation.patterns[index] == nil {
@@ -46,7 +54,7 @@ struct ArgumentResolver: Sendable {
       }
       invocation.flags.switchOn(Scope.prefix.flag, word: word)
     }
-    if typed.isGiven(Scope.exclusions) { try await invocation.warnOfUnusedExclusions() }
+
     return invocation
   }
 
@@ -102,20 +110,22 @@ extension Invocation {
   /// A key that itself ends like that can be followed by another revision: `mail@7@now`.
   package func keyAtRevision(_ word: Word, of parameter: Parameter) async throws -> (key: Data, revision: Int64?) {
     guard let (key, typed) = word.splitAtRevision(withTimes: takesTimes) else { return (word.data, nil) }
+    if session.expandsPatterns, !word.activeSymbols.contains(key.count) { return (word.data, nil) }
     let isFromVariable = word.valueParts.contains { $0.contains(key.count) }
     if parameter.kind != .pastKey, parameter.kind != .revision {
       // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
-      let isLabel = session.isAttended || audience == .person && command.effects.subtracting(.readsKeys).isEmpty
-      guard isLabel, !isFromVariable, !namesRange, await !exists(word.data, as: parameter, at: viewpoint.revision)
+      let isLabel = session.expandsPatterns || (audience == .person && command.effects.subtracting(.readsKeys).isEmpty)
+      guard isLabel, !isFromVariable, !namesRange,
+        await exists(word.data, as: parameter, at: viewpoint.revision) != true
       else { return (word.data, nil) }
     } else if isFromVariable, !word.isOneVariable {
       return (word.data, nil)
-    } else if isFromVariable, await exists(word.data, as: parameter, at: viewpoint.revision) {
+    } else if isFromVariable, await exists(word.data, as: parameter, at: viewpoint.revision) == true {
       return (word.data, nil)
     }
     let revision = try await revision(typed, at: word)
     if isFromVariable {
-      if await exists(word.data, as: parameter, at: revision) { return (word.data, nil) }
+      if await exists(word.data, as: parameter, at: revision) == true { return (word.data, nil) }
       try warn(
         """
         the text after @ in \(word.shown) is treated as a revision, although the @ comes from a variable; if you \
@@ -125,6 +135,24 @@ extension Invocation {
     return (Data(key), revision)
   }
 
+  var mayHavePatterns: Bool { session.expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) }
+
+  /// Runs the command's body with its resolved arguments.
+  func resolveAndRun() async throws {
+    let resolved = try await command.resolver.resolve(self)
+    do {
+      do {
+        try await command.run(resolved)
+      } catch let error as EtcdError where error.code == .permissionDenied && !command.effects.writes {
+        try await resolved.retryAfterMiss()
+        throw error
+      }
+    } catch let retry as Retry {
+      try await command.run(command.resolver.resolvingDirectories(in: retry.invocation))
+    }
+    resolved.noteUnusedExclusions()
+  }
+
   /// True if the first key is the start of a range, and so need not exist.
   var namesRange: Bool {
     let keys = zip(keyIndices, command.parameters).map(\.1).filter(\.isKey)
@@ -132,8 +160,8 @@ extension Invocation {
       || keys.dropFirst().contains(where: \.isOptional)
   }
 
-  /// False also if the server refuses to say. The command's own request will report that.
-  private func exists(_ name: Data, as parameter: Parameter, at revision: Int64) async -> Bool {
+  /// Nil if the server refuses to say. The command's own request will report that.
+  func exists(_ name: Data, as parameter: Parameter, at revision: Int64) async -> Bool? {
     var ranges = [KeyRange(key: name)]
     if flags[Scope.directory] || parameter.kind == .directory && !flags[Scope.prefix] {
       ranges.append(KeyRange(prefix: DirectoryPath.prefix(of: name)))
@@ -143,6 +171,6 @@ extension Invocation {
     let requests = ranges.map { range in
       RangeRequest(range, at: revision) { $0.countOnly = true }
     }
-    return (try? await etcd.ranges(requests))?.contains { $0.count > 0 } ?? false
+    return (try? await etcd.ranges(requests))?.contains { $0.count > 0 }
   }
 }

@@ -20,7 +20,7 @@ package enum Audience: Equatable, Sendable {
 extension Session {
   package func audience(of output: Console) -> Audience {
     guard conventions.program == .etch else { return .etcdctl }
-    if output.isRedirected { return .pipe(atTerminal: console.isTerminal) }
+    if output.isRedirected { return settings.isEtcdctlLine ? .etcdctl : .pipe(atTerminal: console.isTerminal) }
     return console.isTerminal ? .person : .script
   }
 }

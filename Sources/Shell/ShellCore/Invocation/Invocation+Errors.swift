@@ -29,7 +29,9 @@ extension Invocation {
     return error.explained(
       cause: "no quorum: \(voters.shortage)",
       remedy:
-        "start the members that are down; `status` lists them and explains how to recover if they are permanently lost")
+        "start the members that are down; `status` lists them and explains how to recover if they are permanently lost"
+        + (command.effects.contains(.readsKeys)
+          ? ". Until then, `get -r DIRECTORY --consistency s` reads one member's copy" : ""))
   }
 
   private func explained(compaction error: EtcdError) async -> EtcdError {

@@ -42,29 +42,11 @@ extension Invocation {
   /// The argument's pattern, and those of `--exclude`.
   package func filter(at index: Int) -> KeyFilter {
     var filter = patterns[index] ?? KeyFilter()
-    for text in flags.all(Scope.exclusions) {
-      let isRelative = text.starts(with: "./".utf8) || text.starts(with: "../".utf8)
-      filter.exclusions.append(isRelative ? KeyPattern(wholeKey: viewpoint.key(text)) : KeyPattern(text))
+    if let exclusions {
+      filter.exclusions += exclusions.patterns
+      filter.didExclude = exclusions.noteExcluded
     }
     return filter
-  }
-
-  /// A mistyped exclusion would let a command change the very keys that it was meant to protect.
-  func warnOfUnusedExclusions() async throws {
-    guard command.effects.contains(.writesKeys), command.parameters.first?.isKey == true,
-      selectsMany || flags[Scope.directory]
-    else { return }
-    var unused = Array(zip(flags.all(Scope.exclusions), filter.exclusions.suffix(flags.all(Scope.exclusions).count)))
-    for index in words.indices where index == 0 || command.parameters[0].isRepeatedAtPrompt {
-      var names = FilteredScan(KeyRange(prefix: prefix(at: index)), on: etcd, keysOnly: true)
-      while !unused.isEmpty, let page = try await names.next() {
-        unused.removeAll { _, pattern in page.contains { pattern.match(in: $0.key) != nil } }
-      }
-    }
-    for (text, _) in unused {
-      let message = "--exclude \(Quoting.quoted(text)) matches none of the selected keys"
-      try session.warn(Warning(message, remedy: "correct or omit the pattern", refusal: .strictOrTyped))
-    }
   }
 
   /// The filter of a command that selects keys with one argument.
@@ -145,7 +127,7 @@ extension Invocation {
 
   /// The node for commands that list keys. A person who may read only some of them gets those, and is told so.
   package var listedEtcd: any Etcd {
-    guard session.isAttended || audience == .person, let user = session.connection.user else { return etcd }
+    guard session.isAttended || audience == .person, let user = session.node.user else { return etcd }
     return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
   }
 
@@ -160,7 +142,7 @@ extension Invocation {
 
 extension Session {
   /// The node for Tab and `browse`: a user sees the keys that are permitted.
-  package var permittedEtcd: any Etcd { connection.user.map { PermittedEtcd(etcd, user: $0) { _ in } } ?? etcd }
+  package var permittedEtcd: any Etcd { node.user.map { PermittedEtcd(etcd, user: $0) { _ in } } ?? etcd }
 }
 
 extension Word {
@@ -175,12 +157,6 @@ extension Word {
     origin == .variable && valueParts.count == 1 && valueParts[0].upperBound == bytes.count
   }
 
-  /// Cuts the word's end or replaces its beginning, and moves the parts that variables have filled along.
-  mutating func rewrite(to new: [UInt8]) {
-    let shift = bytes.starts(with: new) ? 0 : new.count - bytes.count
-    valueParts = valueParts.map { ($0.lowerBound + shift..<$0.upperBound + shift).clamped(to: new.indices) }
-    bytes = new
-  }
 }
 
 extension CommandTable.Parsed {

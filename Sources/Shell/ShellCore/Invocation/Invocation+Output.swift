@@ -18,7 +18,7 @@ extension Invocation {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
     console.result?.take(output, in: format)
-    try write(output, part: part, by: writer)
+    try write(adaptedToPipe(output), part: part, by: writer)
   }
 
   /// The same for a command that has its own look in the simple format.
@@ -105,7 +105,7 @@ extension Invocation {
     invocation.document = JSONDocument(on: console, isArray: command.output.isArray)
     var isComplete = false
     defer { invocation.document?.end(isComplete: isComplete) }
-    try await command.run(command.resolver.resolve(invocation))
+    try await invocation.resolveAndRun()
     isComplete = true
   }
 
@@ -115,7 +115,7 @@ extension Invocation {
   package func shownKey(_ key: Data, at revision: Int64? = nil) -> Data {
     let suffix = Array((revision.map { "@\($0)" } ?? "").utf8)
     return audience == .person && !isHex
-      ? Data(terminalStyle.text(ofKey: key + suffix).utf8) : written(key) + suffix
+      ? Data(terminalStyle.text(ofKey: key).utf8) + suffix : written(key) + suffix
   }
 
   /// Bytes for a program: unchanged, or escaped with `--hex`.

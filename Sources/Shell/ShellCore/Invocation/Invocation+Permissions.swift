@@ -9,7 +9,7 @@ extension Invocation {
   func explained(denial error: EtcdError) async -> EtcdError {
     let requested = requestedRanges
     // The keys in a command such as `role grant-permission` are neither read nor written.
-    guard command.group != .auth, let user = session.connection.user, let destination = requested.last else {
+    guard command.group != .auth, let user = session.node.user, let destination = requested.last else {
       return error
     }
     if command.effects.writes, let writable = try? await etcd.writableRanges(of: user), !writable.cover(destination) {
@@ -51,7 +51,7 @@ extension EtcdError {
     var cause = "user \(user) has no \(permission) permission for \(denied.permissionText)"
     if !granted.isEmpty { cause += ", only for \(granted.permissionText)" }
     let directory = DirectoryPath.prefix(of: denied.key)
-    if denied == KeyRange(prefix: denied.key), granted.cover(KeyRange(prefix: directory)) {
+    if denied.isSingleKey || denied == KeyRange(prefix: denied.key), granted.cover(KeyRange(prefix: directory)) {
       let name = Quoting.quoted(directory)
       return explained(cause: cause, remedy: "use \(name) with the trailing slash, to select only the permitted keys")
     }
@@ -73,6 +73,13 @@ extension KeyRange {
 
 extension [KeyRange] {
   fileprivate var permissionText: String { map(\.permissionText).joined(separator: ", ") }
+
+  /// `user joe can read the prefix /app/, and write nothing`
+  package func accessText(of user: String, writing writable: [KeyRange]) -> String {
+    let texts = [self, writable].map { $0.isEmpty ? "nothing" : $0.permissionText }
+    if self == writable, !isEmpty { return "user \(user) can read and write only \(texts[0])" }
+    return "user \(user) can read \(texts[0]), and write \(texts[1])"
+  }
 
   /// `user joe has read permission only for the prefix /app/`
   package func accessText(of user: String) -> String {

@@ -27,6 +27,10 @@ package struct Invocation: Sendable {
   package internal(set) var flags: FlagValues
   /// The filters of the arguments that are patterns, by position.
   var patterns: [Int: KeyFilter] = [:]
+  /// Nil without `--exclude`.
+  var exclusions: Exclusions?
+  /// True if the first argument may turn out to be an inexact name.
+  var isFirstNameUnchecked = false
   private let release = ServerRelease()
   /// The pipe, file or view that gets the output, for a command that runs another one; nil if there is none.
   package let divertedOutput: Console?
@@ -63,7 +67,7 @@ package struct Invocation: Sendable {
     var nested = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
     if let word = word(of: Confirmation.yes) { nested.flags.switchOn(Confirmation.yes.flag, word: word) }
-    return try await parsed.command.resolver.resolve(nested)
+    return try await parsed.command.resolver.resolve(nested, isNested: true)
   }
 
   package func run() async throws {
@@ -72,8 +76,8 @@ package struct Invocation: Sendable {
     do {
       if needsDocument {
         try await runInDocument()
-      } else if command.resolver.hasFlagsToResolve || session.isAttended {
-        try await command.run(command.resolver.resolve(self))
+      } else if command.resolver.hasFlagsToResolve || session.expandsPatterns || isGiven(Scope.exclusions) {
+        try await resolveAndRun()
       } else {
         try await command.run(self)
       }
@@ -82,9 +86,11 @@ package struct Invocation: Sendable {
     }
   }
 
-  /// The text after `|`, if the line was typed at the prompt.
+  /// The text after `|`, if the line was typed at the prompt and was not written for etcdctl.
   package var typedPipeline: String? {
-    guard let output = redirection?.output, output.sign.sign == .pipe, session.isAttended else { return nil }
+    guard let output = redirection?.output, output.sign.sign == .pipe, session.isAttended, audience.isPipe else {
+      return nil
+    }
     return output.line.text
   }
 
@@ -92,6 +98,11 @@ package struct Invocation: Sendable {
     var invocation = self
     invocation.words[index].rewrite(to: Array(name))
     return invocation
+  }
+
+  /// True if the command has put a key without learning what it replaced.
+  package var hasWrittenBlindly: Bool {
+    (etcd as? WriteRecorder)?.write?.commits.contains { $0.replaced == nil } == true
   }
 
   /// The release of etcd that the server runs.

@@ -69,9 +69,11 @@ extension Session {
     if external.readsOutput, external.runsEtcdClient {
       // The client would act elsewhere on the keys that were read here.
       try warn(Warning(message, cause: other, remedy: remedy, refusal: .typed))
+    } else if external.runsEtcdClient {
+      try warn(Warning(message, cause: other, remedy: remedy))
     } else {
-      // Filters rarely use etcd.
-      try warn(Warning(message, cause: other, remedy: remedy, repetition: external.readsOutput ? .once : .always))
+      // Most programs don't use etcd.
+      note(Warning(message, cause: other, remedy: remedy, repetition: external.readsOutput ? .once : .always))
     }
   }
 

@@ -28,6 +28,11 @@ package struct Script: Sendable {
     session.holdWritesBack()
     let body: @Sendable () async -> Int32 = {
       let statusOfLines = await run(inOrder: readers)
+      if let reader = readers.first, followUp == nil, statusOfLines == ExitStatus.success,
+        session.script[\.place] == nil
+      {
+        session.note(Warning("\(reader.name) contains no commands, so nothing was done"))
+      }
       let statusOfJobs = await finish(after: statusOfLines, waitsForPrograms: followUp == nil)
       let status = await HeldWrites(session: session).settle(after: statusOfJobs, show)
       guard let followUp, status == ExitStatus.success else { return status }

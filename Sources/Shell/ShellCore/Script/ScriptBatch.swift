@@ -30,7 +30,8 @@ struct ScriptBatch {
     let viewpoint = position.viewpoint
     guard !settings.showsTiming, line.warnings.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
-      parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
+      parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout),
+      !parsed.words[0].hasEmptyVariableAsSegment, !(settings.expandsPatterns && parsed.words[0].hasActiveWildcard)
     else { return nil }
     let invocation = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,
@@ -40,8 +41,7 @@ struct ScriptBatch {
       try guards.checkForm(of: parsed, isKept: false)
       try invocation.checkFormat()
       try guards.warnOfNode()
-      if settings.treatsWarningsAsErrors { try await session.warnOfMixedEndpoints() }
-      if session.script.mayBypassReadOnlyContext { try await session.warnOfBypass() }
+      try await session.checkCluster(before: parsed, mayWrite: true, settings)
       return try await plainWrite(invocation).map { Write(line: line, invocation: invocation, operation: $0) }
     } catch {
       return nil

@@ -140,7 +140,9 @@ package struct ScriptRunner {
   }
 
   private func echo(_ line: Line) {
-    if echoes { session.console.writeErrorLine(line.echo(session.table, session.settings)) }
+    if echoes {
+      session.console.writeErrorLine(line.echo(session.table, session.settings, in: session.viewpoint.directory))
+    }
   }
 
   private func run(_ line: Line, _ outcome: inout Outcome) async throws(ExitRequest) {
@@ -223,6 +225,11 @@ package struct ScriptRunner {
   private var continuesAfterError: Bool { isStartupFile || session.continuesAfterError }
 
   private func run(_ line: Line) async throws {
+    if interpreter == nil, (try? line.command.get()) == nil || !line.warnings.isEmpty,
+      try await session.script[\.runForeignLine]?(line.statement, output) == true
+    {
+      return
+    }
     guard let interrupts else { return try await session.run(line, on: output) }
     let session = session
     let canceller = TaskCanceller<Void, any Error>()
@@ -248,6 +255,13 @@ package struct ScriptRunner {
     let column = error.column ?? statement.words.first?.column ?? 1
     return "\(reader.name):\(line):\(column): "
   }
+}
+
+extension Session {
+  /// Sees each line of a script that has an error or a warning, and returns true if it has run the line.
+  package typealias ForeignLineRunner = @Sendable (Statement, Console?) async throws -> Bool
+
+  package func runForeignLines(with runner: @escaping ForeignLineRunner) { script[\.runForeignLine] = runner }
 }
 
 /// Thrown by `exit` to end the session.

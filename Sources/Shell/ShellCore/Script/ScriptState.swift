@@ -8,6 +8,7 @@ package final class ScriptState: Sendable {
   struct State {
     /// The data that is piped to the program; nil if standard input is a terminal, or the script itself.
     var piped: OneShotInput?
+    var runForeignLine: Session.ForeignLineRunner?
     /// The file and line that run.
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?

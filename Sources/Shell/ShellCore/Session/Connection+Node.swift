@@ -15,6 +15,7 @@ extension Connection {
     var node = Session.Node(
       etcd: CheckedEtcd(adapted), name: person + endpoints.joined(separator: ",") + routeText,
       shortName: person + promptLabel, isEmbedded: false, executor: etcd.preferredExecutor)
+    node.user = user ?? (token == nil ? etcd.commonName : nil)
     node.style = color?.style ?? node.style
     // A session opens several clients with the same files.
     node.warnings = etcd.tlsWarnings.map { Warning($0, repetition: .once) }

@@ -43,7 +43,7 @@ package struct Guards {
     if effects.contains(.runsPrograms) || parsed.redirection != nil {
       for program in parsed.externalPrograms { try session.warnIfAnotherClusterIsUsed(by: program) }
     }
-    if effects.writes || parsed.flags[DryRun.flag] { try checkRange(of: parsed) }
+    try checkKeys(of: parsed, mayWrite: effects.writes || parsed.flags[DryRun.flag])
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
       parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory
     {
@@ -124,12 +124,33 @@ package struct Guards {
     }
   }
 
+  /// Checks what variables have made of a command's keys.
+  package func checkKeys(of parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
+    let reported = mayWrite ? try checkRange(of: parsed) : []
+    let command = parsed.command
+    var words = parsed.words.indices.filter { index in
+      guard parsed.words[index].hasEmptyVariableAsSegment else { return false }
+      return command.parameter(at: index).isKey || command.parameter(at: index).kind == .directory
+    }.map { parsed.words[$0] }
+    if !parsed.flags.isEmpty { words += command.flags.filter { $0.kind == .key }.compactMap(parsed.flags.word) }
+    for word in words where word.hasEmptyVariableAsSegment && !reported.contains(word) {
+      let warning = Warning.emptyVariable(in: word, of: command)
+      // In `$root/config`, the root may well be optional, and a read does no harm.
+      let isOnlyRoot = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
+      if mayWrite, !isOnlyRoot { try session.warn(warning) } else { session.note(warning) }
+    }
+  }
+
   /// Warns about or rejects a write that a variable has made wider than its author meant: `del --prefix
   /// /tenants/$name`.
-  package func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) {
-    if parsed.flags.isEmpty, parsed.command.maximumWords < .max { return }
+  ///
+  /// - Returns: the words that got a warning.
+  private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) -> [Word] {
+    let isPattern = parsed.words.first?.hasActiveWildcard == true && session.expandsPatterns
+    if parsed.flags.isEmpty, parsed.command.maximumWords < .max, !isPattern { return [] }
+    var reported: [Word] = []
     let command = parsed.command
-    let isRanged = command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }
+    let isRanged = isPattern || command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }
     let words = parsed.words.indices.filter { index in
       let parameter = command.parameter(at: index)
       return parameter.isKey && (isRanged || parameter.isRepeated)
@@ -155,6 +176,7 @@ package struct Guards {
           String?.none
         }
       guard let reason else { continue }
+      reported.append(word)
       let key =
         word.bytes.starts(with: "--".utf8)
         ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
@@ -168,15 +190,13 @@ package struct Guards {
             """,
           at: word, refusal: .strictOrTyped))
     }
+    return reported
   }
 
   /// Warns if a command would use other files than the user meant.
   private func checkFiles(of parsed: CommandTable.Parsed) throws(ShellError) {
     for word in parsed.files where word.hasEmptyVariableAsSegment {
-      try session.warn(
-        Warning(
-          "a variable is empty, so \(parsed.command.name) uses the path \(Quoting.quoted(word.bytes))",
-          remedy: "check the `let` command or -v flag that sets the variable", at: word, refusal: .typed))
+      try session.warn(.emptyVariable(in: word, of: parsed.command))
     }
     // A session may well check the snapshot that it has saved. A single command is warned about at launch.
     if let host = session.connection.sshHost, parsed.isOffline,
@@ -188,6 +208,12 @@ package struct Guards {
 }
 
 extension Warning {
+  fileprivate static func emptyVariable(in word: Word, of command: Command) -> Warning {
+    Warning(
+      "a variable is empty, so \(command.name) uses the path \(Quoting.quoted(word.bytes))",
+      remedy: "check the `let` command or -v flag that sets the variable", at: word, refusal: .typed)
+  }
+
   package static func filesAreLocal(for command: Command, insteadOfOn host: String) -> Warning {
     Warning(
       "\(command.name) uses the files on this machine, not those on \(host)", cause: "--ssh does not apply to files",
@@ -212,7 +238,7 @@ extension Word {
   }
 
   /// True for `envs/$name` and `$root/config` if the variable is empty, but not for `config$suffix`.
-  fileprivate var hasEmptyVariableAsSegment: Bool {
+  var hasEmptyVariableAsSegment: Bool {
     let slash = DirectoryPath.separator
     return !bytes.isEmpty
       && valueParts.contains { part in

@@ -80,61 +80,38 @@ extension Session {
     _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on other: Console?
   ) async throws {
     let settings = position.settings
-    if settings.treatsWarningsAsErrors { try checkLateWarning() }
-    let console = other ?? console
-    let isPaged =
-      console.isTerminal && conventions.pagesOutput(of: parsed.command) && settings.isPaging && !parsed.isBackground
-      && other == nil
-      && !script[\.isBeforePrompt]
-    let page = isPaged ? Page(on: console) : nil
     // The requests of a transaction aren't known before it has read them.
-    let mayWrite =
-      effects.writes
-      || effects.contains(.runsLines) && WriteBan(settings, position.viewpoint) == nil && !parsed.flags[DryRun.flag]
-    let writable = mayWrite ? jobs.fence(position.etcd) ?? position.etcd : nil
-    if mayWrite, !settings.writes.isDryRun, parsed.usesNode, script.mayBypassReadOnlyContext {
-      try await warnOfBypass()
+    let mayRunWrites =
+      effects.contains(.runsLines) && WriteBan(settings, position.viewpoint) == nil && !parsed.flags[DryRun.flag]
+    let mayWrite = effects.writes || mayRunWrites
+    if settings.treatsWarningsAsErrors { try checkLateWarning() }
+    try await checkCluster(before: parsed, mayWrite: mayWrite, settings)
+
+    let console = other ?? console
+    let page = other == nil && isPaged(parsed, settings) ? Page(on: console) : nil
+    var etcd: any Etcd = mayWrite ? jobs.fence(position.etcd) ?? position.etcd : ReadOnlyEtcd(position.etcd)
+    var recorder: WriteRecorder?
+    if mayWrite, conventions.keepsJournal, !effects.contains(.undoes) {
+      recorder = WriteRecorder(
+        etcd, title: parsed.command.name, isReversible: !effects.contains(.administers), keepsValues: isAttended)
     }
-    // The health commands are the way to examine such endpoints.
-    if settings.treatsWarningsAsErrors, parsed.usesNode, parsed.command.group != .health {
-      try await warnOfMixedEndpoints()
-    }
-    let recorder = writable.flatMap { etcd in
-      guard conventions.keepsJournal, !effects.contains(.undoes) else { return WriteRecorder?.none }
-      return WriteRecorder(etcd, title: parsed.command.name, isReversible: !effects.contains(.administers))
-    }
+    if let recorder { etcd = recorder }
     let invocation = Invocation(
       parsed, session: self, viewpoint: position.viewpoint,
       console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
-      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(position.etcd))
-    func runWithin(_ timeout: Duration?) async throws {
-      if let timeout { return try await CommandTimeout.$current.withValue(timeout) { try await runWithin(nil) } }
-      if let page {
-        try await page.run(on: node.executor) { try await invocation.run() }
-      } else {
-        try await invocation.run()
-      }
-    }
+      divertedOutput: other, etcd: etcd)
+
     let start = settings.showsTiming ? ContinuousClock.now : nil
     var failure: (any Error)?
+    let timeout = conventions.isUnlimited(parsed.command) ? CommandTimeout.unlimited : position.commandTimeout
     do {
-      let isUnlimited = conventions.isUnlimited(parsed.command)
-      try await runWithin(
-        parsed.flags.given(GlobalFlags.commandTimeout)
-          ?? (isUnlimited ? CommandTimeout.unlimited : position.commandTimeout)
-      )
+      try await run(invocation, on: page, within: parsed.flags.given(GlobalFlags.commandTimeout) ?? timeout)
     } catch {
       failure = error
     }
     let took = start?.duration(to: .now)
-    if var write = recorder?.write {
-      // The key of a lock ends with its lease, so `undo` can pass over the command.
-      if parsed.command.group == .locks { write.mayHaveChangedKeys = false }
-      record(write)
-      // Locks, leases and upkeep leave nothing to back up.
-      let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
-      if hasKeys || parsed.command.group == .auth { noteWrite() }
-    }
+
+    if let write = recorder?.write { record(write, of: parsed.command, effects) }
     // The user may stay in the pager until after the next compaction.
     let undoWarning = isAttended ? await savePreviousValues() : nil
     if let page { await page.end() }
@@ -146,6 +123,37 @@ extension Session {
     if let took { failure = console.showTime(took, after: failure) }
     if let failure { throw failure }
     if settings.treatsWarningsAsErrors { try checkLateWarning() }
+  }
+
+  /// Warns if a command, alone or in a batch, may be about to use the wrong cluster.
+  func checkCluster(before parsed: CommandTable.Parsed, mayWrite: Bool, _ settings: Settings) async throws {
+    guard parsed.usesNode else { return }
+    if mayWrite, !settings.writes.isDryRun, script.mayBypassReadOnlyContext { try await warnOfBypass() }
+    // The health commands are the way to examine such endpoints.
+    if settings.treatsWarningsAsErrors, parsed.command.group != .health { try await warnOfMixedEndpoints() }
+  }
+
+  private func isPaged(_ parsed: CommandTable.Parsed, _ settings: Settings) -> Bool {
+    console.isTerminal && conventions.pagesOutput(of: parsed.command) && settings.isPaging && !parsed.isBackground
+      && !script[\.isBeforePrompt]
+  }
+
+  private func run(_ invocation: Invocation, on page: Page?, within timeout: Duration?) async throws {
+    if let timeout {
+      return try await CommandTimeout.$current.withValue(timeout) { try await run(invocation, on: page, within: nil) }
+    }
+    guard let page else { return try await invocation.run() }
+    try await page.run(on: node.executor) { try await invocation.run() }
+  }
+
+  private func record(_ write: RecordedWrite, of command: Command, _ effects: Effects) {
+    var write = write
+    // The key of a lock ends with its lease, so `undo` can pass over the command.
+    if command.group == .locks { write.mayHaveChangedKeys = false }
+    record(write)
+    // Locks, leases and upkeep leave nothing to back up.
+    let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
+    if hasKeys || command.group == .auth { noteWrite() }
   }
 }
 

@@ -37,6 +37,8 @@ package final class Session: Sendable {
     package var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.
     package var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
+    /// The user whose roles apply if authentication is on: the login, or else the certificate's common name.
+    package var user: String?
     package var protectedFiles = ProtectedFiles()
     package var dataDirectory: DataDirectory?
     /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
@@ -254,6 +256,9 @@ package final class Session: Sendable {
   /// a script, `5m` is a key.
   package var takesTimes: Bool { isAttended }
 
+  /// True if the typed text decides whether a name is literal, a pattern or a directory.
+  package var expandsPatterns: Bool { isAttended || settings.expandsPatterns }
+
   package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }
 
   /// Connects to other nodes, without switching to them.
@@ -292,7 +297,7 @@ package final class Session: Sendable {
     state.withLock { state in
       guard state.settings.writes.isHeldBack else { return }
       state.node.etcd = OverlayEtcd(
-        state.node.etcd, user: state.connection.user, isAtomic: state.settings.writes.isAtomic)
+        state.node.etcd, user: state.node.user, isAtomic: state.settings.writes.isAtomic)
     }
   }
 

@@ -29,6 +29,7 @@ package struct Setting: Sendable {
     onOff(
       "strict", "refuse doubtful syntax and expand variables in JSON and here-documents, like --strict",
       \.isStrict),
+    onOff("patterns", "in scripts, expand unquoted wildcards in key names, as at the prompt", \.expandsPatterns),
     onOff("frames", "in scripts, print a line of JSON with the status after each command", \.showsFrames),
     onOff("warnings-as-errors", "fail at any warning, like --warnings-as-errors", \.treatsWarningsAsErrors),
   ]

@@ -33,6 +33,10 @@ package struct Settings: Sendable {
   /// Refuses shell syntax that means something else here, and replaces variables everywhere.
   package var isStrict = false
   package var treatsWarningsAsErrors = false
+  /// Gives wildcards, quotes and a final slash in a script's key names the meaning that they have at the prompt.
+  package var expandsPatterns = false
+  /// True while a line that was written for etcdctl runs.
+  package var isEtcdctlLine = false
   /// Prints each line of a script before it runs.
   package var echoes = false
   /// Prints a line with the status after each command of a script.

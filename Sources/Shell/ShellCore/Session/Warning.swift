@@ -23,6 +23,8 @@ package struct Warning: Sendable {
   package let problem: ShellError
   let refusal: Refusal
   let repetition: Repetition
+  /// True for something that a correct job may also do. It is shown like a warning, but is never an error.
+  fileprivate var isNote = false
 
   package init(
     _ message: String, cause: String? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = [],
@@ -33,6 +35,14 @@ package struct Warning: Sendable {
     self.repetition = repetition
   }
 
+  package var asNote: Warning {
+    var note = self
+    note.isNote = true
+    return note
+  }
+
+  fileprivate var label: String { isNote ? "note: " : Self.label }
+
   /// The error that `--warnings-as-errors` makes of the warning.
   fileprivate var error: ShellError {
     var error = problem
@@ -42,8 +52,8 @@ package struct Warning: Sendable {
 
   /// Prints or throws the warning before a session has begun.
   package func issue(on console: Console, with settings: Settings) throws(ShellError) {
-    if settings.treatsWarningsAsErrors { throw error }
-    console.writeErrorLine(Self.label + problem.text(forPerson: false))
+    if settings.treatsWarningsAsErrors, !isNote { throw error }
+    console.writeErrorLine(label + problem.text(forPerson: false))
   }
 }
 
@@ -52,13 +62,14 @@ extension Session {
 
   /// Prints a warning, or throws it if this session treats it as an error.
   package func warn(_ warning: Warning) throws(ShellError) {
+    if warning.isNote { return show(warning) }
     if refuses(warning) { throw warning.problem }
     if settings.treatsWarningsAsErrors { throw warning.error }
     show(warning)
   }
 
   /// Prints the same kind of message for something that a correct job may also do. It never changes the exit status.
-  package func note(_ note: Warning) { show(note, label: "note: ") }
+  package func note(_ note: Warning) { show(note.asNote) }
 
   /// The same for a command of etcdctl. Under that name, scripts expect only etcdctl's own output.
   package func warnUnlessEtcdctl(_ warning: Warning) throws(ShellError) { if program == .etch { try warn(warning) } }
@@ -93,7 +104,7 @@ extension Session {
     }
   }
 
-  private func show(_ warning: Warning, label: String = Warning.label) {
+  private func show(_ warning: Warning) {
     let problem = warning.problem
     if warning.repetition == .once, !script.noteShown(problem) { return }
     if warning.repetition == .limited, !isAttended {
@@ -108,11 +119,14 @@ extension Session {
     if let name = input.scriptName, let line = problem.line, let column = problem.column {
       location = "\(name):\(line):\(column): "
     }
-    console.writeErrorLine(label + location + describe(problem))
+    console.writeErrorLine(warning.label + location + describe(problem))
   }
 }
 
 extension Invocation {
   /// Prints a warning, or throws it if the session treats warnings as errors.
   package func warn(_ message: String) throws(ShellError) { try session.warn(Warning(message)) }
+
+  /// Points out something that may well be intended.
+  package func remark(_ message: String) { session.note(Warning(message)) }
 }

@@ -166,9 +166,13 @@ package final class Command: Sendable {
   /// True for `log` and `diff`, which start at `--rev` and end at the revision of `at`.
   var readsHistory: Bool { effects.isEmpty && parameters.contains { $0.kind == .revision } }
 
-  /// True if the word is a flag of this command. `-3` isn't if the command takes revisions.
+  /// True if the word is a flag of this command. `-3` isn't if the command takes a revision or a value.
   package func takesAsFlag(_ word: Word) -> Bool {
     guard word.looksLikeFlag else { return false }
+    if parameters.last?.kind == .value, !word.isArgument, word.bytes.dropFirst().allSatisfy("0123456789.".utf8.contains)
+    {
+      return false
+    }
     return TypedRevision(word.bytes) == nil || !parameters.contains { $0.kind == .revision }
   }
 

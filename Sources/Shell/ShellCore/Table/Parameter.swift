@@ -18,6 +18,10 @@ package struct Parameter: Sendable {
   /// True if the argument is a prefix even without `--prefix`.
   private(set) var isPrefix = false
   private(set) var isRepeatedAtPrompt = false
+  /// True if the command reads the argument as a pattern, even in quotes and in a script.
+  private(set) var isPattern = false
+  /// True if the command sends the name as typed, and looks at similar names only if that key is missing.
+  private(set) var isTriedAsTyped = false
 
   /// The kind of word, which decides how it is checked and completed.
   package enum Kind: Sendable, Equatable {
@@ -72,6 +76,8 @@ package struct Parameter: Sendable {
     case changes
     /// Writes one key, which may be new.
     case creates
+    /// The new name of a key, or with a final slash its new directory.
+    case receives
     /// Any other use, which needs the exact name.
     case names
     /// The command interprets the argument itself.
@@ -114,6 +120,18 @@ package struct Parameter: Sendable {
   package var repeatedAtPrompt: Parameter {
     var parameter = self
     parameter.isRepeatedAtPrompt = true
+    return parameter
+  }
+
+  package var asPattern: Parameter {
+    var parameter = self
+    parameter.isPattern = true
+    return parameter
+  }
+
+  package var triedAsTyped: Parameter {
+    var parameter = self
+    parameter.isTriedAsTyped = true
     return parameter
   }
 

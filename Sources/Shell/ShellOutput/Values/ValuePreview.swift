@@ -17,8 +17,11 @@ package enum ValuePreview {
       return Secrets.mayBeSecret(value, named: name)
         ? hidden : "(Kubernetes \(Quoting.shown(Array(object.kind.utf8))), \(size))"
     }
-    guard !value.contains(0), let text = String(validating: value, as: UTF8.self) else { return "(binary, \(size))" }
-    if Secrets.mayBeSecret(value, named: name) { return hidden }
+    guard !value.contains(0), var text = String(validating: value, as: UTF8.self) else { return "(binary, \(size))" }
+    if Secrets.mayBeSecret(value, named: name) {
+      guard let masked = Secrets.maskingFields(in: value) else { return hidden }
+      text = String(decoding: masked, as: UTF8.self)
+    }
     return Quoting.shown(Array(text.split(whereSeparator: \.isWhitespace).joined(separator: " ").utf8))
   }
 }

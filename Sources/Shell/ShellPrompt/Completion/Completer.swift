@@ -96,7 +96,9 @@ final class Completer: Sendable {
   /// The common start of all words, if it needs no quotes. Some of the words may need them, so that their insertions
   /// begin differently.
   private static func shared(_ words: [Matches.Word]) -> String? {
-    commonStart(of: words).flatMap { $0 == Quoting.quoted(Array($0.utf8)) ? $0 : nil }
+    commonStart(of: words).flatMap {
+      $0 == Quoting.quoted(Array($0.utf8)) && !$0.utf8.contains(where: Word.isWildcard) ? $0 : nil
+    }
   }
 
   /// Nil unless there are several words, and their common start is text.
@@ -115,6 +117,10 @@ final class Completer: Sendable {
     var before = ""
     if case .flagValue(_, let prefix) = expectation { before = prefix }
     return zip(found.words, found.labels).map { word, label in
+      // Without quotes, these would make a key's name a pattern, a revision or a directory.
+      let hasSymbols =
+        word.bytes.contains(where: Word.isSymbol) || (word.isWhole && word.bytes.last == UInt8(ascii: "/"))
+      let isQuoted = isQuoted || (word.path != nil && hasSymbols)
       let shown = Quoting.quoted(word.bytes)
       var insertion = Quoting.quoted(word.bytes, always: isQuoted)
       // Leave the quote open, because the word continues.

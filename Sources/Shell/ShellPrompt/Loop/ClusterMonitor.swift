@@ -72,7 +72,7 @@ struct ClusterMonitor: Sendable {
     var pollCount = 0
     var failover = session.failover?.url
     let learning = Task { await session.learnMembers(through: etcd, every: pause) }
-    if let user = connection.user { await reportAccess(of: user, on: etcd) }
+    if let user = session.node.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
       let wasFreeingSpace = session.isFreeingSpace
       let wasRestarting = session.isRestartingMembers
@@ -113,9 +113,10 @@ struct ClusterMonitor: Sendable {
 
   private func reportAccess(of user: String, on etcd: any Etcd) async {
     guard let ranges = try? await etcd.readableRanges(of: user), ranges != [.all],
+      let writable = try? await etcd.writableRanges(of: user),
       (try? await etcd.authStatus(AuthStatusRequest()).enabled) != false
     else { return }
-    report([ranges.accessText(of: user)])
+    report([ranges.accessText(of: user, writing: writable)])
   }
 
   private func open(_ connection: Connection) -> (any Etcd)? {

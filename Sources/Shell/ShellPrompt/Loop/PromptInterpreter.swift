@@ -77,17 +77,19 @@ struct PromptInterpreter: Sendable {
     case .identity: return session.console.writeLine(identity.escapingControls)
     case .command: break
     }
+    let isForEtcdctl = command.pasted?.isForEtcdctl == true && command.pipedPut == nil
     if command.needsApproval {
       // In the edit buffer, a pasted line's keys would become relative to the current directory.
       if command.pasted != nil, !session.viewpoint.directory.isEmpty {
-        return try await runbook.atTopLevel { try await session.run(command.original) }
+        return try await runbook.run(asEtcdctl: isForEtcdctl) { try await session.run(command.original) }
       }
       throw Correction([command.statement], because: command.reasons)
     }
     if command.isChanged { showTranslation(command.statement) }
     try await restoreTunnel(for: command)
     do {
-      try await command.pasted == nil ? execute(command) : runbook.atTopLevel { try await execute(command) }
+      try await command.pasted == nil
+        ? execute(command) : runbook.run(asEtcdctl: isForEtcdctl) { try await execute(command) }
     } catch let error as ShellError where error.missingSlashOffset != nil {
       guard let corrected = command.typed.corrected(for: error) else { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])

@@ -26,6 +26,8 @@ struct PromptLoop {
       case .interrupted: continue
       case .line(let text) where text.prefixMatch(of: /!!\s*($|\|)/) != nil:
         start = recall(previousEntry, followedBy: text.dropFirst(2))
+      case .line(let text) where text.wholeMatch(of: /![0-9]+/) != nil:
+        start = recall(number: text.dropFirst())
       case .line(let text):
         if !text.allSatisfy(\.isWhitespace) { previousEntry = text }
         do throws(ExitRequest) {
@@ -49,6 +51,17 @@ struct PromptLoop {
     let commands = statements.flatMap(session.translator.translate)
     // The effects of a command are unknown until the earlier commands have set their variables.
     return LineStart(text, isEntered: commands.count == 1 && !commands[0].makesChanges && commands[0].pipedPut == nil)
+  }
+
+  /// `!12` does the same for an entry that `history` has listed.
+  private func recall(number: Substring) -> LineStart? {
+    let entries = (try? session.historyFile.map(LineEditor.entries(inHistory:))) ?? []
+    if let number = Int(number), entries.indices.contains(number - 1), !entries[number - 1].hasPrefix("!") {
+      return recall(entries[number - 1], followedBy: "")
+    }
+    report(
+      ShellError("the history has no etch command with the number \(number)", remedy: "use `history` to list them"))
+    return nil
   }
 
   /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.

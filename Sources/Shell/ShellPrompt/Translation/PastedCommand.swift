@@ -13,6 +13,7 @@ struct PastedCommand {
   private(set) var connectionFlags: [(flag: Flag, value: Word)] = []
   /// A flag such as --data-dir or -f, which only a new etch process can apply.
   private(set) var launchFlag: Flag?
+  private(set) var isForEtcdctl = false
 
   /// Shell prompts, and the programs and flags that only pass a command on.
   private static let prefixes: Set = ["$", "%", ">", "❯", "sudo", "env", "-E", "-H", "-i"]
@@ -24,7 +25,8 @@ struct PastedCommand {
     var words = typed.commandWords[...]
     guard let program = readProgram(&words) else { return nil }
     var command = removingConnectionFlags(from: words, of: program, table)
-    if program == .etcdctl { command = Self.translatedFromEtcdctl(command, table) }
+    isForEtcdctl = program == .etcdctl
+    if isForEtcdctl { command = Self.translatedFromEtcdctl(command, table) }
     if let format = environment[GlobalFlags.format.flag.variable] { command = [Word("-w"), format] + command }
     statement = typed.replacingCommand(with: command)
 

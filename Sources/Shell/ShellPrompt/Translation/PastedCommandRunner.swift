@@ -1,10 +1,12 @@
+import ShellTerminal
 import ShellCore
 import ShellLanguage
 import Synchronization
 
 /// Checks and runs the lines of a runbook.
-final class PastedCommandRunner: Sendable {
-  private let session: Session
+package final class PastedCommandRunner: Sendable {
+  /// The session of a script keeps this object.
+  private unowned let session: Session
   private let processEnvironment: [String: String]
   /// The variables from `export ETCDCTL_…` lines, which name the cluster for the runbook's later lines.
   private let exported = Mutex<[String: Word]>([:])
@@ -15,7 +17,7 @@ final class PastedCommandRunner: Sendable {
     "defrag", "snapshot save", "endpoint health", "endpoint status", "endpoint hashkv",
   ]
 
-  init(session: Session, environment: [String: String]) {
+  package init(session: Session, environment: [String: String]) {
     self.session = session
     processEnvironment = environment
   }
@@ -71,8 +73,28 @@ final class PastedCommandRunner: Sendable {
       .verify(needsSameEndpoints: needsSameEndpoints)
   }
 
-  /// A runbook's keys are not relative to the session's directory.
-  func atTopLevel(_ body: () async throws -> Void) async throws {
+  /// A script's line without `etcdctl` or `etch` and their connection flags.
+  package static func command(in line: Line, of session: Session) -> Line {
+    PastedCommand(line.statement, session.table, session.settings).map { session.line($0.statement) } ?? line
+  }
+
+  /// Runs a script's line if it begins with `etcdctl` or `etch`, and returns false otherwise.
+  package func runInScript(_ statement: Statement, on output: Console?) async throws -> Bool {
+    guard let pasted = PastedCommand(statement, session.table, session.settings) else {
+      // The line keeps its own meaning, but later lines must not ignore the cluster that it names.
+      _ = try? await updateEnvironment(statement)
+      return false
+    }
+    try refuseSecondClient(in: (try? session.line(pasted.statement).command.get().layers) ?? [])
+    try await verify(pasted, as: pasted.statement)
+    try await run(asEtcdctl: pasted.isForEtcdctl) { try await session.run(pasted.statement, on: output) }
+    return true
+  }
+
+  /// A runbook's keys are not relative to the session's directory, and its pipes expect etcdctl's output.
+  func run(asEtcdctl: Bool, _ body: () async throws -> Void) async throws {
+    session.change { $0.isEtcdctlLine = asEtcdctl }
+    defer { session.change { $0.isEtcdctlLine = false } }
     let directory = session.viewpoint.directory
     session.viewpoint.directory = []
     defer { if session.viewpoint.directory.isEmpty { session.viewpoint.directory = directory } }

@@ -90,6 +90,15 @@ extension Word {
   /// Quoted words stay quoted, so that they don't become operators or patterns.
   var sourceText: String {
     if template == .json || template == .jsonWithGaps { return text }
-    return variableParts.isEmpty ? Quoting.quoted(bytes, always: origin != .bare) : Quoting.quoted(self)
+    guard variableParts.isEmpty else { return Quoting.quoted(self) }
+    if origin == .bare || activeSymbols.isEmpty { return Quoting.quoted(bytes, always: origin != .bare) }
+    var text = ""
+    var start = 0
+    for end in activeSymbols + [bytes.count] {
+      if start < end { text += Quoting.quoted(bytes[start..<end], always: true) }
+      text += String(decoding: bytes[end...].prefix(1), as: UTF8.self)
+      start = end + 1
+    }
+    return text
   }
 }

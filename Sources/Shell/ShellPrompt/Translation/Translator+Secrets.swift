@@ -11,7 +11,7 @@ extension Translator {
     var directory = currentDirectory
     func isSecret(_ text: String) -> Bool {
       detector.holdsSecret(text, settings: settings)
-        || detector.holdsSecretValue(text, settings: settings, in: directory)
+        || detector.holdsSecretValue(text, settings: settings, variables: variables, in: directory)
     }
     if isSecret(line) { return true }
     for command in ((try? Tokenizer.statements(in: line)) ?? []).flatMap(translate) {
@@ -21,7 +21,9 @@ extension Translator {
         return true
       }
       // In `cd /secrets && put db x`, the directory makes the value a secret.
-      if command.typed.words[0].text == "cd" { directory += command.typed.words.dropFirst().flatMap(\.bytes) }
+      if command.typed.words[0].text == "cd" {
+        directory += command.typed.words.dropFirst().flatMap { $0.bytes + "/".utf8 }
+      }
     }
     return false
   }

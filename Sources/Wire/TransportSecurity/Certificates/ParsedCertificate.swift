@@ -26,6 +26,7 @@ public struct ParsedCertificate: Sendable, Equatable {
 
   /// The common name, or the whole distinguished name if it has none.
   public var subject: String { subjectName.text }
+  public var commonName: String? { subjectName.commonName }
   public var issuer: String { issuerName.text }
   public var isSelfIssued: Bool { issuerName.encoded == subjectName.encoded }
 

@@ -93,28 +93,29 @@ struct GuidedRestoreTests {
 
   @Test("Old data is refused, and the suggested command keeps it")
   func oldData() async throws {
-    let restore = "etch snapshot restore backup.db --member a --data-dir old/"
-    for destination in ["old.old", "old.old-2"] {
+
+    for destination in ["old/old-data-1", "old/old-data-2"] {
       let before = try await run("cat old/member/snap/* | cksum")
-      try await run(commands(in: try await run(restore, status: 1)))
-      try await run(restore)
+      let restore = "etch snapshot restore backup.db --member a --data-dir old/ --initial-cluster-token \(destination)"
+      let steps = commands(in: try await run(restore, status: 1)).split(separator: "\n")
+      try await run(String(try #require(steps.first { $0.contains("--member a") })))
       #expect(try await run("cat \(destination)/member/snap/* | cksum") == before)
     }
   }
 
   @Test(
-    "No command is suggested for moving the data of a running member",
-    arguments: ["live", "live/member", "live/member/wal"])
+    "The data of a running member is neither moved nor written to",
+    arguments: ["live --move-old-data", "live/member", "live/member/wal"])
   func runningMember(directory: String) async throws {
-    let text = try await run(
-      "etch --data-dir live -c 'put a 1' -c 'snapshot restore backup.db --member a --data-dir \(directory)'", status: 1)
+    let restore = "snapshot restore live.db --member default --data-dir \(directory)"
+    let text = try await run("etch --data-dir live -c 'snapshot save live.db' -c '\(restore)'", status: 1)
     #expect(text.contains("still running") && commands(in: text).isEmpty, "\(text)")
   }
 
   @Test("The restored revision is shown, with the flags that would increase it")
   func restoredRevision() async throws {
     let text = try await run("etch snapshot restore backup.db --member a")
-    #expect(text.contains("at revision 2.") && text.contains("--bump-revision"), "\(text)")
+    #expect(text.contains("goes back to revision 2,") && text.contains("--bump-revision"), "\(text)")
   }
 
   @Test("A new token is suggested for a repeated restore, unless one was given")

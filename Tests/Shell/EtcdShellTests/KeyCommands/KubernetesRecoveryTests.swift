@@ -27,7 +27,8 @@ struct KubernetesRecoveryTests {
   @Test(
     "Every way of bringing back a marked object warns, and names the last good revision if it has a history",
     arguments: [
-      ("revert \(key)", true), ("revert --prefix /registry/ --rev 5", true), ("undo", true),
+      ("revert \(key)@5", true), ("put /kubernetes.io/namespaces/shop \(marked)", false),
+      ("revert --prefix /registry/ --rev 5", true), ("undo", true),
       ("import marked.db", true), ("import marked.db /registry --prune", true), ("import marked.ndjson", false),
       ("cp \(key) /registry/copy --rev 5", false), ("put \(key) \(marked)", false), ("set \(key) \(marked)", false),
       ("txn put \(key) \(marked)", false), ("snapshot restore marked.db --member node-1", true),
@@ -60,10 +61,15 @@ struct KubernetesRecoveryTests {
 
   @Test("du counts Secrets by their encryption key")
   func encryption() async throws {
-    let values = ["k8s:enc:aescbc:v1:old:x", "k8s:enc:aescbc:v1:old:y", "k8s:enc:kms:v2:new:z", "plain"]
-    let puts = values.enumerated().map { "put /registry/secrets/shop/\($0) \($1)" }
-    let text = try await etch(["--nodes", "1"], puts + ["du /registry/secrets"]).errorText
-    for expected in ["encrypted by Kubernetes (aescbc v1, old): 2", "(kms v2, new): 1", "not encrypted: 1"] {
+    let values = [
+      "k8s:enc:aescbc:v1:old:x", "k8s:enc:aescbc:v1:old:y", "k8s:enc:kms:v2:new:z",
+      Self.object("").replacing("Namespace", with: "Secret"), "k8s:enc:aescbc:v1:key-2026-12-10T22:54:38Z:x",
+    ]
+    let puts = values.enumerated().map { "put /kubernetes.io/secrets/shop/\($0) \($1)" }
+    let text = try await etch(["--nodes", "1"], puts + ["du /kubernetes.io"]).errorText
+    for expected in [
+      "encrypted by Kubernetes (aescbc v1, old): 2", "(kms v2, new): 1", "not encrypted: 1", "22:54:38Z): 1",
+    ] {
       #expect(text.contains(expected), "\(text)")
     }
   }
@@ -88,5 +94,28 @@ struct KubernetesRecoveryTests {
   @Test("A failure of health itself is not mistaken for a verdict")
   func healthFailure() async throws {
     #expect(try await Program.run(Program.etch, ["--nodes", "1", "health", "--mistyped"]).status == 3)
+  }
+
+  @Test("Without a revision, revert skips the marked versions")
+  func unmarkedVersion() async throws {
+    let output = try await etch(["--nodes", "1"], Self.history + ["revert \(Self.key)", "get \(Self.key)"])
+    #expect(output.status == 0 && !output.text.contains("deletionTimestamp"), "\(output)")
+  }
+
+  @Test(
+    "Every way of bringing back an object names its owner, but only if that is gone",
+    arguments: ["undo", "revert /registry/a/b", "import out.ndjson /registry/a"])
+  func missingOwner(line: String) async throws {
+    let child = Self.object(#","ownerReferences":[{"apiVersion":"v1","kind":"Namespace","name":"shop","uid":"9"}]"#)
+    for uid in ["8", "9"] {
+      let owner = Self.object("").replacing(#""1""#, with: #""\#(uid)""#)
+      let lines = [
+        "put /registry/a/b \(child)", Self.history[1], "put \(Self.key) \(owner)", "export / out.ndjson",
+        "del /registry/a/b",
+      ]
+      let output = try await etch(["--nodes", "1"], lines + [line])
+      #expect(
+        output.status == 0 && output.errorText.contains("the Namespace shop, is gone") == (uid == "8"), "\(output)")
+    }
   }
 }

@@ -75,6 +75,6 @@ struct PipedPutTests {
     let stage = try await stage()
     let output = await stage.run("put /port 80\nput /port 81\nput /port 81").output
     let lines = output.replacing(/\u{1B}\[[0-9;]*m/, with: "").lines()
-    #expect(lines == ["OK, created /port", "OK, changed /port 80 → 81", "OK, rewrote /port  value unchanged"])
+    #expect(lines == ["OK, created /port = 80", "OK, changed /port 80 → 81", "OK, rewrote /port  value unchanged"])
   }
 }

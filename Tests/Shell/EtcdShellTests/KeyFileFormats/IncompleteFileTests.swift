@@ -45,7 +45,9 @@ struct IncompleteFileTests {
   func cutExport(format: ExportFormat) async throws {
     let etcd = try EtcdNode.boot()
     for index in 0..<100 { _ = try await etcd.put(.init("/\(index)", "1")) }
-    var pages = ExportedPages(of: Data(), on: etcd, at: 0, as: ExportForm(format: format), expectsKeys: true) { _ in }
+    var pages = ExportedPages(of: Data(), on: etcd, at: 0, as: ExportForm(format: format), expectsKeys: true) { _ in
+    } note: { _ in
+    }
     var text = ""
     await #expect(throws: (any Error).self) {
       try await pages.stream(marksTruncation: true) { lines, _ in

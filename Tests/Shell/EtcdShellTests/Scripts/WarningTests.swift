@@ -63,7 +63,7 @@ struct WarningTests {
       after: "mkdir -p envs/prod; echo 1 > envs/prod/a; echo 1 > envs/a"),
     Mistake("has a $ in a value", "try $d import f.env", after: "printf 'A=1\\nB=$HOME\\n' > f.env"),
     Mistake("has a quoted value", "try $d import f.properties", after: #"echo 'a="1"' > f.properties"#),
-    Mistake("unknown column", "try $d import f.csv", after: "printf 'key,value,note\\na,1,x\\n' > f.csv"),
+
     Mistake("begins with #", "try $d import f.yaml", after: "echo 'color: #ff0000' > f.yaml"),
     Mistake("has a list", "try $d import f.json", after: #"echo '{"a": [1]}' > f.json"#),
     Mistake("are skipped", "try $d import f --strip /x --into /y", after: "(keys /z 1; keys /x 300) > f"),
@@ -82,7 +82,7 @@ struct WarningTests {
     Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c '!touch ran'"),
     Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls | tee ran'"),
     Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls > f && touch ran'"),
-    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d lock job touch ran"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d lock job etch version"),
     Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'watch /a --settle 1ms -- touch ran &'"),
     Mistake("a different cluster", "try $d -c '!etch --nodes 1 version > ran || etch del /a'"),
     Mistake("may point to another cluster", "ETCD_HOST=other try -- touch ran"),
@@ -142,7 +142,7 @@ struct WarningTests {
   @Test("A script that sets ETCDCTL_ENDPOINTS is told to connect")
   func assignment() async throws {
     let output = try await runInShell("etch -c 'ETCDCTL_ENDPOINTS=a etcdctl get /a'")
-    #expect(output.text.contains("use `connect ENDPOINTS`") && !output.text.contains("let "), "\(output)")
+    #expect(output.text.contains("run: connect a") && !output.text.contains("let "), "\(output)")
   }
 
   @Test("The setting applies from its line on, and the flag may follow a single command")

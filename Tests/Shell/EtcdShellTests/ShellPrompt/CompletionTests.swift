@@ -193,7 +193,7 @@ struct CompletionTests {
     let completer = Completer(waitingFor: CapturedSession(etcd, mode: .prompt).session)
     for (line, expected) in [
       ("diff a@", ["a@3", "a@2"]), ("revert a@", ["a@3", "a@2"]), ("diff a ", ["3", "2", "now"]), ("at ", ["now"]),
-      ("diff a@2 a@", ["a@3", "a@2"]), ("diff b@", ["b@c"]), ("diff b@c@", ["b@c@4"]),
+      ("diff a@2 a@", ["a@3", "a@2"]), ("diff b@", ["'b@c'"]), ("diff b@c@", ["b@c@4"]),
     ] {
       #expect(await completer.complete(line, cursor: line.utf8.count).candidates.map(\.insertion) == expected)
     }
@@ -284,7 +284,7 @@ struct CompletionTests {
       if found.isPartial { found = await completer.complete("diff mail@", cursor: 10) }
       return !found.isPartial
     }
-    #expect(found.candidates.map(\.insertion) == ["mail@home"])
+    #expect(found.candidates.map(\.insertion) == ["'mail@home'"])
   }
 
   @Test("A second Tab sends no new request")

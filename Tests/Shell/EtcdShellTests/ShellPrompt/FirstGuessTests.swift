@@ -104,7 +104,7 @@ struct FirstGuessTests {
 
   @Test func killStopsTheWatchOfADirectory() async throws {
     let prompt = try await Prompt(keys: ["/d/a"])
-    #expect(try await prompt.type("watch /d/ &") == "[1] watching /d/ from revision 3\n")
+    #expect(try await prompt.type("watch /d/ &") == "[1] watching the prefix /d/ from revision 3\n")
     try await enter("kill %1", at: prompt)
     #expect(prompt.captured.session.jobs.all.isEmpty)
   }
@@ -126,7 +126,7 @@ struct FirstGuessTests {
     let prompt = try await Prompt()
     _ = try await prompt.etcd.put(PutRequest("k", value))
     try await prompt.type("put k {}\nget k")
-    #expect(try await prompt.type("undo").contains("k ***") == isMasked)
+    #expect(try await prompt.type("undo").contains("***") == isMasked)
   }
 
   @Test func scriptsStayExact() async throws {

@@ -54,7 +54,7 @@ struct PromptScreenTests {
     try display.type("source ~/v\rwatch --prefix /registry/ --rev 2\r", until: "press Ctrl-C to stop")
     try display.expect(
       """
-      watching /registry/ from revision 2; press Ctrl-C to stop
+      watching the prefix /registry/ from revision 2; press Ctrl-C to stop
       15:24:07 PUT /registry/deployments/shop/web new Deployment @2  278 B, by helm
       15:24:07 PUT /registry/deployments/shop/web @3
         spec.replicas 3 → 5  by kubectl, 2 bookkeeping fields

@@ -56,7 +56,7 @@ struct PromptTests {
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
     terminal.type("watch a --rev 2\r")
-    try terminal.wait(for: "watching a from revision 2; press Ctrl-C to stop\r\n")
+    try terminal.wait(for: "watching only the key a from revision 2; press Ctrl-C to stop\r\n")
     #expect(try terminal.wait(for: " = 1 ").contains(/^\d\d:\d\d:\d\d PUT a = 1 $/))
     terminal.type("\u{3}")
     try terminal.wait(for: "etch:memory")
@@ -83,7 +83,7 @@ struct PromptTests {
   func stopsProgram() throws {
     let terminal = try Self.start()
     terminal.type("watch a -- sh -c 'echo child $((20 + 3)); exec sleep 1000' &\r")
-    try terminal.wait(for: "[1] watching a")
+    try terminal.wait(for: "[1] watching only the key a")
     terminal.type("put a 1\r")
     try terminal.wait(for: "child 23")
     try terminal.run("unwatch 1")
@@ -96,7 +96,7 @@ struct PromptTests {
   func jobsProgram() throws {
     let terminal = try Self.start()
     terminal.type("watch a -- sh -c 'read line; sleep 0.3; echo child $((20 + 3)); echo lost >&2; printf end' &\r")
-    try terminal.wait(for: "[1] watching a")
+    try terminal.wait(for: "[1] watching only the key a")
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")
@@ -189,9 +189,9 @@ struct PromptTests {
   func foreground() throws {
     let terminal = try Self.start()
     terminal.type("watch a &\r")
-    try terminal.wait(for: "[1] watching a from revision 2")
+    try terminal.wait(for: "[1] watching only the key a from revision 2")
     terminal.type("fg 1\r")
-    try terminal.wait(for: "[1] watching a from revision 2")
+    try terminal.wait(for: "[1] watching only the key a from revision 2")
     terminal.type("\u{3}")
     #expect(try !terminal.wait(for: "etch:memory").contains("ended"))
     let rest = try terminal.run("watches")

@@ -29,7 +29,7 @@ struct TypingTests {
     let editor = ScriptedEditor.command(sed: "s/one/two/\n$a\\\nget /a --print-value-only")
     let terminal = try PromptTests.start(home: home, environment: ["VISUAL": editor])
     terminal.type("put /a one\u{18}\u{5}")
-    try terminal.waitForScreen { $0.text.hasSuffix("OK, created /a\ntwo\netch:memory>") }
+    try terminal.waitForScreen { $0.text.hasSuffix("OK, created /a = two\ntwo\netch:memory>") }
     terminal.type("\u{1b}[A")
     try terminal.waitForScreen { line($0) == "> get /a --print-value-only" }
 

@@ -154,6 +154,7 @@ final class CapturedSession: Sendable {
     var node = Session.Node(etcd: etcd, name: isRemote ? "remote" : "memory", isEmbedded: !isRemote)
     node.isInMemory = !isRemote
     node.lab = lab
+    node.user = connection.user
     session = Session(
       node: node, console: console, input: input, mode: mode, table: .standard, program: program,
       localNodes: .forTests, connection: connection

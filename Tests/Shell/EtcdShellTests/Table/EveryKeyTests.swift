@@ -162,9 +162,9 @@ struct EveryKeyTests {
     #expect(errors.contains("/shop/c matches none") && !errors.contains("host"), "\(errors)")
   }
 
-  @Test("A key whose name looks like a pattern is only itself")
+  @Test("A quoted name that looks like a pattern is only itself")
   func literal() async throws {
-    let step = try await run("put '/shop/*/port' star\ndel /shop/*/port")
+    let step = try await run("put '/shop/*/port' star\ndel '/shop/*/port'")
     #expect(step.outcome.status == 0 && step.after == step.before)
   }
 }

@@ -44,7 +44,8 @@ struct EveryModeTests {
   }
 
   private static func lines(of outcome: Stage.Outcome) -> [String] {
-    let errors = outcome.errors.replacing(#/script:\d+:\d+: /#, with: "Error: ")
+    let errors = outcome.errors.replacing(#/note: script:\d+:\d+: /#, with: "note: ").replacing(
+      #/script:\d+:\d+: /#, with: "Error: ")
     let lines = outcome.output.lines(after: "    ") + errors.lines(after: "  2 ")
     // Times and ages are known only if a second has passed.
     let steady = lines.map { $0.replacing(/\s*~?\d\d:\d\d:\d\d/, with: "").replacing(/\b[0-9a-f]{16}\b/, with: "ID") }

@@ -39,7 +39,7 @@ struct MemberRejoin {
       steps.append(
         ManualStep(text: "\(place), move any old data aside. The kubelet then starts etcd.", commands: [move]))
     } else {
-      steps.append(ManualStep(text: "\(place), move any old data aside.", commands: [move]))
+      steps.append(ManualStep(text: "\(place), if there is old data, move it aside.", commands: [move]))
       steps.append(ManualStep(text: "\(place), start etcd.", commands: installation?.startCommands ?? []))
     }
     invocation.note("Leave this command running, and follow these steps in another terminal:")
@@ -82,7 +82,7 @@ struct MemberRejoin {
       path = try MemberData.configuredPath(in: installation, remedy: "pass \(Self.movesOldData.spelling)=DIR")
     }
     let data = MemberData(at: path, on: installation)
-    guard data.installation != nil || data.exists else {
+    guard data.installation != nil || data.hasEverExisted else {
       throw data.refusal("there is none", remedy: "check the path. If the member has no data, just start it")
     }
     return data
@@ -104,10 +104,10 @@ struct MemberRejoin {
     }
     let urls = data.installation?.peerURLs ?? owner?.peerUrls ?? []
     // A member that has learned of its removal no longer lists itself.
-    let isFormerMember = header?.clusterID == cluster.clusterID
+    let fitsAnyURL = header?.clusterID == cluster.clusterID || (urls.isEmpty && !data.exists)
     guard
       let new = cluster.members.first(where: {
-        $0.name.isEmpty && (isFormerMember || $0.peerUrls.contains(where: urls.contains))
+        $0.name.isEmpty && (fitsAnyURL || $0.peerUrls.contains(where: urls.contains))
       })
     else {
       throw data.refusal(

@@ -131,7 +131,8 @@ struct MemberReplacement {
 
   private func plan(for cluster: Observation) -> RollingOperation.Plan {
     var plan = RollingOperation.Plan(
-      steps: steps(cluster), warnings: replacement.warnings + Diagnosis(cluster).restartWarnings)
+      steps: steps(cluster), warnings: replacement.warnings + Diagnosis(cluster).restartWarnings,
+      notes: replacement.notes)
     guard replacement.needsStarting else { return plan }
     if let warning = cluster.uncomparedDataWarning { plan.warnings.append(warning) }
     if invocation.session.node.isEmbedded { return plan }

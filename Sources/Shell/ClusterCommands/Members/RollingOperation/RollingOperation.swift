@@ -19,6 +19,7 @@ final class RollingOperation: Sendable {
   struct Plan {
     var steps: [PlanStep] = []
     var warnings: [String] = []
+    var notes: [String] = []
     var peerURLWarnings: [PeerURLWarning] = []
     /// An irreversible consequence, printed above the confirmation question.
     var loss: String?
@@ -89,6 +90,7 @@ final class RollingOperation: Sendable {
     let findings = Diagnosis(cluster).rollingWarnings.map(\.text).filter { !plan.warnings.contains($0) }
     for warning in plan.warnings + findings { try invocation.warn(warning) }
     try invocation.warn(of: plan.peerURLWarnings)
+    plan.notes.forEach(invocation.remark)
     if invocation.flags[dryRun] {
       return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
     }

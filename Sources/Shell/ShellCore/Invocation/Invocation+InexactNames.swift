@@ -1,0 +1,161 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+// What the prompt does if a name without quotes doesn't exist as it was typed. It always says so.
+//
+//                                  a read         a write
+//     app/x, beside /app/          reads /app/x   is corrected
+//     /app, which is a directory   reads /app/    asks before it creates that key
+extension Invocation {
+  /// Thrown to run the command again with another name.
+  struct Retry: Error { let invocation: Invocation }
+
+  /// For a read whose argument is ``Parameter/triedAsTyped``, and has selected nothing. Returns if no name is better.
+  package func retryAfterMiss() async throws {
+    guard isFirstNameUnchecked, let other = try await readingInexactName(at: 0) else { return }
+    throw Retry(invocation: other)
+  }
+
+  /// For a put whose key is ``Parameter/triedAsTyped``. One transaction either overwrites the key, or finds out whether
+  /// the new key would be a mistake.
+  ///
+  /// - Parameter request: nil to check only.
+  /// - Returns: nil if the key has yet to be written.
+  package func overwriteOrCheckName(with request: PutRequest?) async throws -> PutResponse? {
+    guard isFirstNameUnchecked else { return nil }
+    var evidence = evidence(at: 0)
+    if let request, !etcd.isKine {
+      let transaction = TxnRequest.with {
+        $0.compare = [WriteCondition.exists.compare(request.key)]
+        $0.success = [.with { $0.requestPut = request }]
+        $0.failure = evidence.ranges.map { range in
+          .with { $0.requestRange = RangeRequest(range) { $0.countOnly = true } }
+        }
+      }
+      do throws(EtcdError) {
+        let response = try await etcd.txn(transaction)
+        if response.succeeded {
+          var put = response.responses[0].responsePut
+          put.header = response.header
+          return put
+        }
+        evidence.counts = response.responses.map(\.responseRange.count)
+      } catch {
+        // The server may still accept the plain put, as from a user who may not read the other names.
+        guard error.isRefusal else { throw error }
+      }
+    }
+    try await checkWrittenName(at: 0, for: .creates, evidence)
+    return nil
+  }
+
+  /// The rule for the key in `mod(app/x) = 3`. A transaction must not compare one key and then write another.
+  package func checkSlash(of key: Data, inComparison word: Word) async throws {
+    let evidence = NameEvidence(name: key, isPrefix: false, mayLackSlash: mayLackSlash(key))
+    guard session.isAttended, word.isBare, evidence.mayLackSlash, try await gather(evidence).lacksLeadingSlash else {
+      return
+    }
+    throw missingSlash(before: key, in: word, at: word.bytes.prefix { $0 != UInt8(ascii: "(") }.count + 1)
+  }
+
+  /// Nil if the name is to be read as it was typed.
+  func readingInexactName(at index: Int) async throws -> Invocation? {
+    let parameter = command.parameter(at: index)
+    let word = words[index]
+    let isOneName =
+      parameter.use != .readsOne && !isPattern(at: index) && !flags[Scope.prefix] && !flags[Scope.directory]
+    // `ls user:` stands for the keys that begin with it.
+    let mayBePrefix =
+      isOneName && parameter.kind == .directory && words.count == index + 1
+      && ":.-_".utf8.contains(word.bytes.last ?? 0)
+    var evidence = evidence(at: index, asPrefix: mayBePrefix)
+    guard evidence.mayLackSlash || mayBePrefix || (isOneName && parameter.isKey) else { return nil }
+    evidence = try await gather(evidence)
+    var other = self
+    other.isFirstNameUnchecked = false
+    if evidence.lacksLeadingSlash {
+      other.words[index].rewrite(to: [DirectoryPath.separator] + word.bytes)
+      note("\(Quoting.quoted(word.bytes)) not found; using \(Quoting.quoted(other.words[index].bytes))")
+      if isPattern(at: index) { other.usePattern(at: index) }
+      return try await other.readingInexactName(at: index) ?? other
+    }
+    if mayBePrefix, evidence.isOnlyPrefix {
+      other.flags.switchOn(Scope.prefix.flag, word: word)
+      return other
+    }
+    guard isOneName, parameter.isKey else { return nil }
+    let name = Quoting.quoted(word.bytes)
+    let directory = DirectoryPath.prefix(of: word.data)
+    if parameter.isPrefix {
+      // `export /app` includes `/apple`.
+      let inside = evidence.count(in: KeyRange(prefix: directory)) ?? 0
+      guard inside > 0, let all = evidence.count(in: KeyRange(prefix: word.data)), all > inside else { return nil }
+      let outside = keyCount(Int(all - inside))
+      note(
+        "this prefix includes \(outside) outside \(Quoting.quoted(directory)); add the slash for only that directory")
+      return nil
+    }
+    guard evidence.isOnlyDirectory else { return nil }
+    // A program or a file that gets the output of `get` expects one value.
+    if console.isRedirected, command.effects.contains(.readsKeys) {
+      note("\(name) is a directory; to pass on its values, add -r --print-value-only")
+      return nil
+    }
+    note("\(name) is not a key; using the directory \(Quoting.quoted(directory))")
+    other.flags.switchOn(Scope.directory.flag, word: word)
+    return other
+  }
+
+  /// Protects against stray keys.
+  func checkWrittenName(at index: Int, for use: Parameter.KeyUse, _ known: NameEvidence? = nil) async throws {
+    var evidence = known ?? evidence(at: index)
+    let mayAsk = use == .creates && asks && !flags[DryRun.flag]
+    guard evidence.mayLackSlash || mayAsk else { return }
+    if evidence.counts.isEmpty { evidence = try await gather(evidence) }
+    if evidence.lacksLeadingSlash { throw missingSlash(before: words[index].data, in: words[index]) }
+    if mayAsk, evidence.isOnlyDirectory {
+      try await confirm("\(Quoting.quoted(evidence.name)) is a directory; create a key with the same name?")
+    }
+  }
+
+  private func mayLackSlash(_ name: Data) -> Bool {
+    viewpoint.directory.isEmpty && !name.isEmpty && name.first != DirectoryPath.separator
+  }
+
+  private func evidence(at index: Int, asPrefix: Bool = false) -> NameEvidence {
+    let name = isPattern(at: index) ? prefix(at: index) : words[index].data
+    let isPrefix = asPrefix || isPattern(at: index) || flags[Scope.prefix] || command.parameter(at: index).isPrefix
+    return NameEvidence(name: name, isPrefix: isPrefix, mayLackSlash: mayLackSlash(name))
+  }
+
+  private func gather(_ wanted: NameEvidence) async throws(EtcdError) -> NameEvidence {
+    var evidence = wanted
+    evidence.counts = try await askAll(orFail: wanted.ranges) { range async throws(EtcdError) -> Int64? in
+      // Without a quorum, a write should fail with its own error.
+      let request = RangeRequest(range, at: viewpoint.revision) {
+        $0.countOnly = true
+        $0.serializable = command.effects.writes || flags[Consistency.flag] == .serializable
+      }
+      do throws(EtcdError) {
+        return try await etcd.range(request).count
+      } catch {
+        guard error.code == .permissionDenied else { throw error }
+        return nil
+      }
+    }
+    return evidence
+  }
+
+  private func missingSlash(before name: Data, in word: Word, at offset: Int = 0) -> ShellError {
+    let top = DirectoryPath.entry(of: name, below: Data()).name
+    var error = ShellError(
+      "\(Quoting.shown(Array(name))) has no leading slash, unlike \(Quoting.quoted([DirectoryPath.separator] + top)) in the cluster",
+      remedy: "add the slash, or quote the name to use it as typed", at: word)
+    error.missingSlashOffset = offset
+    return error
+  }
+}

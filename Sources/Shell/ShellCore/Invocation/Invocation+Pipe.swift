@@ -1,0 +1,55 @@
+import Essentials
+import EtcdAPI
+import ShellOutput
+import StoredValues
+
+// What a pipe that was typed at the prompt receives. Text tools get Kubernetes objects as YAML. JSON tools get them as
+// JSON, and get values without their names. Any other program may copy or decode a value, so it gets the stored bytes.
+extension Invocation {
+  private enum PipeReader { case json, text }
+
+  private static let jsonTools: Set<Substring> = ["jq", "gojq", "jaq", "yq"]
+  private static let textTools: Set<Substring> = [
+    "grep", "egrep", "rg", "less", "more", "bat", "head", "tail", "sed", "awk", "cut", "sort", "uniq",
+  ]
+
+  private var pipeReader: PipeReader? {
+    guard let words = typedPipeline?.prefix(while: { $0 != "|" }).split(whereSeparator: \.isWhitespace), !isHex,
+      let program = words.first?.split(separator: "/").last
+    else { return nil }
+    // `head -c` counts bytes, and `jq -R` reads lines.
+    if ["head", "tail"].contains(program), words.contains(where: { $0.hasPrefix("-c") }) { return nil }
+    if Self.jsonTools.contains(program) { return words.contains { $0.hasPrefix("-R") } ? .text : .json }
+    return Self.textTools.contains(program) ? .text : nil
+  }
+
+  /// The value as the pipe's first program needs it; nil if that is the stored one.
+  package func pipedValue(_ value: Data) -> Data? {
+    guard let pipeReader, session.settings.decodesValues, let object = KubernetesObject(value) else { return nil }
+    if pipeReader == .text { return Data(object.yaml().dropLast()) }
+    return (try? object.document.sorted.json()).map { Data($0.utf8) }
+  }
+
+  /// True if `-w json | jq` asks for an object's fields, as with kubectl, and not for those of etcdctl's response.
+  package func pipeNamesFields(of value: Data) -> Bool {
+    guard pipeReader == .json, let pipeline = typedPipeline, !pipeline.contains("kvs") else { return false }
+    return KubernetesObject(value)?.document.members?.contains { pipeline.contains(".\($0.name)") } == true
+  }
+
+  func adaptedToPipe(_ output: CommandOutput) -> CommandOutput {
+    guard let pipeReader, format == .simple else { return output }
+    func adapt(_ kv: inout KeyValue) { kv.value = pipedValue(kv.value) ?? kv.value }
+    switch output {
+    case .range(var response, let valueOnly, false):
+      for index in response.kvs.indices { adapt(&response.kvs[index]) }
+      return .range(response, valueOnly: valueOnly || pipeReader == .json)
+    case .watch(var response, let lead):
+      for index in response.events.indices {
+        adapt(&response.events[index].kv)
+        if response.events[index].hasPrevKv { adapt(&response.events[index].prevKv) }
+      }
+      return .watch(response, lead: lead)
+    default: return output
+    }
+  }
+}

@@ -1,0 +1,50 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+
+/// What exists under a typed name, and under the names that the user may have meant. One round trip finds all of it.
+struct NameEvidence {
+  private static let slash = Data([DirectoryPath.separator])
+
+  let name: Data
+  let isPrefix: Bool
+  let mayLackSlash: Bool
+  /// For each of ``ranges``; nil if the user is not permitted to find out.
+  var counts: [Int64?] = []
+
+  var ranges: [KeyRange] {
+    var all = [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))]
+    if isPrefix { all.append(KeyRange(prefix: name)) }
+    for other in mayLackSlash ? [Self.slash + name, outermost, Self.slash + outermost] : [] {
+      all += ranges(of: other).filter { !all.contains($0) }
+    }
+    return all
+  }
+
+  func count(in range: KeyRange) -> Int64? { ranges.firstIndex(of: range).flatMap { counts[$0] } }
+
+  /// True if the name exists only with a slash before it. For a new key, its outermost directory decides.
+  var lacksLeadingSlash: Bool {
+    guard mayLackSlash, !exists(name) else { return false }
+    return exists(Self.slash + name) || (exists(Self.slash + outermost) && !exists(outermost))
+  }
+
+  /// A role for a directory usually doesn't cover the key of the same name.
+  var isOnlyDirectory: Bool {
+    guard let inside = count(in: KeyRange(prefix: DirectoryPath.prefix(of: name))) else { return false }
+    guard let own = count(in: KeyRange(key: name)) else { return true }
+    return own == 0 && inside > 0
+  }
+
+  /// True if keys begin with the name, although no key or directory has it.
+  var isOnlyPrefix: Bool { counts.prefix(2).allSatisfy { $0 == 0 } && count(in: KeyRange(prefix: name)) ?? 0 > 0 }
+
+  private var outermost: Data { DirectoryPath.entry(of: name, below: Data()).name }
+
+  private func exists(_ name: Data) -> Bool { ranges(of: name).contains { count(in: $0) ?? 0 > 0 } }
+
+  private func ranges(of name: Data) -> [KeyRange] {
+    if isPrefix || name.last == DirectoryPath.separator { return [KeyRange(prefix: name)] }
+    return [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))]
+  }
+}
