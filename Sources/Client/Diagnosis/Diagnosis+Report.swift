@@ -22,6 +22,13 @@ extension Diagnosis {
   /// Says that the verdict covers only one machine. It precedes the verdict, which scripts expect on the last line.
   package var scopeText: String? { omissions.filter { $0.check == .peers }.sentences.first }
 
+  /// Says what a healthy verdict and its count of spare members assume, if a longer check could find out.
+  package var depthText: String? {
+    guard verdict == .healthy, observation.mayHaveSilentLink else { return nil }
+    if observation.window == nil { return "not checked: data, disks and traffic between followers: run `health`" }
+    return "not checked: traffic between followers: this takes 5 seconds"
+  }
+
   package var text: String { text(withEndpoints: false, formatter: \.plainLine) }
 
   /// The verdict, each finding with its remedy, and the checks that could not be run.

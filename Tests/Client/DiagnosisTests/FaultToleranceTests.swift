@@ -46,6 +46,10 @@ struct FaultToleranceTests {
       }
     }
     #expect(scene(heard: 6).findings == ["link-down"] && scene(heard: 6).diagnosis.faultTolerance == 0)
+    #expect(scene(heard: 10).diagnosis.depthText == nil)
+    var unsampled = scene(heard: 6).observation
+    unsampled.window = nil
+    #expect(Diagnosis(unsampled).depthText?.contains("traffic between followers") == true)
     #expect(scene(heard: 10).findings == [] && scene(heard: 10).diagnosis.faultTolerance == 1)
   }
 

@@ -19,7 +19,7 @@ import Testing
     // No member advertises the second, so the other addresses have to be proven.
     for endpoint in [cluster.members[0].url, "localhost:\(cluster.members[0].port)"] {
       let status = try await cluster.etch(root + ["status"], at: endpoint, until: "cluster is healthy")
-      #expect(!status.text.contains("not checked") && status.text.contains("learner"), "\(status)")
+      #expect(!status.text.contains("  not checked") && status.text.contains("learner"), "\(status)")
       #expect(status.text.matches(of: /\s3\.\d+\.\d+/).count == 4, "\(status)")
     }
     withExtendedLifetime(process) {}

@@ -7,7 +7,10 @@ extension Observation {
   var remedyForRemovedMember: String {
     let urls = installation?.peerURLs.joined(separator: ",") ?? ""
     let command: SuggestedCommand = "member add \(installation?.name ?? "NAME") \(urls.isEmpty ? "URL" : urls) --wait"
-    return "a member that was removed can't rejoin with its old data. To bring it back, use `\(command.text)`"
+    return """
+      a member that was removed can't rejoin with its old data. If nobody removed it, keep that data: another member may \
+      have started with --force-new-cluster, and lack recent writes. To bring it back, use `\(command.text)`
+      """
   }
 
   /// Adds what the host shows to the finding that its member doesn't respond.

@@ -6,7 +6,7 @@ extension Rules {
   static func lostQuorum(_ text: String, _ voters: Voters, _ observation: Observation) -> Finding {
     let missing = voters.quorum - voters.up
     let caution =
-      observation.mayHaveQuorumElsewhere
+      observation.mayHaveQuorumElsewhere || observation.probes.contains(where: \.mayRespondLater)
       ? " First run `status` on their machines, in case only this side is cut off." : ""
     let restore = observation.adviceToRestoreAlone(observation.reached.first { !$0.isLearner }?.member)
     return Finding(

@@ -38,7 +38,7 @@ extension Diagnosis {
     if let spare = faultToleranceText, observation.members.count > 1 {
       invocation.writeLine(spare, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
-    if let scopeText { console.writeLine(console.fitted(scopeText)) }
+    if let limit = scopeText ?? depthText { console.writeLine(console.fitted(limit)) }
     let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.session.formatted)
     let parts = report.split(separator: "\n", maxSplits: 1).map(String.init)
     invocation.writeLine(parts[0], style: verdictStyle)
