@@ -113,7 +113,8 @@ if __name__ == "__main__":
     if login:
         entry.run("etcdctl user add root:secret; etcdctl auth enable")
     if options.sound:
-        entry.start("load", ["sh", "-c", f"while echo put /load/$((i+=1)) x; do sleep 0.01; done | etch --local {' '.join(login)}"])
+        puts = "while echo put /load/$((i+=1)) x; do sleep 0.01; done"
+        entry.start("load", ["sh", "-c", f"{puts} | etch --local {' '.join(login)}"])
     for victim in victims:
         inject(victim)
     began, results = time.monotonic(), []

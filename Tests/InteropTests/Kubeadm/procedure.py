@@ -52,7 +52,8 @@ def typed_lines(step: str, output: str) -> list[str]:
         file, *lines = edit.groups()
         script = "$a " + "\\n".join(lines)
         if file.endswith(".yaml"):
-            script = "/--initial-cluster\\(-state\\)\\?=/d; s|^\\( *\\)- etcd$|&" + "".join(f"\\n\\1{line}" for line in lines) + "|"
+            added = "".join(f"\\n\\1{line}" for line in lines)
+            script = "/--initial-cluster\\(-state\\)\\?=/d; s|^\\( *\\)- etcd$|&" + added + "|"
         return [f"sudo sed -i {shlex.quote(script)} {file}"]
     if "put the settings above" in step:
         flags = [f"--{name.lower().replace('_', '-')}={value}" for name, value in re.findall(r'ETCD_(\w+)="(.*)"', output)]

@@ -101,7 +101,9 @@ def restore_survivor(slip: Slip) -> list[Action]:
     for node in nodes[1:]:
         node.run("ip link set lan down")
     reports = []
-    wait_until(lambda: reports.append(attempt(first, f"{etch} status")[1]) or "quorum requires 2" in reports[-1], lambda: reports[-1])
+    wait_until(
+        lambda: reports.append(attempt(first, f"{etch} status")[1]) or "quorum requires 2" in reports[-1], lambda: reports[-1]
+    )
     as_ops(first, commands(reports[-1])[-1])
     request = re.findall(r"`(etch snapshot restore .*?)`", reports[-1])[-1].replace("DIR", data)
     steps = restore(slip, f"sudo {request}", [first], "good")

@@ -9,9 +9,13 @@ extension GuidedRestore {
   func replaceOldData() async throws {
     try data.checkIsControllable()
     try checkOwner()
-    if let count = revisionsSinceRestore, let header = data.header {
-      let done = "\(restore.name) has already been restored from this snapshot"
-      if count > 0 { throw data.refusal("\(done), and clients have written since", remedy: remedyToRestoreAgain) }
+    let done = "\(restore.name) has already been restored from this snapshot"
+    if hasBeenUsed {
+      throw data.refusal(
+        "\(done), and clients have written since", remedy: "to discard those writes on every member, ask for new steps",
+        run: [commandToRestoreAgain])
+    }
+    if isAlreadyRestored, let header = data.header {
       return invocation.report(restore, as: (header.memberID, header.clusterID), saying: "nothing to do: \(done)")
     }
     if let installation = data.installation, installation.isKeptRunning {

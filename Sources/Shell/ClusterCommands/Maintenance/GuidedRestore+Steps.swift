@@ -8,12 +8,25 @@ extension GuidedRestore {
   /// - Parameter isRestored: false if this member's old data has prevented its restore.
   func showProcedure(isRestored: Bool, hasAlarm: Bool) {
     if installation?.distribution != nil { return }
+    if hasBeenUsed {
+      // The final check would pass without any restore.
+      return invocation.note(
+        """
+        \(restore.name) has already been restored from this snapshot, and clients have written since. To finish that \
+        restore, ask on the remaining members' machines. To discard the writes, ask for new steps:
+        """, run: [commandToRestoreAgain])
+    }
     for note in dataNotes + memberNotes { invocation.note(note) }
     invocation.note(
       isRestored ? "Remaining steps (skip those that you have done):" : "Nothing was changed. To restore the cluster:")
     var steps = isRestored && installedDirectory == nil ? stepsForNewDirectories : stepsInPlace
     if hasAlarm { steps.append(ManualStep(text: "Clear the snapshot's alarm, as described in the warning above.")) }
     invocation.show(steps + finalSteps)
+  }
+
+  var commandToRestoreAgain: SuggestedCommand {
+    invocation.etchAsRoot(
+      "\(command(restoring: restore.name, into: configuredData.path)) \(arguments: flagsToRestoreAgain)")
   }
 
   private var installedDirectory: String? {
@@ -25,9 +38,6 @@ extension GuidedRestore {
 
   private var dataNotes: [String] {
     var notes = (contents?.deletions ?? []).map { "note: \($0.namespaceText)" }
-    if let count = revisionsSinceRestore, count > 0 {
-      notes.append("note: \(restore.name) has already been restored from this snapshot; \(remedyToRestoreAgain)")
-    }
     if let installedDirectory, data.installation == nil {
       notes.append("note: etcd reads only \(installedDirectory), so these steps restore into that directory")
     }

@@ -47,7 +47,7 @@ struct GuidedRestore {
     // If this member has already followed the steps, they must stay the same for the others.
     let required = requiredRevisionBump
     setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)
-    if revisionsSinceRestore == nil { setRevisionBump(required, fingerprint) }
+    if !isAlreadyRestored { setRevisionBump(required, fingerprint) }
   }
 
   private mutating func setRevisionBump(_ bump: Int64, _ fingerprint: [UInt8]) {
@@ -62,20 +62,32 @@ struct GuidedRestore {
   var clusterID: UInt64 { invocation.session.localNodes.clusterID(restore) }
   var revision: Int64 { snapshotRevision + restore.revisionBump }
 
-  /// Nil unless this very restore has already been made in the directory.
-  var revisionsSinceRestore: Int64? {
+  /// The data that the member uses, which may not be the directory to restore into.
+  var configuredData: MemberData { MemberData(at: installation?.dataDirectory ?? data.path, on: nil) }
+
+  var isAlreadyRestored: Bool { hasChangedSinceRestore(data) != nil }
+
+  /// True if a cluster from this very restore has accepted writes. A second one with its IDs would mix with it.
+  var hasBeenUsed: Bool {
+    ([data, configuredData] + configuredData.oldCopies).contains { hasChangedSinceRestore($0) == true }
+  }
+
+  /// Nil unless this very restore has been made in the directory.
+  private func hasChangedSinceRestore(_ data: MemberData) -> Bool? {
+    let database = SnapshotFile(path: data.databasePath)
     guard data.header?.clusterID == clusterID, !invocation.session.localNodes.reusesIDs(restore),
-      let current = try? SnapshotFile(path: data.databasePath).revision(), current >= revision
+      let current = try? database.revision(), current >= revision
     else { return nil }
-    return current - revision
+    return current > revision
+      || (try? database.authRevision()) != (try? SnapshotFile(path: restore.snapshot).authRevision())
   }
 
   /// The flags that make a second restore of the snapshot differ from the first.
-  var remedyToRestoreAgain: String {
-    let flags =
-      restore.revisionBump > 0
-      ? "`--bump-revision \(requiredRevisionBump) --mark-compacted`" : "a new --initial-cluster-token"
-    return "to discard the later writes, restore every member with \(flags)"
+  var flagsToRestoreAgain: [String] {
+    if restore.revisionBump == 0 || restore.revisionBump == requiredRevisionBump {
+      return [RestoreFlags.clusterToken.spelling, "after-\(memberText(clusterID).prefix(8))"]
+    }
+    return [RestoreFlags.revisionBump.spelling, "\(requiredRevisionBump)", RestoreFlags.marksCompacted.spelling]
   }
 
   /// Issues the warnings that belong before the restore.
@@ -98,7 +110,7 @@ struct GuidedRestore {
           "\(own.text) is configured with another peer URL, \(installation.peerURLs.joined(separator: ","))",
           remedy: "if the addresses have changed, restore every member with `--initial-cluster NAME=PEER-URL,…`"))
     }
-    if hasKubernetesData, restore.revisionBump > 0, revisionsSinceRestore == nil, let reached = configuredRevision,
+    if hasKubernetesData, restore.revisionBump > 0, !isAlreadyRestored, let reached = configuredRevision,
       reached >= snapshotRevision + restore.revisionBump
     {
       try session.warn(
@@ -125,7 +137,7 @@ struct GuidedRestore {
 
   /// The revision of the data that the member has now.
   private var configuredRevision: Int64? {
-    try? SnapshotFile(path: MemberData(at: installation?.dataDirectory ?? data.path, on: nil).databasePath).revision()
+    try? SnapshotFile(path: configuredData.databasePath).revision()
   }
 
   /// One more step than the earlier restores have taken since the snapshot.

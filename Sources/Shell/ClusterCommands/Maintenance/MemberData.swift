@@ -16,6 +16,7 @@ import ShellLanguage
 /// Everything stays inside the directory, because that may be a mount point, and only a rename is atomic.
 struct MemberData {
   static let flagName = "move-old-data"
+  private static let oldPrefix = "old-data-"
   /// The kubelet looks at its manifests every 20 seconds, and then gives a pod 30 seconds to exit.
   private static let podExitTime = Duration.seconds(60)
   /// Long enough for a member that keeps crashing to crash again.
@@ -42,9 +43,21 @@ struct MemberData {
   var databasePath: String { "\(memberPath)/snap/db" }
   var exists: Bool { PeekedFile.isDirectory(memberPath) }
 
-  var hasEverExisted: Bool { exists || PeekedFile.isDirectory(oldPath(1)) }
+  var hasEverExisted: Bool { exists || !oldCopies.isEmpty }
 
-  private func oldPath(_ number: Int) -> String { "\(path.hasSuffix("/") ? path : path + "/")old-data-\(number)" }
+  var oldCopies: [MemberData] {
+    let names = (try? PosixDisk().list(path)) ?? []
+    return names.filter { $0.hasPrefix(Self.oldPrefix) }.map { MemberData(at: "\(path)/\($0)", on: nil) }
+  }
+
+  /// Debian's package keeps the data in /var/lib/etcd/default, but people name /var/lib/etcd.
+  func isInside(_ directory: String) -> Bool {
+    PosixDisk.folder(of: PosixDisk.withoutLinks(path)) == PosixDisk.withoutLinks(directory)
+  }
+
+  private func oldPath(_ number: Int) -> String {
+    "\(path.hasSuffix("/") ? path : path + "/")\(Self.oldPrefix)\(number)"
+  }
 
   /// Nil if the WAL is missing or damaged.
   var header: WALHeader? {

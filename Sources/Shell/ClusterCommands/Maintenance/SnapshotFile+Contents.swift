@@ -34,6 +34,18 @@ extension SnapshotFile {
     return latest
   }
 
+  /// Increases with each change to users and roles.
+  func authRevision() throws -> Int64 {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    var revision: Int64 = 1
+    try BoltReader(file).forEach(in: "auth") { key, value in
+      guard key.elementsEqual("authRevision".utf8), value.count == 8 else { return }
+      revision = max(revision, Int64(bigEndian: value.loadUnaligned(as: Int64.self)))
+    }
+    return revision
+  }
+
   /// The alarms that were active when the snapshot was saved.
   func alarms() throws -> Set<AlarmType> {
     let file = try disk.open(path, .read)

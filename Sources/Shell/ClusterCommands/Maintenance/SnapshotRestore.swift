@@ -99,7 +99,8 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     do {
       invocation.report(restoration, as: try invocation.session.localNodes.restore(restoration))
     } catch {
-      guard let guide, data.hasEverExisted, guide.installation?.distribution == nil,
+      guard let guide, data.hasEverExisted || guide.configuredData.isInside(data.path),
+        guide.installation?.distribution == nil,
         !invocation.isGiven(RestoreFlags.walDirectory)
       else { throw error }
       // A person has asked for the steps, but a script must learn that nothing was restored.

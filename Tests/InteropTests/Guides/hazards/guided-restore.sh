@@ -7,15 +7,15 @@ everywhere() { ETCDCTL_ENDPOINTS=$all "$@"; }
 restore() {
   refuse 'never overwrites' etch snapshot restore survivor.db --member "$1" --data-dir "$1"
   # shellcheck disable=SC2154 # `refuse` sets output.
-  eval "$(sed -n 's/^ *run: *//p' <<<"$output")"
-  expect 'Remaining steps' etch snapshot restore survivor.db --member "$1" --data-dir "$1"
+  eval "$(sed -n 's/^ *run: *//p' <<<"$output" | grep -e "--member $1 ")"
+  expect 'nothing to do' etch snapshot restore survivor.db --member "$1" --data-dir "$1" --move-old-data
 }
 
 start n1 n2 n3 by "$RELEASE"
 await OK etcdctl put /registry/namespaces/kube-system saved
 agree
 crash n2 n3
-await_refusal 'snapshot restore survivor.db --member NAME' etch status --command-timeout 1s
+await_refusal 'snapshot restore survivor.db --member n1' etch status --command-timeout 1s
 etch snapshot save survivor.db
 for wal in n1/member/wal elsewhere; do
   refuse 'still running' etch snapshot restore survivor.db --member n1 --data-dir n1 --wal-dir $wal

@@ -125,6 +125,19 @@ struct GuidedRestoreTests {
     #expect(try await !run("\(restore) b --initial-cluster-token x").contains("a new --initial-cluster-token"))
   }
 
+  @Test("After writes, a second restore needs other steps, which work", arguments: ["put new 1", "user add bob:x"])
+  func secondRestore(write: String) async throws {
+    let restore = "etch snapshot restore single.db --member default --data-dir d"
+    try await run("\(restore); etch --data-dir d -c '\(write)'")
+    #expect(try await run("\(restore) --move-old-data", status: 1).contains("clients have written since"))
+    let advice = try await run(restore, status: 1)
+    #expect(!advice.contains("assert"), "\(advice)")
+    try await run(commands(in: try await run(commands(in: advice), status: 1)))
+    let contents = try await run("etch --data-dir d -c keys -c 'user list'")
+    #expect(contents == "/registry/services/web\n")
+    try await run("\(restore) --move-old-data", status: 1)
+  }
+
   @Test("Bad input is explained, and creates nothing")
   func badInput() async throws {
     let cases: [(arguments: String, status: Int32, text: String)] = [

@@ -8,7 +8,7 @@ import ShellLanguage
 /// The part of a replacement that happens on the member's machine.
 ///
 /// The settings change before the data moves, so the member can never start as a new cluster. No step stops etcd,
-/// because that would cost the quorum on the wrong machine, and a removed member exits by itself.
+/// because on the wrong machine that would lose quorum, and a removed member exits automatically.
 struct MemberRejoin {
   static let movesOldData = Flag.text(
     MemberData.flagName, "only move the removed member's data aside, in this machine's data directory or in DIR"
@@ -128,7 +128,7 @@ struct MemberRejoin {
     let hasAllMembers = Set(installation.initialMembers.flatMap(\.peerURLs)) == Set(cluster.members.flatMap(\.peerUrls))
     guard !(hasAllMembers && installation.joinsExistingCluster), let file = installation.settingsFile else { return }
     var refusal = data.refusal(
-      "without it, \(name) would fail or form a separate, empty cluster",
+      "\(name) lacks the settings for joining, so it would fail or form a separate, empty cluster",
       remedy: "add or replace these settings in \(file.path), and repeat this command:")
     let lines = StartSettings(for: new, named: name, in: cluster).joinLines(in: file.syntax)
     refusal.footnote = lines.map { "    \($0)" }.joined(separator: "\n")
