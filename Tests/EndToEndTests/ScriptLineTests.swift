@@ -14,6 +14,19 @@ struct ScriptLineTests {
     }
   }
 
+  @Test("A line for etcdctl has no patterns, and a missing key is no error")
+  func literalNames() async throws {
+    let script = ":set patterns on\nput /b/1 x\netcdctl del /b/*\netcdctl get /b/1@2\ndel /b/*\ndel /b/*"
+    let output = try await etch(["--nodes", "1", "--warnings-as-errors", "-c", script])
+    #expect(output.status == 0 && output.text == "OK\n0\n1\n0\n", "\(output)")
+  }
+
+  @Test("An exclusion protects the directory that it spells")
+  func literalExclusion() async throws {
+    let script = "put '/c/[id]/p' 1\nput /c/x 1\ndel -r /c --exclude '/c/[id]'\nkeys"
+    #expect(try await etch(["--nodes", "1", "-c", script]).text == "OK\nOK\n1\n/c/[id]/p\n")
+  }
+
   @Test("Carriage returns end a comment")
   func carriageReturns() async throws {
     let output = try await Program.run("sh", ["-c", #"printf '# seed\rput a 1\r' | "$0" --nodes 1"#, Program.etch])

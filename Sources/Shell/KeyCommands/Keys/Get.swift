@@ -72,7 +72,7 @@ extension Command {
       return invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }
     }
     let isMissing = isOneKey && response.count == 0
-    let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
+    let isSilent = invocation[GetFlags.missingOK] || !invocation.session.failsOnMissingKey
     if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }

@@ -30,7 +30,8 @@ struct Removal {
   /// - Returns: nil after a dry run.
   func run(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
     if request.prevKv { throw ShellError.badArguments("--prev-kv cannot be combined with a pattern or --exclude") }
-    let selected = try await invocation.isPattern(at: 0) ? keys(matchingAt: 0) : keys(in: request.range, at: 0)
+    let selected =
+      try await invocation.isPattern(at: 0) ? keys(matchingAt: 0, mayBeNone: true) : keys(in: request.range, at: 0)
     guard let outcome = try await delete(selected) else { return nil }
     return .with {
       $0.header.revision = outcome.revision ?? 0
@@ -56,7 +57,7 @@ struct Removal {
   }
 
   /// As in a Unix shell, the directories that match are deleted only with -r.
-  private func keys(matchingAt index: Int) async throws -> [Data] {
+  private func keys(matchingAt index: Int, mayBeNone: Bool = false) async throws -> [Data] {
     let word = invocation.words[index]
     let filter = invocation.filter(at: index)
     var found: [Data] = []
@@ -72,7 +73,9 @@ struct Removal {
       if exchange(&lastSkipped, with: match) != match { skipped.add(match) }
     }
     if found.isEmpty {
-      throw skipped.first.first.map { Self.directoryError($0, at: 0, word: word) } ?? .noMatch(for: word)
+      if let directory = skipped.first.first { throw Self.directoryError(directory, at: 0, word: word) }
+      guard mayBeNone else { throw ShellError.noMatch(for: word) }
+      invocation.note(invocation.session.describe(.noMatch(for: word)))
     }
     if skipped.count > 0 {
       invocation.console.writeErrorLine("skipping directories, because -r was not specified: \(skipped.listed)")

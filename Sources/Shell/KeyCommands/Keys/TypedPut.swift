@@ -75,8 +75,10 @@ struct TypedPut {
       let name = Quoting.quoted(request.key)
       let new = KeyValue(request.key, request.ignoreValue ? old?.value ?? Data() : request.value)
       var lines = ["OK, created \(name)"]
-      // A comment or an operator may have cut the typed value short.
-      if invocation.words.count > 1, !Secrets.mayBeSecret(new.value, named: new.key) {
+      // A comment or an operator may have cut the typed value short. A variable may hold a secret.
+      if invocation.words.count > 1, invocation.words[1].valueParts.isEmpty,
+        !Secrets.mayBeSecret(new.value, named: new.key)
+      {
         lines[0] += " = " + ValuePreview.text(of: new.value, named: new.key)
       }
       if let old {

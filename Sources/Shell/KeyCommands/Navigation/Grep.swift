@@ -22,21 +22,20 @@ extension Command {
     output: .records
   ) { invocation in
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
-    var range = KeyRange(prefix: invocation.prefix(at: 1))
-    if invocation.session.expandsPatterns, invocation.words.count == 2, !invocation[Scope.prefix],
-      !invocation.isPattern(at: 1)
+    var listing = Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
+    var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
+    var nextPage = try await pages.next()
+    if pages.count == 0, invocation.words.count == 2, !invocation[Scope.prefix], !invocation.isPattern(at: 1),
+      !invocation.words[1].bytes.isEmpty
     {
       // The argument may name a single key, as it would name a file.
-      let name = invocation.words[1].data
-      let isEmpty = try? await invocation.etcd.isDirectoryEmpty(name, at: invocation.viewpoint.revision)
-      if isEmpty == true, !name.isEmpty, name.last != DirectoryPath.separator { range = KeyRange(key: name) }
+      pages = invocation.scan(KeyRange(key: invocation.words[1].data))
+      nextPage = try await pages.next()
     }
-    var listing = Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
-    var pages = invocation.scan(range)
     var encryptedCount = 0
     let decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     let prefersStored = invocation.format != .yaml && !invocation.audience.hasPerson
-    while let page = try await pages.next() {
+    while let page = nextPage {
       for kv in page {
         let lines = pattern.lines(in: kv.value, decodes: decodes, prefersStored: prefersStored)
         // The name of the encryption key is in plain text, and can match.
@@ -49,6 +48,7 @@ extension Command {
           listing.add([.key(kv.key), .key(line)]) { write(line, of: kv.key, for: $0) }
         }
       }
+      nextPage = try await pages.next()
     }
     try await listing.end()
     if pages.count == 0 {

@@ -115,7 +115,7 @@ extension Invocation {
     if parameter.kind != .pastKey, parameter.kind != .revision {
       // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
       let isLabel = session.expandsPatterns || (audience == .person && command.effects.subtracting(.readsKeys).isEmpty)
-      guard isLabel, !isFromVariable, !namesRange,
+      guard isLabel, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange,
         await exists(word.data, as: parameter, at: viewpoint.revision) != true
       else { return (word.data, nil) }
     } else if isFromVariable, !word.isOneVariable {

@@ -6,20 +6,30 @@ import Synchronization
 
 /// The patterns of `--exclude`, and which of them have matched a key that the command would otherwise have selected.
 final class Exclusions: Sendable {
-  let patterns: [KeyPattern]
+  private let patternsByText: [[KeyPattern]]
   private let texts: [[UInt8]]
   private let unusedIndices: Mutex<[Int]>
 
   init(_ texts: [[UInt8]], from viewpoint: Viewpoint) {
     self.texts = texts
     unusedIndices = Mutex(Array(texts.indices))
-    patterns = texts.map { text in
+    patternsByText = texts.map { text in
       let isRelative = text.starts(with: "./".utf8) || text.starts(with: "../".utf8)
-      return isRelative ? KeyPattern(wholeKey: viewpoint.key(text)) : KeyPattern(text)
+      // A pattern such as `/pages/[id]` doesn't match its own text, but a key with that name must be kept too.
+      let spellings = text.contains(UInt8(ascii: "[")) ? [text, Word(text, origin: .quoted).patternText] : [text]
+      return spellings.map {
+        isRelative ? KeyPattern(wholeKey: viewpoint.key($0), in: viewpoint.directory) : KeyPattern($0)
+      }
     }
   }
 
-  func noteExcluded(_ key: Data) { unusedIndices.withLock { $0.removeAll { patterns[$0].match(in: key) != nil } } }
+  var patterns: [KeyPattern] { Array(patternsByText.joined()) }
+
+  func noteExcluded(_ key: Data) {
+    unusedIndices.withLock { indices in
+      indices.removeAll { index in patternsByText[index].contains { $0.match(in: key) != nil } }
+    }
+  }
 
   fileprivate var unused: [[UInt8]] { unusedIndices.withLock { $0.map { texts[$0] } } }
 

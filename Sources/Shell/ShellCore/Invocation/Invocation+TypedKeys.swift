@@ -31,14 +31,16 @@ extension Invocation {
   {
     guard use != .literal, index < words.count, !words[index].bytes.isEmpty else { return self }
     guard session.expandsPatterns else {
-      if words[index].hasActiveWildcard { await noteLiteralWildcard(at: index, for: use) }
+      if words[index].hasActiveWildcard, !session.settings.isEtcdctlLine {
+        await noteLiteralWildcard(at: index, for: use)
+      }
       return self
     }
     let word = words[index]
     let parameter = command.parameter(at: index)
     let onlyReads = use == .reads || use == .readsOne
-    // `let` keeps a result for later lines, and a line for etcdctl passes one on. Both expect the exact key.
-    let isExact = onlyReads && (console.result != nil || audience == .etcdctl)
+    // `let` keeps a result for later lines, which expect the exact key.
+    let isExact = onlyReads && console.result != nil
     var invocation = self
     if KeyPattern(wholeKey: patternText(at: index)).hasWildcards {
       try checkPattern(word, for: use)

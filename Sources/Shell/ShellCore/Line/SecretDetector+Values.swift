@@ -40,7 +40,8 @@ extension SecretDetector {
     return words.indices.prefix { words[$0].sign == nil || command?.syntax != .usual }.filter { index in
       let word = words[index]
       defer { isAfterDashes = isAfterDashes || word.text == "--" }
-      if ["=", "!=", "==", "<", ">"].contains(word.text) || (word.looksLikeFlag && !isAfterDashes) { return false }
+      let isFlag = word.looksLikeFlag && (word.bytes.count == 2 || word.text.hasPrefix("--"))
+      if ["=", "!=", "==", "<", ">"].contains(word.text) || (isFlag && !isAfterDashes) { return false }
       let isSubcommand = index > 0 && table["\(words[index - 1].text) \(word.text)"] != nil
       if isSubcommand || (key.bytes.isEmpty && table.beginsCommand(word.text))
         || ["and", "then", "else"].contains(word.text)

@@ -257,7 +257,10 @@ package final class Session: Sendable {
   package var takesTimes: Bool { isAttended }
 
   /// True if the typed text decides whether a name is literal, a pattern or a directory.
-  package var expandsPatterns: Bool { isAttended || settings.expandsPatterns }
+  package var expandsPatterns: Bool { (isAttended || settings.expandsPatterns) && !settings.isEtcdctlLine }
+
+  /// A script's line for etcdctl keeps etcdctl's exit status.
+  package var failsOnMissingKey: Bool { conventions.failsOnMissingKey && (isAttended || !settings.isEtcdctlLine) }
 
   package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }
 

@@ -17,7 +17,8 @@ extension Translator {
     for command in ((try? Tokenizer.statements(in: line)) ?? []).flatMap(translate) {
       if isSecret(command.typed.text) || isSecret(command.statement.text) { return true }
       // The value is somewhere in the arguments of a program.
-      if command.pipedPut != nil, Secrets.mayBeSecret(Data(command.statement.text.utf8), named: directory) {
+      let runsPut = command.statement.text.contains(/(etcdctl|etch)\s(.*\s)?(put|set|txn)\b/)
+      if command.pipedPut != nil || runsPut, Secrets.mayBeSecret(Data(command.statement.text.utf8), named: directory) {
         return true
       }
       // In `cd /secrets && put db x`, the directory makes the value a secret.

@@ -50,7 +50,7 @@ struct FirstGuessTests {
 
   @Test(arguments: [
     "ls && login joe:x", "ls; put /db/password x", "cd /secrets && put db x", "echo x > /db/password",
-    "pwd; useradd joe:x",
+    "pwd; useradd joe:x", "echo -n x | etcdctl put /db/password", "!echo x | etcdctl put /db/password",
   ])
   func secretsStayOutOfTheHistory(line: String) {
     let translator = Translator(table: .standard)

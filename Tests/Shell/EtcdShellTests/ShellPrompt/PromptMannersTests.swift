@@ -21,7 +21,7 @@ struct PromptMannersTests {
     "put /db/password 'x",
     #"put /c {"user":"u","password":"x"}"#, "put /c password=x", "put /c 'password: x'", #"put /c {"Token" : "x"}"#,
     "put /c <<E\ndb:\n  secret_key: x\nE", "put /s/password=x", #"put /c "{\"secret\":\"x\"}""#,
-    "put /c <password>x</password>",
+    "put /c <password>x</password>", "put /db/password -x1",
   ])
   func secretValue(_ line: String) { #expect(SecretDetector(table: .standard).holdsSecretValue(line)) }
 
