@@ -23,9 +23,9 @@ extension Rules {
         .splitOff, .degraded, of: probe,
         "\(probe.name) forms a cluster by itself, but other members keep contacting it, so it may have split off",
         remedy: """
-          run `status` on the other members' machines before you stop anything. If they have the data, stop \
-          \(probe.name) and its clients, and run `member replace \(probe.name)` there. If \(probe.name) was restored, \
-          restore or stop the others
+          if \(probe.name) was restored, restore or stop the others. Otherwise, run `status` on the other members' machines \
+          before you stop anything. If they have the data, stop \(probe.name) and its clients, and run \
+          `member replace \(probe.name)` there
           """)
     ]
   }
