@@ -21,6 +21,20 @@ struct ScriptLineTests {
     #expect(output.status == 0 && output.text == "OK\n0\n1\n0\n", "\(output)")
   }
 
+  @Test(
+    "A system shell's operator is never the end of a range", arguments: ["del a >/dev/null", "get / 2>&1", "del a ||"])
+  func operators(arguments: String) async throws {
+    let script = "put /k 1\nput b 1\netcdctl \(arguments)\nkeys"
+    let output = try await etch(["--nodes", "1", "--keep-going", "-c", script])
+    #expect(output.status != 0 && output.text == "OK\nOK\n/k\nb\n", "\(output)")
+  }
+
+  @Test("An exclusion for another version is no mistake")
+  func excludedVersion() async throws {
+    let script = "put /r/release-41 x\ndel -r /r --exclude release-42"
+    #expect(try await etch(["--nodes", "1", "--warnings-as-errors", "-c", script]).status == 0)
+  }
+
   @Test("An exclusion protects the directory that it spells")
   func literalExclusion() async throws {
     let script = "put '/c/[id]/p' 1\nput /c/x 1\ndel -r /c --exclude '/c/[id]'\nkeys"
@@ -77,10 +91,12 @@ struct ScriptLineTests {
         Program.etch, arguments: tls + login, environment: ["NO_COLOR": "1"], columns: 200)
       try terminal.wait(for: login.last == "root:p" ? "> " : "and write the prefix /drop/")
       let results = try lines.map { line in
-        // Without the rows of the prompt, which name the user, and without revisions and times.
-        let rows = try terminal.run(line).split(whereSeparator: \.isNewline).filter {
-          !$0.contains("\u{1b}") && !$0.contains("END-")
-        }
+        // Bracketed paste is off while a command runs. Progress is overwritten, and revisions and times differ.
+        let shown = try terminal.run(line).components(separatedBy: "\u{1b}[?2004")
+        let output = try #require(shown.dropFirst().first { $0.hasPrefix("l") }).dropFirst()
+        let rows = output.split(separator: "\r\n").map { row in
+          (row.split(separator: "\r").last ?? "").replacing(/\e\[\d*[A-Z]/, with: "")
+        }.filter { !$0.isEmpty && !$0.contains("END-") && !$0.hasPrefix("note: skipping") }
         return rows.joined(separator: "\n").filter { !$0.isNumber }
       }
       #expect(results.joined().contains("/web/d/x") && !results.joined().contains("denied"), "\(results)")
@@ -91,6 +107,6 @@ struct ScriptLineTests {
       #expect(try !terminal.run("del /drop/k").contains("use `undo`"))
       #expect(try terminal.run("undo --partial").contains("skipped"))
     }
-    #expect(transcripts[0] == transcripts[1] && transcripts[0] == transcripts[2])
+    #expect(transcripts[0] == transcripts[1] && transcripts[0] == transcripts[2], "\(transcripts)")
   }
 }

@@ -77,7 +77,7 @@ import Testing
       ["-c", "login joe geheim"], ["-c", "time login joe geheim"], ["-c", "user joe:geheim"],
       ["-c", "login joe " + String(repeating: "geheim", count: 100)], ["-c", "login joe:geheim;"],
       ["-c", "user add joe:geheim; get a"], ["-c", "user add “joe:geheim”"], ["-c", "login joe --password “geheim”"],
-      ["-c", "ETCDCTL_PASSWORD=geheim etcdctl get a"], ["-c", "ETCDCTL_USER=joe:geheim etcdctl get a"],
+      ["-c", "ETCDCTL_PASSWORD=geheim etcdctl gett a"], ["-c", "ETCDCTL_USER=joe:geheim etcdctl get a"],
       ["-c", "let password = geheim"], ["-c", "login joe –password=geheim"], ["-password=geheim", "get", "a"],
       ["--command-timeout", "--password=geheim", "get", "a"], ["--user joe:geheim", "get", "a"],
       ["-c", "connect joe:geheim@127.0.0.1:1"], ["-c", "connect http://joe:geheim/x@127.0.0.1:1"],

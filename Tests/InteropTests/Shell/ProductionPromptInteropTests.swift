@@ -30,7 +30,7 @@ import Testing
       auth enable
       """)
     let terminal = try helpers.prompt(["--endpoints", etcd.clientURL, "--user", "joe:secret"], home: home)
-    try terminal.wait(for: "user joe has read permission only for the prefix /app/")
+    try terminal.wait(for: "user joe can read and write only the prefix /app/")
     for (line, answer) in [
       ("ls", "\n/app/\r\n"), ("tree", "port"), ("find port", "/app/port"), ("du", "/app/"),
       ("get /other/secret", "cause:  user joe has no read permission for /other/secret"),

@@ -107,12 +107,6 @@ enum DeleteFlags {
 }
 
 extension Invocation {
-  /// `undo` needs to read the previous values.
-  fileprivate func canRead(_ range: KeyRange) async -> Bool {
-    guard let user = session.node.user, user != "root" else { return true }
-    return (try? await etcd.range(RangeRequest(range) { $0.countOnly = true })) != nil
-  }
-
   /// The request of a `del`, on its own or in a transaction.
   func deleteRequest() throws(ShellError) -> DeleteRangeRequest {
     let range = try keyRange(isFromKey: self[DeleteFlags.fromKey])

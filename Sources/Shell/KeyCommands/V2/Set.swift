@@ -160,7 +160,11 @@ private struct V2Writer {
   /// Deletes the key and everything below it, in one revision.
   func removeDirectory(_ key: Data) async throws {
     let prefix = invocation[Scope.prefix] ? key : DirectoryPath.prefix(of: key)
-    let ranges = (prefix == key ? [] : [KeyRange(key: key)]) + [KeyRange(prefix: prefix)]
+    var ranges = (prefix == key ? [] : [KeyRange(key: key)]) + [KeyRange(prefix: prefix)]
+    if prefix != key, await invocation.mayWriteOnlyBelow(key) {
+      invocation.remark("skipping any key named \(Quoting.quoted(key)), for which you have no permission")
+      ranges.removeFirst()
+    }
     let request = TxnRequest.with {
       $0.success = ranges.map { range in .with { $0.requestDeleteRange = DeleteRangeRequest(range) } }
     }

@@ -45,7 +45,9 @@ final class Exclusions: Sendable {
     let segments = key.split(separator: DirectoryPath.separator).map { String(decoding: $0, as: UTF8.self) }
     return text.filter { !Word.isWildcard($0) }.split(separator: UInt8(ascii: ",")).contains { pattern in
       let name = String(decoding: pattern.split(separator: DirectoryPath.separator).last ?? [], as: UTF8.self)
-      return segments.contains(name) || NearMiss.best(for: name, among: segments) != nil
+      // `release-42` is not a misspelling of `release-41`.
+      let candidates = segments.filter { segment in segment.filter { !$0.isNumber } != name.filter { !$0.isNumber } }
+      return segments.contains(name) || NearMiss.best(for: name, among: candidates) != nil
     }
   }
 }

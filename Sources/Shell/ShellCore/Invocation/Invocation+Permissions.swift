@@ -23,6 +23,19 @@ extension Invocation {
     return command.effects.writes ? error : error.explained(cause: readable.accessText(of: user))
   }
 
+  package func canRead(_ range: KeyRange) async -> Bool {
+    guard let user = session.node.user, user != "root" else { return true }
+    return (try? await etcd.range(RangeRequest(range) { $0.countOnly = true })) != nil
+  }
+
+  /// True if the user may write below this name, but has no permission for the key of the same name.
+  package func mayWriteOnlyBelow(_ name: Data) async -> Bool {
+    guard let user = session.node.user, await !canRead(KeyRange(key: name)),
+      let writable = try? await etcd.writableRanges(of: user)
+    else { return false }
+    return !writable.cover(KeyRange(key: name)) && writable.cover(KeyRange(prefix: DirectoryPath.prefix(of: name)))
+  }
+
   /// The keys that each argument selects.
   private var requestedRanges: [KeyRange] {
     var ranges: [KeyRange] = []

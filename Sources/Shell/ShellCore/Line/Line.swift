@@ -18,7 +18,7 @@ package struct Line: Sendable {
   package let tailCount: Int
   /// The variable that the line sets, also if its command has an error.
   package let assignedName: String?
-  let warnings: [Warning]
+  package let warnings: [Warning]
   private let isVariableMissing: Bool
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]

@@ -107,7 +107,10 @@ struct PastedCommand {
         words[1] = Word(etcdctl.fullSecond(typed[1].text, first))
       }
     }
-    if name == "del", parsed.words.count == 2, let index = words.firstIndex(where: { $0.text == name }) {
+    let endsInOperator =
+      parsed.words.last.map { $0.origin == .bare && $0.text.contains(where: "|&;<>".contains) } == true
+    if name == "del", parsed.words.count == 2, !endsInOperator, let index = words.firstIndex(where: { $0.text == name })
+    {
       words.insert(Word("--range"), at: index + 1)
     }
     return words

@@ -85,7 +85,10 @@ package final class PastedCommandRunner: Sendable {
       _ = try? await updateEnvironment(statement)
       return false
     }
-    try refuseSecondClient(in: (try? session.line(pasted.statement).command.get().layers) ?? [])
+    let line = session.line(pasted.statement)
+    // The line was written for a system shell, so it never means `>/dev/null` as text.
+    if let warning = line.warnings.first { throw warning.problem }
+    try refuseSecondClient(in: (try? line.command.get().layers) ?? [])
     try await verify(pasted, as: pasted.statement)
     try await run(asEtcdctl: pasted.isForEtcdctl) { try await session.run(pasted.statement, on: output) }
     return true

@@ -42,16 +42,12 @@ struct WarningTests {
     Mistake("--user is ignored", "try $d --user joe:secret put /a 1"),
     Mistake("is not a known environment variable", "ETCDCTL_ENDPONTS=a try $d put /a 1"),
     Mistake("--nodes is ignored", "try --nodes 1 snapshot restore b.db", after: "etch $d snapshot save b.db"),
-    Mistake("quorum will be 2 of 2", "try --nodes 1 -c 'member add b http://127.0.0.1:1' -c '!touch added'"),
   ]
 
   private static let files = [
     Mistake("no key begins with", "try $d export /app/ f", after: "etch $d -c 'export /app/ f' -c 'del -r /app'"),
     Mistake("no key begins with", "try $d -c 'export /none/ > f'"),
     Mistake("written as lines of JSON", "try $d export /app/ f.yaml"),
-    Mistake("not a valid variable name", "try $d export /app/ f --format env"),
-    Mistake(
-      "does not store leases", "try $d -c 'export /app/ --format json > f'", after: "etch $d put /app/c 1 --ttl 1h"),
     Mistake(
       "--prune deletes 2 of 3", "try $d export /app/a out --format folder --strip /app --prune",
       after: "mkdir out; touch out/a out/a1 out/a2"),
@@ -63,10 +59,7 @@ struct WarningTests {
       after: "mkdir -p envs/prod; echo 1 > envs/prod/a; echo 1 > envs/a"),
     Mistake("has a $ in a value", "try $d import f.env", after: "printf 'A=1\\nB=$HOME\\n' > f.env"),
     Mistake("has a quoted value", "try $d import f.properties", after: #"echo 'a="1"' > f.properties"#),
-
     Mistake("begins with #", "try $d import f.yaml", after: "echo 'color: #ff0000' > f.yaml"),
-    Mistake("has a list", "try $d import f.json", after: #"echo '{"a": [1]}' > f.json"#),
-    Mistake("are skipped", "try $d import f --strip /x --into /y", after: "(keys /z 1; keys /x 300) > f"),
     Mistake("unknown field", #"(keys /x 3000; echo '{"key":"/y","value":"1","note":1}') | try $d import -"#),
     Mistake("detached from their leases", "keys /x 300 | try $d import -", after: "etch $d put /x/300 1 --ttl 1h"),
     Mistake("is empty", "try $d import f", after: "touch f"),
@@ -79,19 +72,28 @@ struct WarningTests {
     Mistake("compares bytes", "try $d -c 'assert value(/app/b) < 9' -c 'put /a 1'"),
     Mistake("only the key /app/ itself", "try $d -c 'watch /app/ -- true &' -c 'put /a 1'"),
     Mistake("no program follows", "try $d -c 'lock job -- &'"),
-    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c '!touch ran'"),
-    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls | tee ran'"),
-    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls > f && touch ran'"),
     Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d lock job etch version"),
-    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'watch /a --settle 1ms -- touch ran &'"),
     Mistake("a different cluster", "try $d -c '!etch --nodes 1 version > ran || etch del /a'"),
     Mistake("may point to another cluster", "ETCD_HOST=other try -- touch ran"),
   ]
 
-  @Test(
-    "A warning stops its command before anything has changed",
-    arguments: TestTier.sample(nodes + files + lines, every: 4))
-  func stops(mistake: Mistake) async throws {
+  /// A correct job may do these too.
+  private static let harmless = [
+    Mistake("quorum will be 2 of 2", "try --nodes 1 -c 'member add b http://127.0.0.1:1' -c '!touch added'"),
+    Mistake("not a valid variable name", "try $d export /app/ f --format env"),
+    Mistake(
+      "does not store leases", "try $d -c 'export /app/ --format json > f'", after: "etch $d put /app/c 1 --ttl 1h"),
+    Mistake("has a list", "try $d import f.json", after: #"echo '{"a": [1]}' > f.json"#),
+    Mistake("are skipped", "try $d import f --strip /x --into /y", after: "(keys /z 1; keys /x 300) > f"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c '!touch ran'"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls | tee ran'"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls > f && touch ran'"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'watch /a --settle 1ms -- touch ran &'"),
+    Mistake("unknown column", "try $d import f.csv", after: "printf 'key,value,note\\na,1,x\\n' > f.csv"),
+  ]
+
+  /// The output with and without the flag.
+  private func runs(of mistake: Mistake) async throws -> [Substring] {
     let output = try await runInShell(
       """
       d='--data-dir data'
@@ -109,6 +111,20 @@ struct WarningTests {
       """)
     let runs = output.text.split(separator: "====")
     try #require(runs.count == 2, "\(output)")
+    return runs
+  }
+
+  @Test("A note stops nothing", arguments: TestTier.sample(harmless, every: 4))
+  func continues(mistake: Mistake) async throws {
+    let run = try await runs(of: mistake)[0]
+    #expect(run.contains(mistake.warning) && run.contains("status 0\n") && !run.contains("warning: "), "\(run)")
+  }
+
+  @Test(
+    "A warning stops its command before anything has changed",
+    arguments: TestTier.sample(nodes + files + lines, every: 4)) func stops(mistake: Mistake) async throws
+  {
+    let runs = try await runs(of: mistake)
     #expect(runs[0].contains(mistake.warning) && runs[0].hasSuffix("status 128\nnothing has changed\n"), "\(runs[0])")
     #expect(runs[1].contains(mistake.warning) && runs[1].contains("warning: "), "\(runs[1])")
     #expect(runs[1].hasSuffix("status 0\n"), "\(runs[1])")
