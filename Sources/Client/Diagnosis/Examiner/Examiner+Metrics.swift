@@ -6,6 +6,8 @@ import Keyspace
 extension Examiner {
   private static let metricsAttemptsMax = 7
   private static let trafficPollInterval = Duration.milliseconds(120)
+  /// One more reading from the leader shows every running member, which is worth a short delay after the deadline.
+  private static let listeningTimeMin = Duration.seconds(1)
   private static let listeningTimeMax = MetricsPage.heartbeatWindow + .seconds(1)
 
   /// Fetches metrics, and assigns each page to the member whose ID it contains.
@@ -49,10 +51,14 @@ extension Examiner {
     observation.traffic = PeerTraffic(continuing: isUnchanged ? earlier?.traffic : nil)
     for page in witnesses { observation.traffic.record(page) }
     let end = ContinuousClock.now + Self.listeningTimeMax
-    while absent.contains(where: { observation.isHeardByPeers($0) == nil }), .now < end, hasTimeLeft {
+    var listener = self
+    if let timeLimit, witnesses.contains(where: \.isLeader) {
+      listener = limited(to: timeLimit.perRequest, until: max(timeLimit.deadline, .now + Self.listeningTimeMin))
+    }
+    while absent.contains(where: { observation.isHeardByPeers($0) == nil }), .now < end, listener.hasTimeLeft {
       if witnesses.allSatisfy(observation.traffic.hasListenedEnough) { return }
       guard (try? await Task.sleep(for: Self.trafficPollInterval)) != nil else { return }
-      let pages = await askAll(witnesses) { await metrics(at: $0.url).value }.compactMap(\.self)
+      let pages = await askAll(witnesses) { [listener] in await listener.metrics(at: $0.url).value }.compactMap(\.self)
       if pages.isEmpty { return }
       for page in pages where witnesses.contains(where: { $0.memberID == page.memberID }) {
         observation.traffic.record(page)
