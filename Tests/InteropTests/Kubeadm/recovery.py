@@ -107,13 +107,18 @@ def restore_with_mistakes() -> None:
     first, second, third = sorted(restores, key=lambda step: step.node.name)
     check = next(step.line for step in steps if " assert " in step.line).replace("--within 2m", "--within 2s")
     is_refused(cp1, check, "cluster(id) is")
-    # The data is moved aside under a running member.
+    # The data is moved aside under a running member. It exits at its next purge of files, 30 seconds after a start.
+    cp1.stop_pod("etcd")
+    cp1.start_pod("etcd")
+    cp1.wait_for_etcd()
     cp1.run(f"mv {DATA}/member {DATA}.early")
     is_refused(cp1, f"sudo etch snapshot restore backup.db --member cp1 --data-dir {DATA}", "still running")
     is_refused(cp1, "sudo etch --local health 1s", "were moved")
     follow(steps[:steps.index(restores[0])])
     for node in nodes.values():
         node.wait_for_pod("etcd", lambda status: not status)
+    # An API server still writes while it shuts down.
+    cp1.wait_for_pod("kube-apiserver", lambda status: not status)
     assert not commands(as_ops(cp1, "sudo etch --local status", fails=True))
     # The restore is skipped, so that the first node forms an empty cluster.
     cp1.run("mv /etc/kubernetes/stopped/etcd.yaml /etc/kubernetes/manifests")
