@@ -9,7 +9,7 @@ struct WatchIndex: Sendable {
   private var byPrefix: [[UInt8]: [WatchTable.ID]] = [:]
   /// The number of distinct prefixes of each length.
   private var prefixLengths: [Int: Int] = [:]
-  private var others: [WatchTable.ID: KeyRange] = [:]
+  private var others: [KeyRange: [WatchTable.ID]] = [:]
 
   var isEmpty: Bool { byKey.isEmpty && byPrefix.isEmpty && others.isEmpty }
 
@@ -20,7 +20,7 @@ struct WatchIndex: Sendable {
       if byPrefix[range.start] == nil { prefixLengths[range.start.count, default: 0] += 1 }
       Self.insert(id, into: &byPrefix[range.start, default: []])
     } else {
-      others[id] = range
+      Self.insert(id, into: &others[range, default: []])
     }
   }
 
@@ -34,7 +34,7 @@ struct WatchIndex: Sendable {
         if prefixLengths[range.start.count] == 0 { prefixLengths[range.start.count] = nil }
       }
     } else {
-      others[id] = nil
+      Self.remove(id, from: &others[range])
     }
   }
 
@@ -56,11 +56,14 @@ struct WatchIndex: Sendable {
     return low
   }
 
-  func watches(matching record: Record) -> [WatchTable.ID] {
+  /// The watches whose ranges contain the key, with one group for each range.
+  func groups(matching record: Record) -> [[WatchTable.ID]] {
     record.withKey { key in
-      var found = others.compactMap { id, range in range.contains(key) ? id : nil }
-      if !byKey.isEmpty { found += byKey[Array(key)] ?? [] }
-      for length in prefixLengths.keys where length <= key.count { found += byPrefix[Array(key[..<length])] ?? [] }
+      var found = others.compactMap { range, ids in range.contains(key) ? ids : nil }
+      if !byKey.isEmpty, let ids = byKey[Array(key)] { found.append(ids) }
+      for length in prefixLengths.keys where length <= key.count {
+        if let ids = byPrefix[Array(key[..<length])] { found.append(ids) }
+      }
       return found
     }
   }

@@ -1,61 +1,3 @@
-import Synchronization
-
-/// A write as a watch reports it.
-public struct WatchEvent: Sendable {
-  public let record: Record
-  /// The key before the event's revision; nil if it didn't exist, or if that record was compacted.
-  public let previous: Record?
-}
-
-extension WatchEvent {
-  fileprivate init(_ change: Change, at revision: Int64, withPrevious: Bool) {
-    record = change.record
-    // A key may be written twice in one revision. The previous value is the one before the revision.
-    previous = withPrevious ? change.previous.flatMap { $0.modRevision < revision ? $0 : nil } : nil
-  }
-}
-
-/// Events in the order of their revisions. Watches of the same key share them, since there may be thousands.
-public final class EventBatch: Sendable {
-  public let events: [WatchEvent]
-  let byteCount: Int
-  /// The batches that this one joins.
-  private let parts: [EventBatch]
-  private let cache = Mutex<[UInt8]?>(nil)
-
-  init(_ events: [WatchEvent]) {
-    self.events = events
-    byteCount = events.reduce(0) { $0 + $1.record.fileByteCount + ($1.previous?.fileByteCount ?? 0) }
-    parts = []
-  }
-
-  init(joining parts: [EventBatch]) {
-    self.parts = parts
-    var events: [WatchEvent] = []
-    events.reserveCapacity(parts.count)
-    for part in parts { events += part.events }
-    self.events = events
-    byteCount = parts.reduce(0) { $0 + $1.byteCount }
-  }
-
-  /// The events as a client gets them.
-  /// - Parameter encode: called for the first watch only. Its results can be joined.
-  public func encoded(_ encode: ([WatchEvent]) -> [UInt8]) -> [UInt8] {
-    guard parts.isEmpty else {
-      var bytes: [UInt8] = []
-      bytes.reserveCapacity(byteCount)
-      for part in parts { bytes += part.encoded(encode) }
-      return bytes
-    }
-    return cache.withLock { cache in
-      if let cache { return cache }
-      let bytes = encode(events)
-      cache = bytes
-      return bytes
-    }
-  }
-}
-
 /// The next message for a watch.
 public enum WatchDelivery: Sendable {
   /// Events of complete revisions. With them, the watch is up to date as of `revision`.
@@ -105,6 +47,12 @@ public struct WatchTable: Sendable {
     func wantsKind(of record: Record) -> Bool { record.isTombstone ? wantsDeletes : wantsPuts }
 
     func matches(_ record: Record) -> Bool { wantsKind(of: record) && record.withKey { range.contains($0) } }
+
+    /// - Parameter changes: those in the range.
+    func batch(of changes: [Change], at revision: Int64) -> EventBatch {
+      let wanted = changes.lazy.filter { wantsKind(of: $0.record) }
+      return EventBatch(wanted.map { WatchEvent($0, at: revision, withPrevious: wantsPrevious) })
+    }
   }
 
   private struct Watcher: Sendable {
@@ -112,6 +60,8 @@ public struct WatchTable: Sendable {
     /// The first revision not yet delivered.
     var nextRevision: Int64
     var isSynced: Bool
+    /// The table's `syncCount` when the watcher last became synced.
+    var syncNumber = 0
     /// Undelivered batches of a synced watcher, oldest first.
     private(set) var queue: [(batch: EventBatch, revision: Int64)] = []
     private var queuedBytes = 0
@@ -130,7 +80,9 @@ public struct WatchTable: Sendable {
 
     /// Queues a revision's events. If the queue is full, returns false, and the events are to be read from the store.
     mutating func enqueue(_ batch: EventBatch, at revision: Int64) -> Bool {
-      let isWithinLimits = queue.count < WatchTable.queueLimit && queuedBytes < WatchTable.queueByteLimit
+      // The next batch doesn't count. Otherwise any write after a large one would make each watch read its own copy.
+      let waitingBytes = queuedBytes - (queue.first?.batch.byteCount ?? 0)
+      let isWithinLimits = queue.count < WatchTable.queueLimit && waitingBytes < WatchTable.queueByteLimit
       if isWithinLimits {
         queue.append((batch, revision))
         queuedBytes += batch.byteCount
@@ -241,11 +193,19 @@ public struct WatchTable: Sendable {
   public mutating func publish(_ changes: [Change], at revision: Int64, prepared: Matches? = nil) -> [ID] {
     if synced.isEmpty { return [] }
     if changes.count == 1 { return publish(changes[0], at: revision) }
-    let matches =
-      if let prepared, prepared.syncCount == syncCount { prepared } else { matches(of: changes, at: revision) }
+    let matches = prepared ?? matches(of: changes, at: revision)
     let batches = matches.batches.filter { watchers[$0.key]?.isSynced == true }
     for (id, batch) in batches where !watchers[id]!.enqueue(batch, at: revision) { markUnsynced(id) }
-    return batches.keys.sorted()
+    var ready = Array(batches.keys)
+    if matches.syncCount != syncCount {
+      // Matching a long write again would hold up every request, so the new watches read it from the store.
+      for (id, watcher) in watchers.all where watcher.isSynced && watcher.syncNumber > matches.syncCount {
+        watchers[id]!.nextRevision = max(watcher.nextRevision, revision)
+        markUnsynced(id)
+        ready.append(id)
+      }
+    }
+    return ready.sorted()
   }
 
   /// The events of a revision for each synced watch. They are complete until another watch becomes synced.
@@ -254,22 +214,31 @@ public struct WatchTable: Sendable {
     fileprivate let syncCount: Int
   }
 
+  /// Watches with the same range and options share a batch, so each of them adds only constant time and memory.
   public func matches(of changes: [Change], at revision: Int64) -> Matches {
-    var events: [ID: [WatchEvent]] = [:]
+    var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]
     for change in changes where !synced.isEmpty {
-      for id in synced.watches(matching: change.record) {
-        let watcher = watchers[id]!
-        guard watcher.wants(change.record, at: revision) else { continue }
-        events[id, default: []].append(
-          WatchEvent(change, at: revision, withPrevious: watcher.interest.wantsPrevious))
+      for ids in synced.groups(matching: change.record) {
+        groupsByFirstID[ids[0], default: (ids, [])].changes.append(change)
       }
     }
-    return Matches(batches: events.mapValues { EventBatch($0) }, syncCount: syncCount)
+    var batches: [ID: EventBatch] = [:]
+    for group in groupsByFirstID.values {
+      var batchesByOptions: [[Bool]: EventBatch] = [:]
+      for id in group.ids where revision >= watchers[id]!.nextRevision {
+        let interest = watchers[id]!.interest
+        let options = [interest.wantsPuts, interest.wantsDeletes, interest.wantsPrevious]
+        let batch = batchesByOptions[options] ?? interest.batch(of: group.changes, at: revision)
+        batchesByOptions[options] = batch
+        if !batch.events.isEmpty { batches[id] = batch }
+      }
+    }
+    return Matches(batches: batches, syncCount: syncCount)
   }
 
   /// Queues the only write of a revision.
   private mutating func publish(_ change: Change, at revision: Int64) -> [ID] {
-    let matching = synced.watches(matching: change.record)
+    let matching = synced.groups(matching: change.record)
     if matching.isEmpty { return [] }
     let batch = EventBatch([WatchEvent(change, at: revision, withPrevious: false)])
     let batchWithPrevious = EventBatch([WatchEvent(change, at: revision, withPrevious: true)])
@@ -280,7 +249,7 @@ public struct WatchTable: Sendable {
       ready.append(id)
       return watcher.enqueue(watcher.interest.wantsPrevious ? batchWithPrevious : batch, at: revision)
     }
-    for id in matching where !offer(to: &watchers[id]!, id) { markUnsynced(id) }
+    for id in matching.joined() where !offer(to: &watchers[id]!, id) { markUnsynced(id) }
     return ready.sorted()
   }
 
@@ -389,6 +358,7 @@ public struct WatchTable: Sendable {
   private mutating func markSynced(_ id: ID) {
     watchers[id]!.isSynced = true
     syncCount += 1
+    watchers[id]!.syncNumber = syncCount
     synced.insert(id, watchers[id]!.interest.range)
   }
 

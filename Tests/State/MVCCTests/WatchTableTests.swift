@@ -111,5 +111,24 @@ import Testing
     if opensAnother { ids.append(table.open(WatchTable.Interest(range: .all), at: 1)) }
     table.close(ids.removeFirst())
     #expect(table.publish(changes, at: 2, prepared: matches) == ids)
+    for id in ids {
+      guard case .events(let batch, _)? = table.take(id, from: store) else { return #expect(Bool(false), "no events") }
+      #expect(batch.events.count == 2 && table.isCurrent(id, at: 2))
+    }
+  }
+
+  @Test("Equal watches share the events of a large write, even if another write follows at once")
+  func sharedBatches() {
+    var store = Store()
+    var table = WatchTable()
+    let ids = (0..<10).map { table.open(WatchTable.Interest(range: .all, wantsPrevious: $0 < 5), at: 1) }
+    for size in [3_000_000, 1] {
+      for key in ["a", "b"] { store.put(key, String(repeating: "v", count: size)) }
+      _ = table.publish(store.commit(), at: store.revision)
+    }
+    var batches: [EventBatch] = []
+    for case .events(let batch, _)? in ids.map({ table.takeQueued($0) }) { batches.append(batch) }
+    #expect(batches.count == 10 && Set(batches.map(ObjectIdentifier.init)).count == 2)
+    #expect(Set(batches.flatMap { $0.fragments(of: 1 << 20) }.map(ObjectIdentifier.init)).count == 4)
   }
 }

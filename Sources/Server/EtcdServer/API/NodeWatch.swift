@@ -55,6 +55,12 @@ public final class NodeWatch: Sendable {
       head.withEncodedBytes(followedBy: encodedEvents ?? [], body)
     }
 
+    /// The two parts of a message that is too large to copy for each watch; nil for a smaller one.
+    public var encodedParts: (head: [UInt8], events: [UInt8])? {
+      guard let batch, batch.byteCount > 64 << 10, let encodedEvents else { return nil }
+      return (serialized(head), encodedEvents)
+    }
+
     /// The events are encoded only once for all watches that get them.
     fileprivate var encodedEvents: [UInt8]? {
       batch?.encoded { events in
@@ -92,7 +98,7 @@ public final class NodeWatch: Sendable {
     case .nothing: return .nothing
     case .behind: return .behind
     case .closed: return .ended
-    case .delivery(.events(let batch, let revision)) where batch.events.count > StateMachine.Core.effortLimit:
+    case .delivery(.events(let batch, let revision)) where batch.isSlowToEncode:
       state.withLock { $0.large = .events(batch, revision: revision) }
       return .behind
     case .delivery(let delivery) where !isFragmented:
@@ -175,7 +181,10 @@ public final class NodeWatch: Sendable {
 
   private func messages(for delivery: WatchDelivery) -> [Message] {
     let whole = message(for: delivery)
-    return isFragmented ? whole.response.fragments(of: node.maxMessageSize).map { Message(head: $0) } : [whole]
+    guard isFragmented, let batch = whole.batch else { return [whole] }
+    var fragments = batch.fragments(of: node.maxMessageSize).map { Message(head: whole.head, batch: $0) }
+    for index in fragments.indices.dropLast() { fragments[index].head.fragment = true }
+    return fragments
   }
 
   private func message(for delivery: WatchDelivery) -> Message {
@@ -207,6 +216,10 @@ extension EtcdNode {
   }
 }
 
+extension EventBatch {
+  fileprivate var isSlowToEncode: Bool { events.count > StateMachine.Core.effortLimit || byteCount > 4 << 20 }
+}
+
 extension Event {
   fileprivate init(_ event: WatchEvent) {
     self.init()
@@ -215,33 +228,4 @@ extension Event {
     if let previous = event.previous { prevKv = KeyValue(previous) }
   }
 
-  /// An upper estimate of the event's bytes in a message.
-  fileprivate var approximateByteCount: Int {
-    let numbers = 64
-    return numbers + kv.key.count + kv.value.count + (hasPrevKv ? numbers + prevKv.key.count + prevKv.value.count : 0)
-  }
-}
-
-extension WatchResponse {
-  /// Splits the response so that no part with several events is larger than `limit` bytes. All parts but the last have
-  /// `fragment` set.
-  func fragments(of limit: Int) -> [WatchResponse] {
-    var parts: [WatchResponse] = []
-    var part = self
-    part.events = []
-    var byteCount = 0
-    for event in events {
-      let size = event.approximateByteCount
-      if !part.events.isEmpty && byteCount + size >= limit {
-        part.fragment = true
-        parts.append(part)
-        part.events = []
-        byteCount = 0
-      }
-      part.events.append(event)
-      byteCount += size
-    }
-    part.fragment = false
-    return parts + [part]
-  }
 }

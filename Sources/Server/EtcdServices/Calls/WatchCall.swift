@@ -190,7 +190,10 @@ final class WatchCall: CallReceiver {
     let watch = next.watch
     switch watch.poll() {
     case .response(let message):
-      func send() { message.withEncodedBytes { call.send($0) } }
+      func send() {
+        guard let (head, events) = message.encodedParts else { return message.withEncodedBytes { call.send($0) } }
+        call.send(keeping: events, after: head)
+      }
       let count = message.eventCount
       if count == 0 { timeControl(send) } else { send() }
       monitored?.sent(eventCount: count, to: watch.watchID)

@@ -67,7 +67,11 @@ final class GatewayCall: CallTransport {
     send(keeping: Array(message))
   }
 
-  func send(keeping message: [UInt8]) -> Bool {
+  func send(keeping message: [UInt8], after head: [UInt8]) -> Bool {
+    send(keeping: head.isEmpty ? message : head + message)
+  }
+
+  private func send(keeping message: [UInt8]) -> Bool {
     if backlog != nil {
       backlog?.append { [self] in _ = send(keeping: message) }
       return false

@@ -14,9 +14,10 @@ struct Backlog {
     buffer.writeBytes(message)
   }
 
-  mutating func add(keeping message: [UInt8]) {
+  mutating func add(keeping message: [UInt8], after head: [UInt8]) {
     makeRoom()
-    buffer.writeMessagePrefix(length: message.count)
+    buffer.writeMessagePrefix(length: head.count + message.count)
+    buffer.writeBytes(head)
     kept = message[...]
   }
 

@@ -28,13 +28,13 @@ extension ConnectionCodec {
   }
 
   /// The same for a response that may be large, and is then copied only frame by frame.
-  mutating func send(keeping message: [UInt8], on id: UInt32) -> Bool {
+  mutating func send(keeping message: [UInt8], after head: [UInt8], on id: UInt32) -> Bool {
     guard message.count > limits.maxBacklog, let stream = streams[id], case .open = stream.sending else {
-      return message.withUnsafeBytes { send($0, on: id) }
+      return (head.isEmpty ? message : head + message).withUnsafeBytes { send($0, on: id) }
     }
     if role == .server, !stream.hasResponded { respond(id) }
-    backlogBytes += MessageDeframer.prefixSize + message.count
-    stream.backlog.add(keeping: message)
+    backlogBytes += MessageDeframer.prefixSize + head.count + message.count
+    stream.backlog.add(keeping: message, after: head)
     sendBacklog(id)
     return mayProduce(id)
   }

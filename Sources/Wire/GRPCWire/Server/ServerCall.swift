@@ -65,11 +65,12 @@ public final class ServerCall {
   }
 
   /// The same for a message that may be large, and is then not copied as a whole.
-  public func send(keeping message: [UInt8]) {
+  /// - Parameter head: the first fields of the message, if other calls share the rest. An inspector doesn't see them.
+  public func send(keeping message: [UInt8], after head: [UInt8] = []) {
     guard let transport else { return }
-    observer?.sent(message.count)
+    observer?.sent(head.count + message.count)
     if let inspector { message.withUnsafeBytes(inspector.sent) }
-    if !transport.send(keeping: message) { isWritable = false }
+    if !transport.send(keeping: message, after: head) { isWritable = false }
   }
 
   /// Ends the call after all messages.
@@ -170,13 +171,15 @@ public protocol CallTransport {
   func respond(metadata: [(String, String)])
   /// Returns false if nothing more should be sent for now.
   func send(_ message: UnsafeRawBufferPointer) -> Bool
-  func send(keeping message: [UInt8]) -> Bool
+  func send(keeping message: [UInt8], after head: [UInt8]) -> Bool
   func finish(_ status: GRPCStatus, metadata: [(String, String)])
   /// The receiver has processed a message, so the client may send more.
   func consumed(_ message: ByteBuffer)
 }
 
 extension CallTransport {
-  public func send(keeping message: [UInt8]) -> Bool { message.withUnsafeBytes { send($0) } }
+  public func send(keeping message: [UInt8], after head: [UInt8]) -> Bool {
+    (head + message).withUnsafeBytes { send($0) }
+  }
   public func consumed(_ message: ByteBuffer) {}
 }

@@ -126,9 +126,9 @@ private struct HTTP2Call: CallTransport {
     return handler.codec.send(message, on: stream)
   }
 
-  func send(keeping message: [UInt8]) -> Bool {
+  func send(keeping message: [UInt8], after head: [UInt8]) -> Bool {
     defer { handler.scheduleFlush() }
-    return handler.codec.send(keeping: message, on: stream)
+    return handler.codec.send(keeping: message, after: head, on: stream)
   }
 
   func finish(_ status: GRPCStatus, metadata: [(String, String)]) {
