@@ -44,17 +44,16 @@ extension RecoveredState {
 }
 
 extension RaftEntry {
-  /// The log entry of a membership change.
+  /// The log entry of a membership change that no client has requested.
   package init(_ change: RaftConfChange, index: UInt64, term: UInt64) {
     self.init()
     type = .entryConfChange
     self.index = index
     self.term = term
-    // etcd also writes the numbers that are 0. Each member of a new cluster creates these entries by itself.
-    var fields: [ProtobufFields.Value] = [
-      .number(change.id), .number(UInt64(change.type.rawValue)), .number(change.nodeID),
-    ]
+    // Each member of a new cluster creates these entries by itself. etcd 3.7 writes a type of 0, but no request ID.
+    // Earlier releases write an ID of 0, and read both forms alike.
+    var fields: [ProtobufFields.Value] = [.number(UInt64(change.type.rawValue)), .number(change.nodeID)]
     if !change.context.isEmpty { fields.append(.bytes(ArraySlice(change.context))) }
-    data = Data(zip(fields, 1...).flatMap { value, number in value.field(number) })
+    data = Data(zip(fields, 2...).flatMap { value, number in value.field(number) })
   }
 }
