@@ -1,3 +1,4 @@
+import Synchronization
 import DiskIO
 import EtcdAPI
 import EtcdState
@@ -297,5 +298,35 @@ import Testing
     disk.capacity = disk.used
     let error = #expect(throws: EtcdError.self) { try EtcdNode.boot(configuration, in: environment) }
     #expect(error?.remedy?.contains("`etch --from-snapshot DATA-DIR`") == true)
+  }
+
+  @Test("A server on a full disk accepts logins, and ends once there is space")
+  func spaceIsFreed() async throws {
+    let disk = SimulatedDisk()
+    let first = try Self.boot(on: disk, runtime: SteppedRuntime())
+    _ = try await first.userAdd(.with { ($0.name, $0.password) = ("root", "secret") })
+    _ = try await first.userGrantRole(.with { ($0.user, $0.role) = ("root", "root") })
+    _ = try await first.authEnable(AuthEnableRequest())
+    disk.killProcess()
+    try disk.open(try #require(disk.paths.last { $0.hasSuffix(".wal") }), .update).write([1], at: 15 << 10)
+    disk.capacity = disk.used
+
+    let runtime = SteppedRuntime()
+    let endings = Mutex<[String]>([])
+    var environment = NodeEnvironment(runtime: runtime, disk: disk) { _, _ in RecordingLinks() }
+    environment.ended = { error in endings.withLock { $0.append(error.message) } }
+    let node = try EtcdNode.boot(NodeConfiguration(.folder(Self.folder)), in: environment)
+    #expect(node.storageFailure()?.isSinceStart == true)
+    let token = try await node.call(RPCs.authenticate, .with { ($0.name, $0.password) = ("root", "secret") }, at: nil)
+      .token
+    let caller = try node.stateMachine.identify(token: token, commonName: nil).caller()
+    #expect(try node.stateMachine.checkpoint(for: caller).state.access.isEnabled)
+    runtime.fireTimers()
+    #expect(endings.withLock { $0.isEmpty })
+
+    disk.capacity = .max
+    runtime.fireTimers()
+    #expect(endings.withLock { $0 } == ["the member must restart to accept writes"])
+    #expect(!disk.paths.contains { $0.hasSuffix("space.tmp") })
   }
 }

@@ -6,7 +6,13 @@ import Synchronization
 final class SteppedRuntime: NodeRuntime {
   private let state = Mutex<(now: Duration, timers: [@Sendable () -> Void])>((.zero, []))
 
-  var now: Duration { state.withLock { $0.now } }
+  /// Lets a test act in the middle of the node's work.
+  let whenClockIsRead = Mutex<(@Sendable () -> Void)?>(nil)
+
+  var now: Duration {
+    whenClockIsRead.withLock { $0 }?()
+    return state.withLock { $0.now }
+  }
   func after(_ delay: Duration, _ work: @escaping @Sendable () -> Void) { state.withLock { $0.timers.append(work) } }
   func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) { work() }
 

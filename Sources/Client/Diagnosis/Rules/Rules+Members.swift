@@ -44,7 +44,7 @@ extension Rules {
       case .unknown: [unknown(probe, observation)]
       case .unstarted: [unstarted(probe, observation)]
       case .leaderless where !observation.serving.isEmpty: [partitioned(probe, observation)]
-      case .serving, .leaderless, .stalled: reportedErrors(probe)
+      case .serving, .leaderless, .stalled: reportedErrors(probe, observation)
       case .foreign, .unreachable, .refusing: []
       }
     }
@@ -173,11 +173,14 @@ extension Rules {
       run: observation.labHealCommands)
   }
 
-  private static func reportedErrors(_ probe: Probe) -> [Finding] {
+  private static func reportedErrors(_ probe: Probe, _ observation: Observation) -> [Finding] {
     guard let errors = probe.status?.errors else { return [] }
+    let isOutage = observation.members.count == 1 && probe.lacksLeader
     // Other rules report alarms and a missing leader.
     return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map {
-      Finding(.memberError, .degraded, of: probe, "\(probe.name) reports: \($0)", remedy: "check the member's log")
+      Finding(
+        .memberError, isOutage ? .unhealthy : .degraded, of: probe, "\(probe.name) reports: \($0)",
+        remedy: "check the member's log")
     }
   }
 }

@@ -10,6 +10,8 @@ extension Rules {
     if causes.contains(where: { $0.code == .storageFailed && $0.severity == .unhealthy }) { return [] }
     let blocked = observation.probes(.leaderless, .stalled)
     guard observation.serving.isEmpty, !blocked.isEmpty else { return [] }
+    // A sole member needs no peers, so the error that it reports is the whole story.
+    if causes.contains(where: { $0.code == .memberError && $0.severity == .unhealthy }) { return [] }
     let lacksLeader = blocked.contains(where: \.lacksLeader)
     var text = lacksLeader ? "there is no leader, so nothing can be written" : "no request completes in time"
     var areAllVotersBlocked = false

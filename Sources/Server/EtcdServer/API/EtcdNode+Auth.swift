@@ -43,6 +43,9 @@ extension EtcdNode {
 
   /// ``SimpleTokens`` explains why their login takes two entries.
   private func propose(_ login: InternalAuthenticateRequest, then: @escaping Completion<ApplyResult>) {
+    if duties.withLock({ $0.isReadOnly }) {
+      return then(.success(.authenticate(.with { $0.token = stateMachine.issueLocalToken(for: login) })))
+    }
     let command = LogCommand.authenticate(login)
     guard let replicator, !login.simpleToken.isEmpty else { return propose(command, by: .anonymous, then: then) }
     replicator.submit(

@@ -119,8 +119,10 @@ extension EtcdNode {
     of id: Int64, or refused: @escaping Completion<Response>, _ then: @escaping @Sendable () -> Void
   ) {
     guard let isKnown = stateMachine.leaderKnowsLease(id) else { return then() }
-    let isAwake = (replicator?.silence ?? .zero) <= configuration.heartbeatInterval * 3
-    if isKnown && isAwake { return then() }
+    let silence = replicator?.silence ?? .zero
+    if isKnown, silence <= configuration.heartbeatInterval * 3 { return then() }
+    // A long write is no hang. A successor needs one election timeout to be elected, and adds another to every lease.
+    if isKnown, silence < configuration.electionTimeout * 2, stateMachine.isApplyingLongWrite { return then() }
     whenCurrent(or: refused, then)
   }
 

@@ -13,6 +13,8 @@ struct Duties: Sendable {
   var isLeaving = false
   /// Why the replicator has stopped.
   var failure: EtcdError?
+  /// Whether the member started on a full disk. It is then the only member of its cluster.
+  var isReadOnly = false
 }
 
 extension EtcdNode {

@@ -91,7 +91,7 @@ extension EtcdNode {
     for call in waiting { call() }
   }
 
-  private func openToClients() {
+  func openToClients() {
     let waiting = duties.withLock { duties in
       duties.readiness.isOpenToClients = true
       defer { duties.readiness.awaitingOpening = [] }
@@ -101,15 +101,6 @@ extension EtcdNode {
   }
 
   // MARK: Without a leader
-
-  /// Lets clients read and back up the data of a member that couldn't write to its disk at the start.
-  func serveReadOnly(because failure: EtcdError) {
-    duties.withLock { $0.failure = failure }
-    logger.error(
-      "the disk is full; serving only reads",
-      metadata: ["cause": "\(failure.cause ?? "")", "remedy": "\(failure.remedy ?? "")"])
-    openToClients()
-  }
 
   /// How long a starting member looks for a leader before it lets clients connect without one.
   private static let leaderTimeout = Duration.seconds(5)

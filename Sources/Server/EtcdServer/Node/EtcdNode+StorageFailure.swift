@@ -1,3 +1,4 @@
+import Logging
 import DiskIO
 import EtcdAPI
 
@@ -7,7 +8,9 @@ extension EtcdNode: StorageFailureSource {
   /// Why this node can't store data; nil if it can.
   public func storageFailure(at endpoint: String = EtcdNode.endpoint) -> StorageFailure? {
     if let error = duties.withLock({ $0.failure }) {
-      return StorageFailure(endpoint: endpoint, error: error, needsRestart: true)
+      var failure = StorageFailure(endpoint: endpoint, error: error, needsRestart: true)
+      failure.isSinceStart = duties.withLock { $0.isReadOnly }
+      return failure
     }
     return missingDataDirectory.map { StorageFailure(endpoint: endpoint, error: $0, needsRestart: false) }
   }
@@ -18,5 +21,54 @@ extension EtcdNode: StorageFailureSource {
     return EtcdError(
       .failedPrecondition, "the node has lost its data directory", cause: "\(directory) was deleted or moved",
       remedy: "the keys are still in memory; save them before you exit", run: ["snapshot save rescued.db"])
+  }
+}
+
+// MARK: Starting on a full disk
+
+extension EtcdNode {
+  /// Enough to repair the WAL and accept some writes.
+  private static let spaceForRestart = 4 << 20
+
+  /// Lets clients read and back up the data of a member that couldn't write to its disk at the start.
+  func serveReadOnly(because failure: EtcdError) {
+    duties.withLock { duties in
+      duties.failure = failure
+      duties.isReadOnly = true
+    }
+    logger.error(
+      "the disk is full; serving only reads",
+      metadata: ["cause": "\(failure.cause ?? "")", "remedy": "\(failure.remedy ?? "")"])
+    openToClients()
+    if links != nil { endOnceDiskHasSpace() }
+  }
+
+  /// Only a new start can open the WAL for writing, and a supervisor restarts a server when it exits.
+  private func endOnceDiskHasSpace() {
+    runtime.after(.seconds(1)) { [weak self] in
+      guard let self, !stateMachine.isClosed else { return }
+      runtime.run(on: .checkpoint) { [self] in
+        guard diskHasSpace() else { return endOnceDiskHasSpace() }
+        ended(
+          EtcdError(
+            .unavailable, "the member must restart to accept writes",
+            cause: "the member started on a full disk, which now has free space", remedy: "start the member again"))
+      }
+    }
+  }
+
+  /// Writes a file, because free blocks say nothing about quotas.
+  private func diskHasSpace() -> Bool {
+    guard case .folder(let folder) = configuration.durability else { return false }
+    let path = (configuration.walFolder ?? "\(folder)/member/wal") + "/space.tmp"
+    defer { try? disk.remove(path) }
+    do {
+      let file = try disk.open(path, .create)
+      try file.write([UInt8](repeating: 0, count: Self.spaceForRestart), at: 0)
+      try file.sync()
+      return true
+    } catch {
+      return false
+    }
   }
 }

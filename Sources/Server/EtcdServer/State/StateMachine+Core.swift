@@ -15,6 +15,7 @@ extension StateMachine {
     var isPrimary = false
     /// Whether this member leads and is the only voter. Its state then has everything that was ever acknowledged.
     var commitsAlone = false
+    var isApplyingLongWrite = false
     /// Wake the watches that wait for something to read.
     var wakers = WatchSlots<Waker>()
     /// The next time at which to look for expired leases, if one is scheduled.

@@ -114,11 +114,17 @@ extension StateMachine {
 
   private func applyToCopy(_ entry: AppliedEntry) -> LongWrite? {
     guard let command = entry.command else { return nil }
-    let (before, begun) = (core.withLock { $0.state }, now)
+    let begun = now
+    let before = core.withLock { core in
+      core.isApplyingLongWrite = true
+      // In a cluster, renewals may have to wait for this write. That time must not count against their leases.
+      if !core.commitsAlone { core.expiry.stopClock(at: begun + configuration.heartbeatInterval * 2) }
+      return core.state
+    }
     var after = before
     let outcome = after.apply(command, by: entry.caller)
     let matches = core.withLock { $0.watches }.matches(of: outcome.changes, at: after.store.revision)
-    return LongWrite(before: before, after: after, outcome: outcome, matches: matches, begun: begun)
+    return LongWrite(before: before, after: after, outcome: outcome, matches: matches, begun: begun, ended: now)
   }
 
   /// Replaces the state with a received one.
@@ -137,6 +143,7 @@ extension StateMachine {
 
 extension StateMachine {
   var isClosed: Bool { core.withLock { $0.isClosed } }
+  var isApplyingLongWrite: Bool { core.withLock { $0.isApplyingLongWrite } }
   /// The last entry that was applied.
   var position: LogPosition { core.withLock { $0.position } }
   var revision: Int64 { core.withLock { $0.state.store.revision } }
@@ -265,6 +272,15 @@ extension StateMachine {
 
   /// Whether a token of kind `simple` may come from a login that hasn't been applied yet.
   func awaitsLogin(of token: String) -> Bool { core.withLock { $0.tokens.awaits(token, applied: $0.position.index) } }
+
+  /// Issues a token of kind `simple` without a log entry, so that only this process knows it.
+  func issueLocalToken(for login: InternalAuthenticateRequest) -> String {
+    let now = now
+    return core.withLock { core in
+      core.tokens.follow(.authenticate(login), index: core.position.index, now: now)
+      return SimpleTokens.token(prefix: login.simpleToken, index: core.position.index)
+    }
+  }
 
   /// Recovers the tokens of kind `simple` that these log entries created. A checkpoint doesn't have them, and without
   /// them every client would have to log in again after a restart.

@@ -39,7 +39,7 @@ extension Session.Node {
   /// The exit status of a session on this node. A session whose node could not store a write has not succeeded.
   func exitStatus(after status: Int32) -> Int32 {
     guard status == ExitStatus.success, dataDirectory != nil, lab == nil else { return status }
-    return etcd.embeddedStorageFailures.contains(where: \.needsRestart) ? ExitStatus.io : status
+    return etcd.embeddedStorageFailures.contains { $0.needsRestart && !$0.isSinceStart } ? ExitStatus.io : status
   }
 }
 

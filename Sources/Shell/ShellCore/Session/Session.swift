@@ -282,7 +282,9 @@ package final class Session: Sendable {
     await node.closePorts()
     if node.dataDirectory != nil {
       // Only other clients may have noticed the failure so far.
-      for failure in node.etcd.embeddedStorageFailures { warnAfterwards(Warning(failure.text)) }
+      for failure in node.etcd.embeddedStorageFailures where !failure.isSinceStart {
+        warnAfterwards(Warning(failure.text))
+      }
     }
     await node.etcd.close()
   }
