@@ -151,7 +151,8 @@ let package = Package(
         name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "Platform"]),
       .target(name: "Vocabulary", dependencies: ["ShellLanguage"]),
       .target(
-        name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax"],
+        name: "StoredValues",
+        dependencies: ["Platform", "Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
       .target(
         name: "ShellOutput",

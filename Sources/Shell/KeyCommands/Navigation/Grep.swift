@@ -36,8 +36,8 @@ extension Command {
     let decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     let prefersStored = invocation.format != .yaml && !invocation.audience.hasPerson
     while let page = nextPage {
-      for kv in page {
-        let lines = pattern.lines(in: kv.value, decodes: decodes, prefersStored: prefersStored)
+      let matches = try await pattern.lines(in: page, decodes: decodes, prefersStored: prefersStored)
+      for (kv, lines) in zip(page, matches) {
         // The name of the encryption key is in plain text, and can match.
         if lines.isEmpty, EncryptedValue(kv.value) != nil { encryptedCount += 1 }
         for line in lines {

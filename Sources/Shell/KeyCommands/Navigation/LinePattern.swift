@@ -1,57 +1,59 @@
+import EtcdAPI
 import Essentials
 import Platform
 import ShellLanguage
 import StoredValues
 
-/// Searches for plain bytes if the pattern has no special characters, which is fast and works with any value; otherwise
-/// for a regular expression in the line's text.
-///
-/// `Regex` takes microseconds for a line. So it gets only lines that have a text which every match contains:
-///
-///     postgres.*5432     postgres
-///     ^error|colou?r     error, or colo
-///     error|warn(ing)?   any line, since it would take a parser to tell the alternatives apart
-struct LinePattern {
-  private let expression: Regex<AnyRegexOutput>?
-  private let ignoresCase: Bool
-  /// A line can match only if it has one of these.
-  private let texts: [[UInt8]]
+/// The pattern of `grep`, with the fastest matcher that supports it.
+final class LinePattern {
+  private enum Matcher {
+    /// For a pattern without special characters. It also works with bytes that aren't text.
+    case bytes([UInt8])
+    case automaton(RegexAutomaton)
+    /// Supports the whole syntax, but is slow, and takes exponential time for some patterns.
+    case backtracking(Regex<AnyRegexOutput>)
+  }
+
+  private static let specialCharacters = Set("\\^$.|?*+()[]{}".utf8)
+  private let matcher: Matcher
 
   init(_ word: Word, ignoresCase: Bool) throws(ShellError) {
-    self.ignoresCase = ignoresCase
-    guard ignoresCase || word.bytes.contains(where: Self.special.contains) else {
-      expression = nil
-      texts = [word.bytes]
+    guard ignoresCase || word.bytes.contains(where: Self.specialCharacters.contains) else {
+      matcher = .bytes(word.bytes)
       return
     }
     do {
-      expression = try Regex(word.text).ignoresCase(ignoresCase)
+      // By Unicode's default rules, `redis.prod.svc` would be a single word.
+      let expression = try Regex(word.text).ignoresCase(ignoresCase).wordBoundaryKind(.simple)
+      matcher = RegexAutomaton(word.text, ignoresCase: ignoresCase).map(Matcher.automaton) ?? .backtracking(expression)
     } catch {
       throw ShellError(
         "\(word.shown) is not a regular expression", cause: "\(error)",
-        remedy: "escape special characters with \\ to match them literally",
-        at: word)
+        remedy: "escape special characters with \\ to match them literally", at: word)
     }
-    let alternatives = word.bytes.split(separator: UInt8(ascii: "|"), omittingEmptySubsequences: false)
-    let areClear = alternatives.count == 1 || !word.bytes.contains(where: "([\\".utf8.contains)
-    texts = areClear ? alternatives.map { Self.requiredText(of: $0).map { ignoresCase ? $0.lowercased : $0 } } : [[]]
   }
 
-  private static let special = Set("\\^$.|?*+()[]{}".utf8)
-
-  /// The longest run of plain ASCII before the first group, set, escape or count.
-  private static func requiredText(of pattern: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-    var rest = pattern
-    var longest = ArraySlice<UInt8>()
-    while true {
-      let run = rest.prefix { $0 < 0x80 && !special.contains($0) }
-      rest = rest[run.endIndex...]
-      let next = rest.popFirst()
-      // Anything else may make the last character optional, or change it.
-      let required = next.map(".^$[".utf8.contains) ?? true ? run : run.dropLast()
-      if required.count > longest.count { longest = required }
-      guard let next, ".^$+?*".utf8.contains(next) else { return longest }
+  /// The matching lines of each value. After a cancellation, the pattern must not be used again.
+  func lines(in page: [KeyValue], decodes: Bool, prefersStored: Bool) async throws -> [[Data]] {
+    guard case .backtracking = matcher else {
+      return try page.map { kv in
+        try Task.checkCancellation()
+        return lines(in: kv.value, decodes: decodes, prefersStored: prefersStored)
+      }
     }
+    // `Regex` can't be interrupted. On a thread of its own, it can at least be left to finish one value alone.
+    let (results, continuation) = AsyncStream<[Data]>.makeStream()
+    nonisolated(unsafe) let pattern = self
+    startThread { @Sendable in
+      for kv in page {
+        let lines = pattern.lines(in: kv.value, decodes: decodes, prefersStored: prefersStored)
+        if case .terminated = continuation.yield(lines) { return }
+      }
+      continuation.finish()
+    }
+    let found = await results.reduce(into: []) { $0.append($1) }
+    try Task.checkCancellation()
+    return found
   }
 
   /// The lines of a value that match.
@@ -81,30 +83,10 @@ struct LinePattern {
   }
 
   private func matches(_ line: UnsafeRawBufferPointer) -> Bool {
-    guard let expression else { return line.contains(text: texts[0]) }
-    // Beyond ASCII, other bytes can be the same character: the Kelvin sign is a K.
-    if line.reduce(0, |) < 0x80 {
-      func hasText(_ line: UnsafeRawBufferPointer) -> Bool { texts.contains(where: line.contains(text:)) }
-      guard ignoresCase ? line.map(\.lowercased).withUnsafeBytes(hasText) : hasText(line) else { return false }
+    switch matcher {
+    case .bytes(let text): line.contains(text: text)
+    case .automaton(let automaton): automaton.matches(line)
+    case .backtracking(let expression): String(decoding: line, as: UTF8.self).contains(expression)
     }
-    return (try? expression.firstMatch(in: String(decoding: line, as: UTF8.self))) != nil
-  }
-}
-
-extension UInt8 {
-  fileprivate var lowercased: UInt8 { self &- UInt8(ascii: "A") < 26 ? self | 0x20 : self }
-}
-
-extension UnsafeRawBufferPointer {
-  fileprivate func contains(text: [UInt8]) -> Bool {
-    guard let first = text.first else { return true }
-    var start = 0
-    while start + text.count <= count,
-      let found = memchr(baseAddress! + start, Int32(first), count - text.count - start + 1)
-    {
-      if memcmp(found, text, text.count) == 0 { return true }
-      start = UnsafeRawPointer(found) - baseAddress! + 1
-    }
-    return false
   }
 }

@@ -21,6 +21,8 @@ package struct KubernetesObject {
 
   private static let beginnings = [mark, Document.cborMark, Array(#"{"apiVersion""#.utf8), Array(#"{"kind""#.utf8)]
 
+  private static let versionField = Array(#"apiVersion":"#.utf8)
+
   /// A quick test for code that sees every value: the API server writes an object's type first.
   package static func mayBe(_ value: Data) -> Bool {
     value.withUnsafeBytes { bytes in beginnings.contains { bytes.starts(with: $0) } }
@@ -28,6 +30,7 @@ package struct KubernetesObject {
 
   /// Nil for any other value.
   package init?(_ value: Data) {
+    guard Self.mayBe(value) || value.withUnsafeBytes({ $0.contains(text: Self.versionField) }) else { return nil }
     if value.starts(with: Self.mark) {
       var decoder = ProtobufDecoder()
       guard let envelope = ProtobufFields(Array(value).dropFirst(Self.mark.count)),
@@ -41,7 +44,7 @@ package struct KubernetesObject {
       self.document = document
     } else {
       // A manifest that someone keeps in a key is left as it is: it has no UID, and mostly several lines.
-      guard value.starts(with: "{\"".utf8), value.firstRange(of: Data("\"apiVersion\":".utf8)) != nil,
+      guard value.starts(with: "{\"".utf8),
         !value.dropLast().contains(UInt8(ascii: "\n")), let document = try? Document(json: Array(value)),
         document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?["uid"] != nil
       else { return nil }

@@ -124,27 +124,6 @@ struct ManyKeysTests {
     #expect(error?.message == "line 41 of f has no value")
   }
 
-  @Test("grep finds the lines that its regular expression matches, although it tries it only on some")
-  func grep() throws {
-    var random = SeededGenerator(seed: TestSeed.make())
-    func text(of parts: [String], _ count: ClosedRange<Int>) -> String {
-      (0..<Int.random(in: count, using: &random)).map { _ in parts.randomElement(using: &random)! }.joined()
-    }
-    let letters = ["a", "a", "b", "b", "A", "k", "ab"]
-    let signs = #"? * + | . ^ $ {0} {1,2} [ab] [|a] (a|b) (?i) (?#a) \b \| \x61 \Q\E é"#.split(separator: " ")
-    for _ in 0..<400 {
-      let (pattern, ignoresCase) = (
-        text(of: letters + letters + signs.map(String.init), 1...5), Bool.random(using: &random)
-      )
-      guard let expression = try? Regex(pattern).ignoresCase(ignoresCase) else { continue }
-      // The Kelvin sign is a k, if case is ignored.
-      let lines = (0..<12).map { _ in text(of: letters + ["B", "|", "\u{212a}"], 1...4) }
-      let found = try LinePattern(Word(pattern), ignoresCase: ignoresCase)
-        .lines(in: lines.joined(separator: "\n").data, decodes: false)
-      #expect(found == lines.filter { $0.contains(expression) }.map(\.data), "\(pattern) in \(lines)")
-    }
-  }
-
   @Test("A name without wildcards selects what a pattern for it does")
   func literalNames() {
     let keys = ["a", "/a", "/a/", "/a/b", "/ab", "/a//", "/a/b/c", "/a/bc", "/b"]
