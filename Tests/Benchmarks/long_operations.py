@@ -22,16 +22,17 @@ PATIENCE_SECONDS = 1
 OPERATIONS = ["`get --prefix`", "A range in JSON", "`endpoint hashkv`", "`snapshot save`", "`defrag`", "`del --prefix`",
               "`compaction`", "A delete in `txn`", "`lease timetolive --keys`", "`lease revoke`"]
 SETTINGS, PING, ACK = 4, 6, 1
+PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 
 
-def frame(kind: int, payload: bytes) -> bytes:
-    return len(payload).to_bytes(3, "big") + bytes([kind, 0, 0, 0, 0, 0]) + payload
+def frame(kind: int, payload: bytes, flags: int = 0, stream: int = 0) -> bytes:
+    return len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + payload
 
 
 def ping(member: Member) -> None:
     """Opens a new HTTP/2 connection each time, because etcd closes one that sends many PINGs."""
     with socket.create_connection((member.host, member.port), timeout=120) as connection, connection.makefile("rb") as answers:
-        connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, b"") + frame(PING, bytes(8)))
+        connection.sendall(PREFACE + frame(SETTINGS, b"") + frame(PING, bytes(8)))
         while len(head := answers.read(9)) == 9:
             answers.read(int.from_bytes(head[:3], "big"))
             if head[3] == PING and head[4] == ACK:

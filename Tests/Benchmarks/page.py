@@ -4,18 +4,21 @@ import statistics
 import textwrap
 from dataclasses import dataclass
 
+from key_layouts import LAYOUTS
 from rows import Figures, Result
 
 # The tables.
 ONE_NODE, WATCHES, THREE_MEMBERS, RECOVERY, MEMORY = "One node", "Watches", "Three members", "Restart and failover", "Memory"
 LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large server workloads", "The shell", "The shell with many keys", "Health checks"
 FAR, INSTRUCTIONS, DISK = "The shell with network latency", "Instructions", "Hardware limits"
-REPLAY = "Replaying a WAL"
+REPLAY, WORST_LAYOUT = "Replaying a WAL", "The worst key layout"
 
 # The columns that several sections have.
 RATE, CPU, P99 = "Requests per second", "Server CPU per operation, µs", "p99, ms"
 SECONDS, MILLISECONDS, MEGABYTES, SYNCS = "Time, s", "Time, ms", "MB", "Syncs per second"
 ETCD_CPU, SHELL_CPU, PEAK = "etcd's CPU, s", "The shell's CPU, s", "Peak memory, MB"
+# These two are not compared. A layout is given by its position in LAYOUTS.
+LAYOUT, REQUESTS = "Layout", "Requests"
 # In no table: the share of the time in which the load generator worked.
 GENERATOR = "LoadBench's share of a core"
 
@@ -51,6 +54,8 @@ TABLES = {
                "command uses at most twelve times as much CPU for ten times as many keys. Some commands miss this target. "
                "etcd's own CPU time often grows slightly more than twelvefold, even with etcdctl, and far more when "
                "[reading history](time-travel.md#limits).",
+    WORST_LAYOUT: "Each command ran once on each of eight layouts of 300,000 keys. The baseline is `etcdctl get --prefix`, with "
+                  "`--keys-only` in the first five rows. `Tests/Benchmarks/layouts.py` prints all commands on all layouts.",
     FAR: "These tests reach an etcd server through a relay that adds 50 ms to each round trip, without limiting bandwidth. Each "
          "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` "
          "commands. Round trips are the time divided by 50 ms. For Tab, most of that time is etcd's, which counts every key "
@@ -85,7 +90,9 @@ def cell(result: Result, column: str) -> str:
     if result.failure:
         return "failed"
     ours = median(result.ours, column)
-    if not result.theirs:
+    if column == LAYOUT:
+        return LAYOUTS[int(ours)].name
+    if column == REQUESTS or not result.theirs:
         return number(ours)
     theirs = median(result.theirs, column)
     return f"{number(ours)} / {number(theirs)}: **{ours / theirs:.2f}**"

@@ -34,3 +34,10 @@ class Prompt(PseudoTerminal):
                 shown += output
             times.append(time.perf_counter() - begun)
         return times
+
+    def wait_for(self, pattern: bytes) -> None:
+        shown = b""
+        while not re.search(pattern, shown):
+            output = self.receive(30)
+            require(output and b"Error" not in output, f"the prompt shows {(shown + output)[-300:]!r}")
+            shown += output

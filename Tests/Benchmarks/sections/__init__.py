@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, fixture, jobs, keys, machine, members, node, replay, shell, ssh, streams
+from . import far, fixture, jobs, keys, machine, members, node, replay, shell, ssh, streams, watchers, worst_layout
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -13,11 +13,13 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "watches": node.watches,
     "large": node.large_values,
     "server jobs": jobs.server,
+    "watchers": watchers.rows,
     "members": members.three,
     "failover": members.failover,
     "catch-up": members.catch_up,
     "replay": replay.rows,
     "keys": keys.many,
+    "layouts": worst_layout.rows,
     "files": keys.files,
     "shell jobs": jobs.shell,
     "far": far.rows,

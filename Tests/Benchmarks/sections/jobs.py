@@ -12,7 +12,7 @@ from rows import Figures, Row, Section, Trial, once
 
 from .keys import client
 
-SLOWEST_PROBE, SLOWEST_PING, SERVER_CPU = "Slowest `/livez`, ms", "Slowest PING, ms", "Server CPU, s"
+SLOWEST_PROBE, SERVER_CPU = "Slowest `/livez`, ms", "Server CPU, s"
 
 
 def server(section: Section) -> Iterator[list[Row]]:
@@ -21,9 +21,9 @@ def server(section: Section) -> Iterator[list[Row]]:
 
     def waits(name: str, operation: str) -> Figures:
         found = measured[name]()[operation]
-        return {SECONDS: found.operation, SLOWEST_PROBE: 1000 * found.livez, SLOWEST_PING: 1000 * found.ping}
+        return {SECONDS: found.operation, SLOWEST_PROBE: 1000 * found.livez}
 
-    yield [Row(LARGE_JOBS, f"{operation} with {keys:,} keys (measured once)", [SECONDS, SLOWEST_PROBE, SLOWEST_PING],
+    yield [Row(LARGE_JOBS, f"{operation} with {keys:,} keys (measured once)", [SECONDS, SLOWEST_PROBE],
                partial(waits, "etch", operation), partial(waits, "etcd", operation), rounds=1)
            for operation in long_operations.OPERATIONS]
 

@@ -1,6 +1,5 @@
 """Many keys: the server that holds them, and the shell that reads and writes them."""
 
-import base64
 import time
 from collections.abc import Callable, Iterator
 
@@ -35,16 +34,8 @@ def many(section: Section) -> Iterator[list[Row]]:
     pair = section.pair(keys=keys)
 
     get = client(programs, pair.etcd, f"etcdctl get --prefix {PREFIX}", VALUE, keys)
-    ours = {
-        "du": client(programs, pair.etcd, f"etch du {PREFIX}", f"\t{keys}\t{PREFIX}\n"),
-        "grep": client(programs, pair.etcd, f"etch grep nowhere|^v {PREFIX}", VALUE, keys),
-        "export": client(programs, pair.etcd, f"etch export {PREFIX}", VALUE, keys),
-    }
-    yield [
-        Row(MANY_KEYS, f"`get --prefix` of {keys:,} keys vs. etcdctl", [SECONDS, PEAK, FIRST_LINE],
-            client(programs, pair.etcd, f"etch get --prefix {PREFIX}", VALUE, keys), get),
-        *(Row(MANY_KEYS, f"`{name}` of {keys:,} keys vs. etcdctl's `get --prefix`", [ETCD_CPU], trial, get)
-          for name, trial in ours.items())]
+    yield [Row(MANY_KEYS, f"`get --prefix` of {keys:,} keys vs. etcdctl", [SECONDS, PEAK, FIRST_LINE],
+               client(programs, pair.etcd, f"etch get --prefix {PREFIX}", VALUE, keys), get)]
     directories = -(-keys // 10_000)
     yield [Row(MANY_KEYS, f"`ls` of {directories} directories that hold {keys:,} keys", [SECONDS],
                client(programs, pair.etcd, f"etch ls {PREFIX}", PREFIX, directories))]
@@ -71,14 +62,8 @@ def many(section: Section) -> Iterator[list[Row]]:
 
 
 def files(section: Section) -> Iterator[list[Row]]:
-    programs, few, keys = section.programs, section.scaled(10_000), section.scaled(100_000)
-    small, large = section.shared("etcd", keys=few), section.shared("etcd", keys=keys)
-
-    as_json = client(programs, small, f"etcdctl get --prefix {PREFIX} -w json", base64.b64encode(VALUE.encode()), few)
-    yield [Row(MANY_KEYS, f"`{command}` of {few:,} keys vs. `etcdctl get -w json`", [SECONDS],
-               client(programs, small, f"etch {command} {PREFIX}", VALUE, few), as_json)
-           for command in ("get --prefix -w ndjson", "export")]
-
+    programs, keys = section.programs, section.scaled(100_000)
+    large = section.shared("etcd", keys=keys)
     file = programs.work / "keys.ndjson"
     write = once(lambda: write_keys(file, keys))
 
