@@ -21,9 +21,10 @@ package enum DirectoryPath {
   /// The entry directly below a prefix that a key belongs to: the key itself, or its directory with the slash.
   package static func entry(of key: Data, below prefix: Data) -> (name: Data, isDirectory: Bool) {
     // At the top level a leading slash is part of the name: /app/port is in /app/.
-    let first = key.startIndex + (prefix.isEmpty ? 1 : prefix.count)
-    guard first < key.endIndex, let slash = key[first...].firstIndex(of: separator) else { return (key, false) }
-    return (Data(key[key.startIndex...slash]), true)
+    key.withUnsafeBytes { bytes in
+      guard let slash = bytes.dropFirst(max(1, prefix.count)).firstIndex(of: separator) else { return (key, false) }
+      return (Data(bytes: bytes.baseAddress!, count: slash + 1), true)
+    }
   }
 
   /// The same some levels further down. A prefix such as `/app` counts as the directory `/app/`.

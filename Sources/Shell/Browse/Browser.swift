@@ -238,7 +238,7 @@ struct Browser: ScreenView {
     let names = ranking?.names ?? level.names
     rows = sought.isEmpty ? names : names.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
     if ranking == nil, let search, !search.names.isEmpty {
-      rows = Set(rows).union(search.names).sorted { $0.lexicographicallyPrecedes($1) }
+      rows = KeySet(keys: rows + search.names).sortedKeys
     }
     if seeksEnd {
       selected = rows.last

@@ -19,7 +19,7 @@ struct Level: Sendable, Equatable {
   /// The revision of the first read; nil before it.
   private(set) var revision: Int64?
   /// Names from the last reading that this one has not found yet.
-  private var unconfirmed: Set<Data> = []
+  private var unconfirmed: KeySet = []
 
   init(below prefix: Data, number: Int) {
     self.prefix = prefix
@@ -34,16 +34,16 @@ struct Level: Sendable, Equatable {
   /// Starts a new reading.
   mutating func readAgain(number: Int) {
     self.number = number
-    unconfirmed = Set(names)
+    unconfirmed = KeySet(keys: names)
     frontier = Data()
     revision = nil
   }
 
   /// Adds the names that a read has found.
   mutating func add(_ found: [Data], upTo frontier: Data?, at revision: Int64) {
-    unconfirmed.subtract(found)
+    unconfirmed.subtract(found.lazy.map(HashedKey.init))
     merge(found)
-    let gone = unconfirmed.filter { name in frontier.map { name.lexicographicallyPrecedes($0) } ?? true }
+    let gone = unconfirmed.filter { name in frontier.map { name.data.lexicographicallyPrecedes($0) } ?? true }
     if !gone.isEmpty {
       names.removeAll { gone.contains($0) }
       unconfirmed.subtract(gone)
@@ -69,7 +69,7 @@ struct Level: Sendable, Equatable {
   /// Adds a name even beyond the frontier. It is removed if a later read does not find it.
   mutating func expect(_ name: Data) {
     merge([name])
-    unconfirmed.insert(name)
+    unconfirmed.insert(HashedKey(name))
   }
 
   mutating func remove(_ name: Data) {
@@ -92,7 +92,7 @@ struct Level: Sendable, Equatable {
       }
       return
     }
-    names = Set(names).union(found).sorted { $0.lexicographicallyPrecedes($1) }
+    names = KeySet(keys: names + found).sortedKeys
   }
 }
 

@@ -1,57 +1,65 @@
 import Essentials
 import EtcdAPI
 
-/// Lists the entries directly below a prefix in key order, without reading everything below them.
+/// Lists the entries below a prefix in key order. It reads through small directories, and skips large ones.
 ///
 ///     keys      /a  /d/1  /d/2 … /d/1000000  /e/1  /k  /x/1        entries    /a  /d/  /e/  /k  /x/
 ///
-///     read 1    the first keys: /a, /d/1, /d/2 …         what follows /d/ is unknown
+///     read 1    the first keys: /a, /d/1, /d/2 …         /d/ fills the page, so the rest of it is skipped
 ///     read 2    [/d0 /e) [/e /f) [/f /g) … [/z /{) [/{ …     the first keys of each gap: /e/1, /k, /x/1
 ///
-/// A small level is read in one request. In a large one, the keys after a directory are split into gaps: one for each
-/// letter or digit that may follow at the position where the directory's name differs from the previous entry, or in
-/// the number at its end. Many gaps are read at once, so that the cost depends on the number of entries, not on the
-/// keys below them: twenty directories take four or five round trips. (etcd counts all keys of each range that it
-/// reads; small gaps keep that short as well, and in a long run of plain keys ``PageRanges`` does.)
+/// Large directories often have large neighbours. So the keys after one are split into gaps, which are read at once,
+/// and twenty directories take four or five round trips. Whatever the layout, the cost is bounded:
+///
+/// - No key is read twice.
+/// - Splitting adds at most `freeSplits` gaps, and one more for every `keysPerSplit` keys.
+/// - Each page of a gap is larger than the one before, up to `limitMax`.
 package struct DirectoryLister {
+  package struct Entry {
+    /// A key, or a directory with its slash.
+    package let name: Data
+    package let isDirectory: Bool
+    /// Whether a key has exactly this name. That can be true of a directory too.
+    package let isKey: Bool
+    /// Nil for a directory that wasn't read in one piece.
+    package var keyCount: Int?
+  }
+
   /// The knowledge about a part of the level.
   private enum Part {
-    case entry(Data)
+    case entry(Entry)
     case gap(Gap)
   }
 
   /// A range of keys that hasn't been read yet.
   private struct Gap {
     var ranges: PageRanges
-    var end: Data
     /// The number of keys to request.
     var limit: Int64
-    /// The entry before the gap.
+    /// The entry before the gap, which may continue in it.
     var previous: Data?
+    /// The number of splits that led to this gap.
+    var generation = 0
     /// The server's count for the whole gap, from its first response.
     var count: Int?
     var receivedCount = 0
-
-    init(from: Data, end: Data, limit: Int64, previous: Data? = nil) {
-      ranges = PageRanges(KeyRange(key: from, end: end))
-      self.end = end
-      self.limit = limit
-      self.previous = previous
-    }
   }
 
   /// Enough for most levels, and cheap to read.
   private static let firstLimit: Int64 = 100
-  private static let limitMax: Int64 = 10_000
+  private static let limitMax: Int64 = 25_000
   /// Less than the 128 calls that nginx allows at once on a connection.
   private static let gapsMax = 100
-  /// The number of digits at the end of a name that are expected to count up.
-  private static let digitsMax = 3
-  /// Above this many keys in a gap, it is worth about 80 more requests to keep etcd from counting them once more.
-  private static let manyKeys = 50_000
+  /// etcd counts all keys in the range of a request, and so counts them once more in each generation.
+  private static let generationsMax = 6
+  private static let freeSplits = 200
+  private static let keysPerSplit = 500
+  /// A request costs etcd about as much as reading this many names.
+  private static let keysPerRequest = 30
 
   private let etcd: any Etcd
   package let prefix: Data
+  private let depth: Int64
   private let isSerializable: Bool
   /// Reads the newest keys each time, not all at the revision of the first read.
   private let isLive: Bool
@@ -60,8 +68,7 @@ package struct DirectoryLister {
   /// In key order; entries before `position` have been returned.
   private var parts: [Part]
   private var position = 0
-  /// Known after the first read.
-  private var isKine = false
+  private var splitsLeft = Self.freeSplits
   /// The revision that is listed: the one given, or that of the first read. If the list is live, that of the last read.
   package private(set) var revision: Int64
   /// The number of keys that have been read.
@@ -70,22 +77,23 @@ package struct DirectoryLister {
   /// - Parameters:
   ///   - prefix: a directory with its slash, nothing for the top level, or the beginning of a name.
   ///   - revision: 0 for the newest.
+  ///   - depth: the level whose directories are listed. The directories above it are replaced by their contents.
   ///   - isSerializable: lets any member answer, even one that is behind.
   ///   - isLive: for a list that stays open and follows changes. An old revision may be compacted meanwhile.
   package init(
-    below prefix: Data, on etcd: any Etcd, at revision: Int64 = 0, isSerializable: Bool = false, isLive: Bool = false
+    below prefix: Data, on etcd: any Etcd, at revision: Int64 = 0, depth: Int64 = 1, isSerializable: Bool = false,
+    isLive: Bool = false
   ) {
     self.etcd = etcd
     self.prefix = prefix
     self.revision = revision
+    self.depth = depth
     self.isSerializable = isSerializable
     self.isLive = isLive
-    let range = KeyRange(prefix: prefix)
-    parts = [.gap(Gap(from: range.key, end: range.end, limit: Self.firstLimit))]
+    parts = [.gap(Gap(ranges: PageRanges(KeyRange(prefix: prefix)), limit: Self.firstLimit))]
   }
 
-  /// Returns the next entry: a key, or a directory with its slash.
-  package mutating func next() async throws(EtcdError) -> Data? {
+  package mutating func next() async throws(EtcdError) -> Entry? {
     while position < parts.count {
       if case .entry(let entry) = parts[position] {
         position += 1
@@ -104,7 +112,7 @@ package struct DirectoryLister {
     parts.removeAll { if case .entry = $0 { true } else { false } }
     position = 0
     if !parts.isEmpty { try await readFirstGaps(keyLimit: keyLimit) }
-    return parts.compactMap { if case .entry(let entry) = $0 { entry } else { nil } }
+    return parts.compactMap { if case .entry(let entry) = $0 { entry.name } else { nil } }
   }
 
   /// The position up to which every entry has been found; nil if all have.
@@ -114,15 +122,18 @@ package struct DirectoryLister {
   }
 
   private mutating func readFirstGaps(keyLimit: Int64 = .max) async throws(EtcdError) {
+    // A node in this process answers without waiting, and wouldn't notice.
+    if Task.isCancelled { throw .cancelled }
     var gaps: [Gap] = []
-    var keysLeft = keyLimit
-    for case .gap(var gap) in parts[position...] where gaps.count < Self.gapsMax && keysLeft > 0 {
+    var keysLeft = min(keyLimit, limitMax)
+    for case .gap(var gap) in parts[position...] where gaps.count < Self.gapsMax {
+      guard gaps.isEmpty || gap.limit <= keysLeft else { break }
       gap.limit = min(gap.limit, keysLeft)
       keysLeft -= gap.limit
       gaps.append(gap)
     }
     var found = try await read(gaps)[...]
-    isKine = etcd.isKine
+    if keyCount == 0 { splitsLeft += Int(found[0].count) / Self.keysPerSplit }
     var known: [Part] = []
     for part in parts[position...] {
       if case .gap(let gap) = part, let response = found.popFirst() {
@@ -157,77 +168,69 @@ package struct DirectoryLister {
     return responses
   }
 
-  private func contents(of gap: Gap, _ response: RangeResponse) throws(EtcdError) -> [Part] {
-    var entries: [Data] = []
-    for kv in response.kvs {
-      let entry = DirectoryPath.entry(of: kv.key, below: prefix).name
-      if entry != entries.last { entries.append(entry) }
-    }
-    let known = entries.map(Part.entry)
+  private mutating func contents(of gap: Gap, _ response: RangeResponse) throws(EtcdError) -> [Part] {
     var gap = gap
     let count = gap.count ?? Int(response.count)
     gap.count = count
     gap.receivedCount += response.kvs.count
-    gap.ranges.move(past: response, reach: isKine ? Kine.reach : Int(Self.limitMax))
+    gap.ranges.move(past: response, reach: etcd.isKine ? Kine.reach : Int(Self.limitMax) * 4 / 5)
+    var entries = entries(in: response.kvs)
+    var rest: [Gap] = []
     if gap.ranges.isAtEnd {
       if !isLive { try EtcdError.checkComplete(gap.receivedCount, of: count) }
-      return known
-    }
-    guard let last = response.kvs.last?.key else { return [.gap(gap)] }
-    let (entry, isDirectory) = DirectoryPath.entry(of: last, below: prefix)
-    guard isDirectory else {
-      // Keys without anything below them tend to come in runs, which longer reads list fastest.
-      gap.limit = min(gap.limit * 10, limitMax)
-      gap.previous = entry
-      return known + [.gap(gap)]
-    }
-    return known + rest(of: gap, after: entry, previous: entries.dropLast().last ?? gap.previous).map(Part.gap)
-  }
-
-  /// Splits the keys after a directory by the letter or digit at which its name differs from the previous entry, and by
-  /// the digits at its end: directories are often numbered. Among many keys, the last two digits are split at once.
-  private func rest(of gap: Gap, after entry: Data, previous: Data?) -> [Gap] {
-    var rest: [Gap] = []
-    var from = KeyRange.end(ofPrefix: entry)
-    // For each request, kine's database goes through the rest of the directory. So one long read is the cheapest.
-    if isKine, Self.isBefore(from, gap.end) {
-      return [Gap(from: from, end: gap.end, limit: min(gap.limit * 10, limitMax))]
-    }
-    func add(upTo end: Data) {
-      rest.append(Gap(from: from, end: end, limit: 2, previous: entry))
-      from = end
-    }
-    let name = [UInt8](entry)
-    let common = previous.map { zip($0, entry).prefix { $0 == $1 }.count } ?? prefix.count
-    let number = name.indices.dropLast().reversed().prefix(Self.digitsMax).prefix { index in
-      index >= prefix.count && (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(name[index])
-    }
-    for position in Set(number).union([common]).sorted(by: >) where position < name.count {
-      let letter = name[position]
-      for next in letter..<Self.lastLike(letter) {
-        let end = Data(name[..<position] + [next + 1])
-        if !Self.isBefore(end, gap.end) { break }
-        add(upTo: end)
-        guard position == number.dropFirst().first, gap.count ?? 0 > Self.manyKeys else { continue }
-        for digit in "123456789".utf8 where Self.isBefore(end + [digit], gap.end) { add(upTo: end + [digit]) }
+    } else {
+      var following = gap
+      following.limit = min(max(gap.limit * 10, Self.firstLimit), limitMax)
+      following.previous = entries.last?.name ?? gap.previous
+      rest = [following]
+      if let last = entries.last, last.isDirectory {
+        entries[entries.count - 1].keyCount = nil
+        if response.more, last.keyCount! > response.kvs.count / 2 {
+          rest = skip(last.name, after: entries.dropLast().last?.name ?? gap.previous, in: following)
+        }
       }
     }
-    if Self.isBefore(from, gap.end) { add(upTo: gap.end) }
-    return rest
+    return entries.drop { $0.name == gap.previous }.map(Part.entry) + rest.map(Part.gap)
   }
 
-  /// The last character of the same kind: 9, Z or z.
-  private static func lastLike(_ letter: UInt8) -> UInt8 {
-    switch letter {
-    case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt8(ascii: "9")
-    case UInt8(ascii: "A")...UInt8(ascii: "Z"): UInt8(ascii: "Z")
-    case UInt8(ascii: "a")...UInt8(ascii: "z"): UInt8(ascii: "z")
-    default: letter
+  private func entries(in page: [KeyValue]) -> [Entry] {
+    var entries: [Entry] = []
+    var entry = (name: prefix, isDirectory: false)
+    for kv in page {
+      if entry.isDirectory, kv.key.starts(with: entry.name) {
+        entries[entries.count - 1].keyCount? += 1
+        continue
+      }
+      entry = DirectoryPath.entry(of: kv.key, below: prefix)
+      for _ in 1..<depth {
+        guard entry.isDirectory else { break }
+        entry = DirectoryPath.entry(of: kv.key, below: entry.name)
+      }
+      entries.append(
+        Entry(name: entry.name, isDirectory: entry.isDirectory, isKey: entry.name.count == kv.key.count, keyCount: 1))
     }
+    return entries
   }
 
-  private static func isBefore(_ key: Data, _ end: Data) -> Bool {
-    if key == Data([0]) { return false }  // The end of all keys.
-    return end == Data([0]) || key.lexicographicallyPrecedes(end)
+  /// The gaps that are left after a directory.
+  private mutating func skip(_ directory: Data, after previous: Data?, in gap: Gap) -> [Gap] {
+    let rest = KeyRange(key: KeyRange.end(ofPrefix: directory), end: gap.ranges.rest.end)
+    guard gap.ranges.rest.contains(rest.key) else { return [] }
+    let unreadCount = gap.count! - gap.receivedCount
+    let sharedLength = previous.map { zip($0, directory).prefix { $0 == $1 }.count }
+    let neighbours = LikelyNeighbours(of: directory, prefixLength: prefix.count, sharedLength: sharedLength)
+    let starts =
+      [rest.key] + neighbours.beginnings(amongKeys: unreadCount).filter { $0 != rest.key && rest.contains($0) }
+    let isAffordable = starts.count - 1 <= splitsLeft && starts.count * Self.keysPerRequest <= unreadCount
+    // For each request, kine's database goes through the rest of the directory. So one long read is the cheapest.
+    guard isAffordable, gap.generation < Self.generationsMax, !etcd.isKine else {
+      return [Gap(ranges: PageRanges(rest), limit: gap.limit, previous: directory, generation: gap.generation)]
+    }
+    splitsLeft -= starts.count - 1
+    return zip(starts, starts.dropFirst() + [rest.end]).map { start, end in
+      Gap(
+        ranges: PageRanges(KeyRange(key: start, end: end)), limit: 2 << gap.generation, previous: directory,
+        generation: gap.generation + 1)
+    }
   }
 }

@@ -32,11 +32,19 @@ extension Etcd {
   /// Reads the keys that exist among the given ones. Neighbours in the store take one call together.
   ///
   /// - Parameter revision: 0 for the newest, which may change between the calls.
-  package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> [Data: KeyValue] {
+  package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> KeyMap<KeyValue> {
     do throws(EtcdError) {
-      let (ranges, mayHaveOthers) = try await runs(of: keys, at: revision)
+      var (ranges, mayHaveOthers) = try await runs(of: keys, at: revision)
+      var lookup = KeyLookup(on: self, at: revision, keepsRevision: false)
+      if mayHaveOthers, ranges.count > KeyLookup.groupMin {
+        // The keys alternate with others. Reading those too may cost less than a request for each run.
+        try await lookup.expect(keys)
+        let unread = lookup.lastKnown + [0]
+        ranges.removeAll { $0.key.lexicographicallyPrecedes(unread) && !$0.contains(unread) }
+      }
       let responses = try await separateRanges(ranges.map { RangeRequest($0, at: revision) })
-      var found = [Data: KeyValue](minimumCapacity: responses.reduce(0) { $0 + $1.kvs.count })
+      var found = lookup.found
+      found.reserveCapacity(responses.reduce(found.count) { $0 + $1.kvs.count })
       var wanted = keys[...]
       for response in responses {
         for kv in response.kvs {
@@ -48,7 +56,7 @@ extension Etcd {
     } catch {
       guard keys.count > 1, await suggestsSmallerRead(after: error) else { throw error }
     }
-    var found: [Data: KeyValue] = [:]
+    var found: KeyMap<KeyValue> = [:]
     for some in keys.chunks(of: max(1, keys.count / 16)) {
       found.merge(try await pairs(of: some, at: revision)) { first, _ in first }
     }
@@ -101,7 +109,7 @@ extension Etcd {
       }
       return (Array(ranges.joined()), true)
     }
-    let wanted = Set(keys)
+    let wanted = KeySet(keys: keys)
     let found = span.kvs.map(\.key)
     let runs = found.split { !wanted.contains($0) }.map { KeyRange(key: $0.first!, end: $0.last! + [0]) }
     guard span.more, let last = found.last else { return (runs, true) }

@@ -8,9 +8,9 @@ import EtcdAPI
 /// else, the scan stops, and the keys after it are read by their names.
 package struct KeyLookup {
   /// Fewer keys take two round trips by their names.
-  private static let groupMin = 256
+  static let groupMin = 256
   /// The scan may read this much for each key of the group. A request for one key costs about as much.
-  private static let bytesPerKey = 1024
+  private static let bytesPerKey = 4096
   /// More than one value, since a jump costs a few round trips.
   private static let bytesBeforeJump = 1536 << 10
   /// The approximate size of a pair without its key and value, in bytes.
@@ -20,9 +20,9 @@ package struct KeyLookup {
   private let revision: Int64
   private let keepsRevision: Bool
   private var scannedRevision: Int64
-  private var found: [Data: KeyValue] = [:]
+  private(set) var found: KeyMap<KeyValue> = [:]
   /// The keys of the group up to this one are in `found`, or don't exist.
-  private var lastKnown = Data()
+  private(set) var lastKnown = Data()
   private var wasScanDenied = false
 
   /// - Parameters:
@@ -52,10 +52,10 @@ package struct KeyLookup {
   }
 
   /// Returns the pairs that exist among some keys of the group.
-  package func pairs(of keys: [Data]) async throws(EtcdError) -> [Data: KeyValue] {
+  package func pairs(of keys: [Data]) async throws(EtcdError) -> KeyMap<KeyValue> {
     var unknown = keys.filter { lastKnown.lexicographicallyPrecedes($0) }
     // Only ascending keys are read as ranges.
-    if wasScanDenied { unknown = Set(unknown).sorted { $0.lexicographicallyPrecedes($1) } }
+    if wasScanDenied { unknown = KeySet(keys: unknown).sortedKeys }
     var pairs = try await etcd.pairs(of: unknown, at: revision)
     if found.isEmpty { return pairs }
     for key in keys { if let kv = found[key] { pairs[key] = kv } }
@@ -69,12 +69,12 @@ package struct KeyLookup {
     else { return [] }
     var scan = KeyScan(KeyRange(key: lowest, end: highest + [0]), on: etcd, at: scannedRevision)
     defer { if keepsRevision { scannedRevision = scan.revision } }
-    var wanted = Set<Data>()
+    var wanted = KeySet()
     var count = 0
     var bytes = 0
     var gap = (start: lowest, bytesBefore: 0)
     while let page = try await scan.next() {
-      if wanted.isEmpty { wanted = Set(keys) }
+      if wanted.isEmpty { wanted = KeySet(keys: keys) }
       for kv in page {
         bytes += kv.key.count + kv.value.count + Self.pairOverhead
         if wanted.contains(kv.key) {

@@ -14,6 +14,9 @@ package struct KeyPattern: Sendable {
     case set([ClosedRange<UInt8>], isNegated: Bool)
   }
 
+  /// Indexing `Data` byte by byte would take most of the time.
+  private typealias Bytes = Slice<UnsafeRawBufferPointer>
+
   private var parts: [Part]
   /// The number of segments to compare from the end of the key; nil for the whole key.
   private var segments: Int?
@@ -90,7 +93,9 @@ package struct KeyPattern: Sendable {
     return nil
   }
 
-  package func matches(_ key: Data) -> Bool {
+  package func matches(_ key: Data) -> Bool { key.withUnsafeBytes { matches($0[...]) } }
+
+  private func matches(_ key: Bytes) -> Bool {
     guard let segments else { return matchesWhole(key) }
     var start = key.endIndex
     var slashes = 0
@@ -107,19 +112,21 @@ package struct KeyPattern: Sendable {
   /// The outermost directory of a key that matches, with its slash, or else the key if it matches.
   package func match(in key: Data) -> Data? {
     // The star of `/tmp/*` stands for the entries of the directory, and not for the directory itself.
-    let end = key.indices.first { key[$0] == DirectoryPath.separator && matches(endsInSlash ? key[...$0] : key[..<$0]) }
-    if let end { return Data(key[...end]) }
+    let end = key.withUnsafeBytes { [endsInSlash] bytes in
+      bytes.indices.first { bytes[$0] == DirectoryPath.separator && matches(endsInSlash ? bytes[...$0] : bytes[..<$0]) }
+    }
+    if let end { return Data(key.prefix(end + 1)) }
     return matches(key) ? key : nil
   }
 
   /// Matches each `*` with as little as possible, and extends it when the rest doesn't match.
-  private func matchesWhole(_ key: Data) -> Bool {
+  private func matchesWhole(_ key: Bytes) -> Bool {
     var position = key.startIndex
     var part = 0
     /// The last `*`, and the position where the text after it was tried.
     var retry: (part: Int, position: Int)?
     while position < key.endIndex {
-      if part < parts.count, parts[part] == .run {
+      if part < parts.count, case .run = parts[part] {
         retry = (part, position)
         part += 1
       } else if part < parts.count, matches(key[position], parts[part]) {

@@ -10,7 +10,7 @@ struct OverlaidRead: Sendable {
   let revision: Int64
   /// The overlay's keys in the range, in order, and the store's keys that it has replaced or deleted.
   let own: [KeyValue]
-  let hidden: Set<Data>
+  let hidden: KeySet
 
   func run() async throws(EtcdError) -> RangeResponse {
     var read = request
@@ -37,7 +37,7 @@ struct OverlaidRead: Sendable {
       response.more = true
     }
     if fetchesValuesLater {
-      let ownKeys = Set(own.map(\.key))
+      let ownKeys = KeySet(keys: own.map(\.key))
       let stored = try await base.pairs(of: kvs.map(\.key).filter { !ownKeys.contains($0) }, at: baseRevision)
       kvs = kvs.map { stored[$0.key] ?? $0 }
     }

@@ -20,11 +20,11 @@ struct Overlay: Sendable {
   let base: any Etcd
   let start: Int64
   private(set) var header: ResponseHeader
-  private var writes: [Data: [Write]] = [:]
+  private var writes: KeyMap<[Write]> = [:]
   /// The keys that were written.
   private(set) var keys = SortedKeys()
   /// The keys at the start, as far as they were needed.
-  private var stored: [Data: KeyValue?] = [:]
+  private var stored: KeyMap<KeyValue?> = [:]
   /// Everything that an answer has depended on.
   private(set) var reads: [KeyRange] = []
   var leases = OverlayLeases()
@@ -45,7 +45,7 @@ struct Overlay: Sendable {
 
   /// Fetches keys as they were at the start.
   mutating func load(_ wanted: some Sequence<Data>) async throws(EtcdError) {
-    let missing = Set(wanted.filter { stored[$0] == nil }).sorted { $0.lexicographicallyPrecedes($1) }
+    let missing = KeySet(keys: wanted.filter { stored[$0] == nil }).sortedKeys
     for some in missing.chunks(of: 1000) {
       let found = try await base.pairs(of: some, at: start)
       for key in some { stored[key] = .some(found[key]) }
@@ -69,7 +69,7 @@ struct Overlay: Sendable {
     } else {
       let own = keys[range]
       all = own
-      var found: [Data: KeyValue] = [:]
+      var found: KeyMap<KeyValue> = [:]
       var scan = KeyScan(range, on: base, at: start)
       while let page = try await scan.next() {
         for kv in page {
@@ -98,7 +98,8 @@ struct Overlay: Sendable {
     try await load(own)
     return OverlaidRead(
       request: request, base: base, baseRevision: min(revision, start), revision: header.revision,
-      own: own.compactMap { pair(of: $0, at: revision) }, hidden: Set(own.filter { storedPair(of: $0) != nil }))
+      own: own.compactMap { pair(of: $0, at: revision) }, hidden: KeySet(keys: own.filter { storedPair(of: $0) != nil })
+    )
   }
 
   /// The last state of each key that was written, in order. The old side is known only for keys that were loaded.
@@ -177,7 +178,7 @@ struct Overlay: Sendable {
     write.kv?.createRevision = last?.kv?.createRevision ?? revision
     write.kv?.modRevision = revision
     write.kv?.version = (last?.kv?.version ?? 0) + 1
-    writes[key, default: []].append(write)
+    writes[HashedKey(key), default: []].append(write)
     let size = key.count + (kv?.value.count ?? 0)
     writtenSize += size + 256
     memorySize += Self.memorySize(of: size)
@@ -203,14 +204,14 @@ struct Overlay: Sendable {
 
   /// etcd's checks of a branch, whether or not it runs.
   private static func validate(_ operations: [RequestOp]) throws(EtcdError) {
-    var puts = Set<Data>()
+    var puts = KeySet()
     var deletions = [KeyRange]()
     for operation in operations {
       if operation.writtenRange?.key.isEmpty == true { throw .emptyKey }
       switch operation.request {
       case .requestPut(let put):
         if put.ignoreLease, put.lease != 0 { throw .leaseProvided }
-        if !puts.insert(put.key).inserted { throw .duplicateKey }
+        if !puts.insert(HashedKey(put.key)).inserted { throw .duplicateKey }
       // etcd takes the end "\0" literally here, so such a range overlaps nothing.
       case .requestDeleteRange(let deletion) where deletion.rangeEnd != KeyRange.all.end:
         deletions.append(deletion.range)
@@ -218,7 +219,7 @@ struct Overlay: Sendable {
       }
     }
     for range in deletions {
-      let overlapsPut = range.isSingleKey ? puts.contains(range.key) : puts.contains(where: range.contains)
+      let overlapsPut = range.isSingleKey ? puts.contains(range.key) : puts.contains { range.contains($0.data) }
       if overlapsPut { throw .duplicateKey }
     }
   }

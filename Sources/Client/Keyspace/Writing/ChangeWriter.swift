@@ -31,7 +31,7 @@ package struct ChangeWriter: Sendable {
   private var limits: TransactionLimits
   private var pace = Pace()
   private var pending = Batch()
-  private var pendingKeys = KeySet()
+  private var pendingKeys = BatchKeys()
 
   private struct Batch {
     var steps: [ChangeSet.Step] = []
@@ -96,7 +96,7 @@ package struct ChangeWriter: Sendable {
     if etcd.isKine { limits = TransactionLimits(operations: 1) }
     let whole = pending
     pending = Batch()
-    pendingKeys = KeySet()
+    pendingKeys = BatchKeys()
     var rest = whole.steps[...]
     if !rest.isEmpty, whole.size <= limits.bytes, whole.operationCount <= limits.operations {
       rest = try await send([whole])[...]
@@ -166,8 +166,8 @@ package struct ChangeWriter: Sendable {
 
 /// A set that hashes nothing while its keys arrive in ascending runs. A store or an export gives one run, and a move
 /// gives two: the new names and the old ones. That saves a tenth of the instructions of an import.
-private struct KeySet {
-  private var hashed: Set<Data> = []
+private struct BatchKeys {
+  private var hashed: KeySet = []
   private var unhashed: [Data] = []
   private var runs: [(least: Data, greatest: Data)] = []
 
@@ -186,7 +186,7 @@ private struct KeySet {
     if runs.allSatisfy({ $0.greatest.lexicographicallyPrecedes(key) || key.lexicographicallyPrecedes($0.least) }) {
       return false
     }
-    hashed.formUnion(unhashed)
+    hashed.formUnion(unhashed.lazy.map(HashedKey.init))
     unhashed.removeAll(keepingCapacity: true)
     return hashed.contains(key)
   }

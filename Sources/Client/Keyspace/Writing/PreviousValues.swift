@@ -12,7 +12,7 @@ package struct PreviousValues: Sendable {
   private static let keyOverhead = 200
 
   /// For each commit's revision, the keys that existed just before the commit wrote them.
-  private(set) var byRevision: [Int64: [Data: KeyValue]] = [:]
+  private(set) var byRevision: [Int64: KeyMap<KeyValue>] = [:]
   private(set) var size = 0
 
   /// The number of bytes that a change counts toward the limit.
@@ -52,7 +52,7 @@ package struct PreviousValues: Sendable {
 
   private mutating func add(_ pairs: [KeyValue], before revision: Int64, within limit: Int) throws {
     try reserve(pairs.reduce(0) { $0 + $1.key.count + $1.value.count }, within: limit)
-    byRevision[revision, default: [:]].merge(pairs.map { ($0.key, $0) }) { first, _ in first }
+    byRevision[revision, default: [:]].merge(pairs.map { (HashedKey($0.key), $0) }) { first, _ in first }
   }
 
   private mutating func reserve(_ bytes: Int, within limit: Int) throws {

@@ -31,9 +31,9 @@ package struct Reversal: Sendable {
   private let commits: [RecordedWrite.Commit]
   private let revisions: Set<Int64>
   /// For the writes of several commands: the revisions at which they deleted single keys and ranges, the newest first.
-  private var deletions: [Data: [Int64]] = [:]
+  private var deletions: KeyMap<[Int64]> = [:]
   private var rangeDeletions: [(range: KeyRange, revision: Int64)] = []
-  private let saved: [Int64: [Data: KeyValue]]
+  private let saved: [Int64: KeyMap<KeyValue>]
   private let journal: Journal
   private let etcd: any Etcd
   private let isPartial: Bool
@@ -47,7 +47,7 @@ package struct Reversal: Sendable {
     self.etcd = etcd
     self.isPartial = isPartial
     for commit in commits where write.isJoined {
-      for key in commit.deletions.all { deletions[key, default: []].append(commit.revision) }
+      for key in commit.deletions.all { deletions[HashedKey(key), default: []].append(commit.revision) }
       rangeDeletions += commit.deletedRanges.map { ($0, commit.revision) }
     }
   }
@@ -55,10 +55,10 @@ package struct Reversal: Sendable {
   package var changes: ChangeSet {
     ChangeSet { take in
       var leases = LeaseCache(etcd: etcd)
-      var seen: Set<Data> = []
+      var seen: KeySet = []
       let mayRepeatKeys = mayRepeatKeys
       try await eachKey { written in
-        if mayRepeatKeys, !seen.insert(written.key).inserted { return }
+        if mayRepeatKeys, !seen.insert(HashedKey(written.key)).inserted { return }
         try await take(try await step(for: written, &leases))
       }
     }
@@ -105,7 +105,7 @@ package struct Reversal: Sendable {
   }
 
   /// The state of some keys just before a commit wrote them. The result may include the commit's other keys.
-  private func pairs(of keys: [Data], before revision: Int64) async throws(EtcdError) -> [Data: KeyValue] {
+  private func pairs(of keys: [Data], before revision: Int64) async throws(EtcdError) -> KeyMap<KeyValue> {
     if let saved = saved[revision] { return saved }
     return try await etcd.pairs(of: keys, at: revision - 1)
   }

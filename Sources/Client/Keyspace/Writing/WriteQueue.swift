@@ -9,7 +9,7 @@ package struct WriteQueue: Sendable {
   private static let countMax = 2048
 
   private var operations: ArraySlice<RequestOp> = []
-  private var keys: Set<Data> = []
+  private var keys: KeySet = []
   private var size = 0
   private var limits = TransactionLimits()
   /// The number of writes to try next.
@@ -39,7 +39,7 @@ package struct WriteQueue: Sendable {
       permittedLeases = []
     }
     operations.append(operation)
-    keys.insert(operation.key)
+    keys.insert(HashedKey(operation.key))
     size += operation.size
   }
 

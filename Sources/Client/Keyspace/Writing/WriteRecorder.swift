@@ -63,7 +63,7 @@ package struct RecordedWrite: Sendable {
   /// The position among all writes that were added to the journal.
   var serial = 0
   /// The journal's copies of the previous values, by the revision of the commit.
-  var previousValues: [Int64: [Data: KeyValue]] = [:]
+  var previousValues: [Int64: KeyMap<KeyValue>] = [:]
 
   /// True if a compaction would make it impossible to undo this write.
   package var needsHistory: Bool { commits.contains { previousValues[$0.revision] == nil } }

@@ -32,13 +32,15 @@ extension Command {
     let prefix = invocation.prefix(at: 0)
     let filter = invocation.filter
     let levels = try invocation.count(levels)
-    var sums: [Data: (count: Int, size: Int)] = [:]
+    var sums: KeyMap<(count: Int, size: Int)> = [:]
     for (key, change) in history.changes where key.starts(with: prefix) && filter.contains(Data(key)) {
       let name = levels == 0 ? Data(key) : DirectoryPath.entry(of: Data(key), below: prefix, depth: levels)
-      sums[name, default: (0, 0)].count += change.count
+      sums[HashedKey(name), default: (0, 0)].count += change.count
       sums[name]!.size += change.size
     }
-    let changes = invocation[order].sorted(Array(sums)) { ($0.key, $0.value.size, $0.value.count) }
+    let changes = invocation[order].sorted(sums.map { (key: $0.key.data, value: $0.value) }) {
+      ($0.key, $0.value.size, $0.value.count)
+    }
     try invocation.show(
       Records(
         ["key", "changes", "written"],

@@ -1,3 +1,4 @@
+import Keyspace
 import BoltFile
 import Crypto
 import DiskIO
@@ -99,7 +100,7 @@ extension SnapshotFile {
     let version = try Self.storageVersion(of: reader)
     var status = SnapshotStatus(
       hash: 0, revision: 0, totalKeys: 0, totalSize: Int64(reader.size), storageVersion: version)
-    var keys: Set<Data> = []
+    var keys: KeySet = []
     status.hash = try reader.checksum { bucket, key, value in
       status.totalKeys += 1
       // Keys in the key bucket start with their revision, so the last one is the newest.
@@ -107,7 +108,7 @@ extension SnapshotFile {
       status.revision = Int64(bigEndian: key.loadUnaligned(as: Int64.self))
       if version.isEmpty { return }
       let name = try KeyValue(serializedBytes: Array(value)).key
-      if key.count == Self.tombstoneKeySize { keys.remove(name) } else { keys.insert(name) }
+      if key.count == Self.tombstoneKeySize { keys.remove(HashedKey(name)) } else { keys.insert(HashedKey(name)) }
     }
     if !version.isEmpty { status.totalKeys = keys.count }
     return status

@@ -56,7 +56,9 @@ struct OwnerCheck {
   private static func areMissing(_ owners: [Owner], of key: Data, in etcd: any Etcd) async throws -> Bool {
     let landmark = Data("namespaces/kube-system".utf8)
     let candidates = key.indices.filter { key[$0] == DirectoryPath.separator }.map { Data(key[...$0]) + landmark }
-    guard let root = try await etcd.pairs(of: candidates).keys.first?.dropLast(landmark.count) else { return false }
+    guard let root = try await etcd.pairs(of: candidates).values.first?.key.dropLast(landmark.count) else {
+      return false
+    }
     for owner in owners {
       // A directory has the plural of the kind, whose last letter may change. Nodes kept their earlier name.
       let stem = owner.kind == "Node" ? "minions" : String(owner.kind.lowercased().dropLast())

@@ -16,12 +16,12 @@ struct Removal {
 
   /// `rm`. Deletes nothing unless every argument selects a key, since a stray word may be half of a name with a space.
   func run() async throws {
-    var selected: Set<Data> = []
+    var selected: KeySet = []
     for index in invocation.words.indices {
       let isPattern = invocation.isPattern(at: index)
-      selected.formUnion(try await isPattern ? keys(matchingAt: index) : keys(namedAt: index))
+      selected.formUnion(KeySet(keys: try await isPattern ? keys(matchingAt: index) : keys(namedAt: index)))
     }
-    guard let outcome = try await delete(selected.sorted { $0.lexicographicallyPrecedes($1) }) else { return }
+    guard let outcome = try await delete(selected.sortedKeys) else { return }
     invocation.report("deleted \(keyCount(outcome.summary.stepCount))", outcome.fields)
   }
 

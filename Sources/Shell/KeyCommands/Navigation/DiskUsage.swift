@@ -65,19 +65,16 @@ extension Command {
 extension Etcd {
   fileprivate func countKeys(below prefix: Data, at revision: Int64, _ report: (EntryUsage) -> Void) async throws {
     var level = DirectoryLister(below: prefix, on: self, at: revision)
-    var entries: [Data] = []
-    // Below etcd's default limit of 128 operations in a transaction.
-    let batchSize = 100
+    var entries: [DirectoryLister.Entry] = []
+    let batchSize = 10_000
     func count() async throws {
-      if entries.isEmpty { return }
-      let counts = try await ranges(
-        entries.map { entry in
-          // A key that ends with the slash (`/app/`) is not a directory.
-          let isDirectory = entry.last == DirectoryPath.separator && entry != prefix
-          let range = isDirectory ? KeyRange(prefix: entry) : KeyRange(key: entry)
-          return RangeRequest(range, at: level.revision) { $0.countOnly = true }
-        })
-      for (entry, response) in zip(entries, counts) { report(EntryUsage(name: entry, count: Int(response.count))) }
+      let requests = entries.filter { $0.keyCount == nil }.map { entry in
+        RangeRequest(KeyRange(prefix: entry.name), at: level.revision) { $0.countOnly = true }
+      }
+      var responses = try await ranges(requests)[...]
+      for entry in entries {
+        report(EntryUsage(name: entry.name, count: entry.keyCount ?? Int(responses.removeFirst().count)))
+      }
       entries = []
     }
     while let entry = try await level.next() {

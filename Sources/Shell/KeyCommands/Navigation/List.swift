@@ -15,9 +15,8 @@ extension Command {
     parameters: [Parameter("directory", .directory, .reads, optional: true).repeatedAtPrompt],
     flags: [isRecursive, isLong], promptFlags: [ListingOrder.flag],
     details: """
-      A directory is a key prefix that ends with a slash, and is listed with that slash. Large subdirectories do not
-      slow ls down: its running time depends only on the number of entries that it lists. With -l, the values are read
-      too, because etcd does not report sizes.
+      A directory is a key prefix that ends with a slash, and is listed with that slash. ls skips over the keys in large
+      subdirectories. With -l, the values are read too, because etcd does not report sizes.
 
       At the prompt, you can specify several names, and -l also previews each value.
 
@@ -56,7 +55,7 @@ extension Command {
         for kv in page {
           let entry =
             listsAll ? kv.key : DirectoryPath.entry(of: kv.key, below: filter.match(in: kv.key) ?? prefix).name
-          if exchange(&last, with: entry) != entry { listing.add(entry) }
+          if exchange(&last, with: entry) != entry { listing.add(entry, isKey: entry == kv.key) }
         }
       }
     } else {
@@ -64,12 +63,13 @@ extension Command {
       while let entry = try await level.next() {
         isEmpty = false
         // A script that descends into each entry with a slash would never end.
-        guard entry == prefix, invocation.audience != .person else {
-          listing.add(entry)
+        guard entry.name == prefix, invocation.audience != .person else {
+          listing.add(entry.name, isKey: entry.isKey)
           continue
         }
         invocation.note(
-          "there is also a key with the same name as the directory", run: [invocation.suggestion("get", keys: [entry])])
+          "there is also a key with the same name as the directory", run: [invocation.suggestion("get", keys: [prefix])]
+        )
       }
     }
     if isEmpty, !directory.isEmpty { listing.add(try await invocation.file(directory).key) }

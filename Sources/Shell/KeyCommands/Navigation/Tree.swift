@@ -56,13 +56,12 @@ extension Etcd {
   )
     async throws(EtcdError)
   {
-    var level = DirectoryLister(below: prefix, on: self, at: revision)
-    while let entry = try await level.next() {
-      body(entry, entry == prefix)
-      // A key that ends with the slash has nothing below it.
-      if depth > 1, entry.last == DirectoryPath.separator, entry != prefix {
-        try await eachEntry(below: entry, at: level.revision, depth: depth - 1, body)
-      }
+    var lister = DirectoryLister(below: prefix, on: self, at: revision, depth: depth)
+    var previous = prefix
+    while let entry = try await lister.next() {
+      for directory in DirectoryPath.directories(of: entry.name, notContaining: previous) { body(directory, false) }
+      if !entry.isDirectory { body(entry.name, true) }
+      previous = entry.name
     }
   }
 }

@@ -34,7 +34,7 @@ extension Command {
     if invocation.takesTimes { invocation.session.noteRevision(try await invocation.etcd.currentRevision()) }
     let printer = await HistoryPrinter(invocation, of: range)
     var waiting: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
-    var last: [Data: KeyValue] = [:]
+    var last: KeyMap<KeyValue> = [:]
     let showsChanges = invocation.showsChanges
     let filter = invocation.filter
     let extent = try await history.read { entry in

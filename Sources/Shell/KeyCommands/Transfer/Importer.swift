@@ -382,39 +382,6 @@ extension InputMeter {
   }
 }
 
-/// The next pages of a source, whose keys are looked up together.
-private struct PageGroup {
-  private static let countMax = 32 << 10
-  private static let bytesMax = min(8 << 20, SizeLimit.document.bytes / 8)
-
-  private(set) var pages: [(keys: [KeyValue], leaseTTLs: [Int64: Int64])] = []
-  private(set) var isLast = false
-  /// The error of the source after these pages.
-  private(set) var failure: (any Error)?
-
-  /// - Parameter isPipe: a pipe may pause, and its records should be written as they come. So a group has no more keys
-  ///   than all before it, and ends with the first page after a second.
-  init(from source: inout ImportScope.ImportedKeys, isPipe: Bool) async {
-    let limit = min(isPipe ? source.count : .max, Self.countMax)
-    let deadline = ContinuousClock.now + .seconds(1)
-    var count = 0
-    var bytes = 0
-    do {
-      repeat {
-        guard let page = try await source.next() else {
-          isLast = true
-          return
-        }
-        pages.append((page, source.leaseTTLs))
-        count += page.count
-        bytes = page.reduce(bytes) { $0 + $1.key.count + $1.value.count }
-      } while count < limit && bytes < Self.bytesMax && (!isPipe || .now < deadline)
-    } catch {
-      failure = error
-    }
-  }
-}
-
 /// Makes the steps that give stored keys the values and leases of a source.
 private struct Puts {
   private let layout: MapLayout

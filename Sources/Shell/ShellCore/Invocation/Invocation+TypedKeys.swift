@@ -103,12 +103,12 @@ extension Invocation {
   private mutating func useOnlyMatch(at index: Int) async throws {
     let word = words[index]
     let filter = filter(at: index)
-    var matches: Set<Data> = []
+    var matches: KeySet = []
     var names = scan(KeyRange(prefix: prefix(at: index)), filter, keysOnly: true)
     while matches.count < 2, let page = try await names.next() {
-      matches.formUnion(page.compactMap { filter.match(in: $0.key) })
+      matches.formUnion(page.compactMap { filter.match(in: $0.key).map(HashedKey.init) })
     }
-    guard let match = matches.first else { throw ShellError.noMatch(for: word) }
+    guard let match = matches.first?.data else { throw ShellError.noMatch(for: word) }
     guard matches.count == 1 else {
       throw ShellError.badArguments(
         "\(command.name) takes one name, but several match \(word.shown)", remedy: "use `ls` to list the matches",

@@ -22,7 +22,7 @@ enum KeyLister {
       while let entry = try await level.next() {
         if count == limit { return (true, level.revision) }
         count += 1
-        show([UInt8](entry))
+        show([UInt8](entry.name))
       }
       return (false, level.revision)
     } catch {

@@ -12,6 +12,8 @@ package final class Console: Sendable {
     func write(_ bytes: [UInt8], toErrors: Bool)
     /// Makes everything written so far visible.
     func flush()
+    /// Waits until a reader that takes its time, such as a pager, wants more.
+    func waitForReader() async
     /// True if the sink keeps its output in memory, and has reached its limit.
     var isFull: Bool { get }
   }
@@ -131,6 +133,9 @@ package final class Console: Sendable {
     }
   }
 
+  /// Waits until the user scrolls near the end of the output so far, if it is in a pager.
+  package func waitForReader() async { await sink.waitForReader() }
+
   private func drain(_ buffer: inout [UInt8]) {
     guard !buffer.isEmpty else { return }
     send(buffer, toErrors: false)
@@ -164,5 +169,6 @@ package final class Console: Sendable {
 
 extension Console.Sink {
   package func flush() {}
+  package func waitForReader() async {}
   package var isFull: Bool { false }
 }

@@ -89,12 +89,17 @@ package final class Page: Console.Sink {
     }
   }
 
+  package func waitForReader() async { await pager?.waitUntilWritten() }
+
+  private var pager: Pager? {
+    state.withLock { state in
+      if case .paging(let pager) = state { pager } else { nil }
+    }
+  }
+
   /// Prints what was held back, and waits until the user leaves the pager.
   package func end() async {
     flush()
-    let pager = state.withLock { state -> Pager? in
-      if case .paging(let pager) = state { pager } else { nil }
-    }
     guard let pager else { return }
     await pager.end()
     screen.takeTerminalBack()

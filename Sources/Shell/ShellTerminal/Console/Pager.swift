@@ -63,6 +63,11 @@ package final class Pager: Sendable {
     queue.async { [input] in SystemCalls.write(bytes, to: input) }
   }
 
+  /// Returns when all text so far is in the program's pipe, or the program has ended.
+  func waitUntilWritten() async {
+    await withCheckedContinuation { continuation in queue.async { continuation.resume() } }
+  }
+
   /// Writes the rest of an open file, and returns when the file is no longer needed.
   package func write(contentsOf file: Int32) async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in

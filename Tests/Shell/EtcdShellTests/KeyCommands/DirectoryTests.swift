@@ -11,7 +11,7 @@ import Testing
     let prefix = DirectoryPath.prefix(of: directory.data)
     var level = DirectoryLister(below: prefix, on: etcd)
     var entries: [String] = []
-    while let entry = try await level.next() {
+    while let entry = try await level.next()?.name {
       if entry != prefix { entries.append(String(decoding: entry, as: UTF8.self)) }
     }
     return entries

@@ -53,7 +53,7 @@ struct SeveralReadsTests {
       var wanted = Array(names.shuffled(using: &random).prefix(.random(in: 0...128, using: &random)))
       if round % 4 != 0 { wanted.sort() }
       let found = try await StubEtcd(keys: stored).pairs(of: wanted.map(\.data))
-      #expect(Set(found.keys) == Set(Set(stored).intersection(wanted).map(\.data)))
+      #expect(Set(found.keys.map(\.data)) == Set(Set(stored).intersection(wanted).map(\.data)))
     }
     let etcd = StubEtcd(keys: names)
     #expect(try await etcd.pairs(of: names.map(\.data)).count == 200)

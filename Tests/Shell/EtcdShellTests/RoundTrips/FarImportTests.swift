@@ -88,14 +88,14 @@ struct FarImportTests {
     var random = SeededGenerator(seed: TestSeed.make())
     let node = try EtcdNode.boot()
     var writer = ChangeWriter(etcd: node) { _, _ in }
-    var expected: [Data: Data] = [:]
+    var expected: KeyMap<Data> = [:]
     for step in 0..<300 {
       let keys = (10..<30).shuffled(using: &random).prefix(2).map { "\($0)".data }
       for key in keys { expected[key] = "\(step)".data }
       try await writer.add(ChangeSet.Step(changes: keys.map { KeyChange(key: $0, new: KeyValue($0, "\(step)".data)) }))
     }
     try await writer.flush()
-    #expect(try await node.pairs(of: Array(expected.keys)).mapValues(\.value) == expected)
+    #expect(try await node.pairs(of: expected.keys.map(\.data)).mapValues(\.value) == expected)
   }
 
   enum Obstacle: CaseIterable { case none, largeNeighbours, forbiddenNeighbours, compaction }
@@ -117,7 +117,7 @@ struct FarImportTests {
       let keys = (0..<400).map { _ in key() }
       try await lookup.expect(keys)
       for page in keys.chunks(of: 150) {
-        var expected: [Data: KeyValue] = [:]
+        var expected: KeyMap<KeyValue> = [:]
         for key in page { expected[key] = try await node.range(.with { $0.key = key }).kvs.first }
         #expect(try await lookup.pairs(of: page) == expected)
       }

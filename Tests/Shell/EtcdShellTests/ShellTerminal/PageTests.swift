@@ -1,3 +1,7 @@
+import ShellLanguage
+import ShellCore
+import Synchronization
+import TestSupport
 import Testing
 
 @testable import EtcdShell
@@ -26,5 +30,24 @@ struct PageTests {
       }
     }
     await page.end()
+  }
+
+  @Test("A long listing reads and formats only as far as its reader goes")
+  func longListing() async throws {
+    final class LeavingReader: Console.Sink {
+      let lineCount = Atomic(0)
+      func write(_ bytes: [UInt8], toErrors: Bool) { lineCount.add(bytes.count { $0 == 10 }, ordering: .relaxed) }
+      func waitForReader() async { withUnsafeCurrentTask { $0?.cancel() } }
+    }
+    let etcd = StubEtcd(keys: (0..<10_000).map { "/a/\($0)" })
+    let session = CapturedSession(etcd, mode: .prompt, isTerminal: true).session
+    let reader = LeavingReader()
+    let listing = Task {
+      try await session.run(try Tokenizer.statements(in: "ls -l /a")[0], on: Console(sink: reader, isTerminal: true))
+    }
+    await #expect(throws: (any Error).self) { try await listing.value }
+    let lineCount = reader.lineCount.load(ordering: .relaxed)
+    #expect(lineCount == 501)
+    #expect(etcd.asked.keys < 12_000)
   }
 }

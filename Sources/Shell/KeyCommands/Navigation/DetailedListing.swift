@@ -1,0 +1,120 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+/// The entries of a listing with their sizes, revisions and leases. A value is read and previewed only when its row is
+/// needed.
+struct DetailedListing {
+  typealias Name = (key: Data, isKey: Bool)
+
+  private struct Entry {
+    let key: Data
+    let details: [Records.Field]
+    let rank: Int64
+    let isDirectory: Bool
+    var preview: () -> Records.Field = { .nothing }
+  }
+
+  /// A table's columns depend on all its rows. So a terminal gets a long listing as several tables of this length.
+  private static let rowsPerTable = 500
+
+  private let invocation: Invocation
+  private let heading: String
+  private let showsValues: Bool
+  private let ages: RevisionTimes?
+  private var unread: ArraySlice<Name>
+  private var entries: [Entry] = []
+  private var batch = ValueBatch()
+  /// The bytes of values that may still be kept for later previews.
+  private var roomForValues = 32 << 20
+
+  init(of names: [Name], heading: String, isLong: Bool, by invocation: Invocation) {
+    self.invocation = invocation
+    self.heading = heading
+    unread = names[...]
+    showsValues = isLong && invocation.showsExtras && invocation.format == .simple
+    ages = invocation.knownAges
+  }
+
+  /// Complete after sorting.
+  var keys: [Data] { entries.map(\.key) }
+
+  mutating func sort(by order: ListingOrder) async throws {
+    try await read(upTo: .max, rankedBy: order)
+    entries.sort { $0.rank < $1.rank }
+    if entries.contains(where: \.isDirectory) {
+      invocation.console.writeErrorLine("directories are not sorted; add -R to sort the keys in them")
+    }
+  }
+
+  mutating func show() async throws {
+    let rowsMax = invocation.audience == .person && invocation.format == .simple ? Self.rowsPerTable : .max
+    while true {
+      try await read(upTo: rowsMax)
+      try invocation.show(records(of: entries.prefix(rowsMax)))
+      entries.removeFirst(min(rowsMax, entries.count))
+      if entries.isEmpty, unread.isEmpty { return }
+      await invocation.console.waitForReader()
+      try Task.checkCancellation()
+    }
+  }
+
+  private mutating func read(upTo count: Int, rankedBy order: ListingOrder? = nil) async throws {
+    while entries.count < count, !unread.isEmpty {
+      try Task.checkCancellation()
+      let names = takeBatch()
+      let found = try await invocation.etcd.pairs(
+        of: names.filter(\.isKey).map(\.key), at: invocation.viewpoint.revision)
+      batch.learn(from: found.values)
+      for name in names { add(name.key, found[name.key], rankedBy: order) }
+    }
+  }
+
+  /// Directories don't count, since they need no read.
+  private mutating func takeBatch() -> ArraySlice<Name> {
+    var room = batch.count
+    let names = unread.prefix { name in
+      if name.isKey { room -= 1 }
+      return room >= 0
+    }
+    unread = unread.dropFirst(names.count)
+    return names
+  }
+
+  private mutating func add(_ key: Data, _ kv: KeyValue?, rankedBy order: ListingOrder?) {
+    var details: [Records.Field] = [
+      kv.map { .size(Int64($0.value.count)) } ?? .nothing, kv.map { .count($0.modRevision) } ?? .nothing,
+      kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing,
+    ]
+    if let ages { details.append(kv.flatMap { ages.age(of: $0.modRevision) }.map { .text($0) } ?? .nothing) }
+    var entry = Entry(key: key, details: details, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil)
+    if showsValues, let value = kv?.value {
+      entry.preview = { .text(ValuePreview.text(of: value, named: key)) }
+      roomForValues -= value.count
+      if roomForValues < 0 { entry.preview = { [preview = entry.preview()] in preview } }
+    }
+    entries.append(entry)
+  }
+
+  private func records(of entries: ArraySlice<Entry>) -> Records {
+    var names = ["size", "revision", "lease"]
+    if ages != nil { names.append("age") }
+    names.append(heading)
+    if showsValues { names.append("value") }
+    var long = Records(names)
+    long.rows = entries.map {
+      $0.details + [.key(invocation.format == .simple ? invocation.nameHere($0.key) : $0.key)]
+        + (showsValues ? [$0.preview()] : [])
+    }
+    var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
+    if showsValues { columns.merge(["lease": .low, "value": .high]) { $1 } }
+    if invocation.words.count == 1, !invocation.isPattern(at: 0) {
+      let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
+      columns[heading] = .key(in: String(decoding: directory, as: UTF8.self))
+    }
+    return long.laidOut(TableLayout(columns))
+  }
+}

@@ -1,0 +1,46 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import Platform
+
+/// The next pages of a source, whose keys are looked up together.
+struct PageGroup {
+  /// The memory for a key apart from its bytes, including the stored key that it is compared with.
+  private static let bytesPerKey = 600
+  private static let bytesInOrderMax = min(24 << 20, SizeLimit.document.bytes / 4)
+  /// Keys in no order are spread over the store, which has to be scanned again for each group of them.
+  private static let bytesOutOfOrderMax = min(1 << 30, SizeLimit.document.bytes / 4)
+
+  private(set) var pages: [(keys: [KeyValue], leaseTTLs: [Int64: Int64])] = []
+  private(set) var isLast = false
+  /// The error of the source after these pages.
+  private(set) var failure: (any Error)?
+
+  /// - Parameter isPipe: a pipe may pause, and its records should be written as they come. So a group has no more keys
+  ///   than all before it, and ends with the first page after a second.
+  init(from source: inout ImportScope.ImportedKeys, isPipe: Bool) async {
+    let earlierCount = source.count
+    let deadline = ContinuousClock.now + .seconds(1)
+    var count = 0
+    var bytes = 0
+    var bytesMax = Self.bytesInOrderMax
+    var previous = Data()
+    do {
+      while let page = try await source.next() {
+        try Task.checkCancellation()
+        pages.append((page, source.leaseTTLs))
+        count += page.count
+        for kv in page {
+          bytes += Self.bytesPerKey + 2 * (kv.key.count + kv.value.count)
+          if kv.key.lexicographicallyPrecedes(previous) { bytesMax = Self.bytesOutOfOrderMax }
+          previous = kv.key
+        }
+        if bytes >= bytesMax { return }
+        if isPipe, count >= earlierCount || .now >= deadline { return }
+      }
+      isLast = true
+    } catch {
+      failure = error
+    }
+  }
+}
