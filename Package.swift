@@ -39,7 +39,7 @@ let package = Package(
     .package(url: "https://github.com/jpsim/Yams", exact: "6.2.2"),
   ],
   targets: [
-    wing(
+    layer(
       "Support",
       .target(name: "CPlatform"),
       .target(name: "Platform", dependencies: ["CPlatform"]),
@@ -51,13 +51,13 @@ let package = Package(
       .target(name: "Metrics"),
       .target(name: "Roff")
     ),
-    wing(
+    layer(
       "Storage",
       .target(name: "DiskIO", dependencies: ["Platform", "CPlatform"]),
       .target(name: "WAL", dependencies: ["Platform", "DiskIO", "ProtobufWire"]),
       .target(name: "BoltFile", dependencies: ["DiskIO", "Platform", crypto])
     ),
-    wing(
+    layer(
       "Wire",
       .target(name: "EtcdAPI", dependencies: ["Essentials", "GoText", "ProtobufWire", protobuf], exclude: ["Protos"]),
       .target(
@@ -78,7 +78,7 @@ let package = Package(
           cryptoExtras, logging,
         ])
     ),
-    wing(
+    layer(
       "State",
       .target(name: "MVCC", dependencies: ["Platform", "ProtobufWire"]),
       .target(name: "AccessControl", dependencies: ["Essentials", "EtcdAPI"]),
@@ -86,12 +86,12 @@ let package = Package(
         name: "EtcdState",
         dependencies: ["Essentials", "GoText", "MVCC", "AccessControl", "EtcdAPI", "ProtobufWire", heap])
     ),
-    wing(
+    layer(
       "Consensus",
       .target(name: "Raft", dependencies: ["Essentials", "EtcdAPI"]),
       .target(name: "Replication", dependencies: ["Essentials", "Raft", "EtcdState", "EtcdAPI", protobuf])
     ),
-    wing(
+    layer(
       "Server",
       .target(
         name: "EtcdServer",
@@ -127,7 +127,7 @@ let package = Package(
           logging,
         ])
     ),
-    wing(
+    layer(
       "Client",
       .target(name: "Keyspace", dependencies: ["Essentials", "Platform", "GoText", "EtcdAPI", protobuf]),
       .target(
@@ -142,7 +142,7 @@ let package = Package(
           "Essentials", "Platform", "GoText", "ProtobufWire", "EtcdAPI", "TransportSecurity", "Keyspace", "EtcdClient",
         ])
     ),
-    wing(
+    layer(
       "Shell",
       .systemLibrary(name: "CEditline"),
       .target(name: "LineEditing", dependencies: ["Platform", "CEditline"]),
@@ -387,7 +387,7 @@ case let tier: fatalError("ETCH_TEST_TIER is '\(tier)'; use everyday, merge or r
 
 /// The modules in one folder of `Sources`, listed from the bottom layer up: a module may import only those above it in this
 /// file.
-func wing(_ name: String, _ modules: Target...) -> [Target] {
+func layer(_ name: String, _ modules: Target...) -> [Target] {
   for module in modules {
     module.path = "Sources/\(name)/\(module.name)"
     if module.type == .regular { module.swiftSettings = optimisations(of: module.name) }
@@ -410,7 +410,7 @@ func optimisations(of module: String) -> [SwiftSetting] {
   return settings
 }
 
-func tests(_ wing: String, _ targets: Target...) -> [Target] {
-  for target in targets { target.path = "Tests/\(wing)/\(target.name)" }
+func tests(_ layer: String, _ targets: Target...) -> [Target] {
+  for target in targets { target.path = "Tests/\(layer)/\(target.name)" }
   return targets
 }

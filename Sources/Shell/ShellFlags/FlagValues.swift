@@ -160,7 +160,8 @@ package struct FlagValues: Sendable {
       guard let match = words.first(where: { $0.lowercased() == folded }) else {
         if let message = flag.refusal?(shown) {
           throw ShellError(
-            message, remedy: "expected one of \(words.joined(separator: ", "))", status: ExitStatus.badFeature, at: word
+            message, remedy: "expected one of \(words.joined(separator: ", "))", status: ExitStatus.unsupported,
+            at: word
           )
         }
         throw refuse("no such choice", remedy: "expected one of \(words.joined(separator: ", "))")

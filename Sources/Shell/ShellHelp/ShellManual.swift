@@ -49,7 +49,7 @@ struct ShellManual {
     (ExitStatus.error, "The command failed, or there is no such command or flag."),
     (ExitStatus.badConnection, "The connection failed, or a connection flag is invalid."),
     (ExitStatus.invalidInput, "The input is invalid."),
-    (ExitStatus.badFeature, "The output format is not supported, or a key is missing or already exists."),
+    (ExitStatus.unsupported, "The output format is not supported, or a key is missing or already exists."),
     (ExitStatus.interrupted, "The command was interrupted, or the cluster is unhealthy."),
     (ExitStatus.io, "A file could not be read or written."),
     (ExitStatus.badArguments, "The command's arguments or flags are invalid."),

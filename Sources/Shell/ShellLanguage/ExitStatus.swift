@@ -4,9 +4,13 @@ public enum ExitStatus {
   public static let error: Int32 = 1
   public static let badConnection: Int32 = 2
   public static let invalidInput: Int32 = 3
-  /// A feature that etcdctl v3 doesn't support; in the v2 commands, a key that is missing or already exists.
-  public static let badFeature: Int32 = 4
+  /// The command or format is not available here.
+  public static let unsupported: Int32 = 4
+  /// A key is missing or already exists, or a comparison is false.
+  public static let conditionFailed: Int32 = 4
+  /// The command was interrupted or timed out, or its stream broke.
   public static let interrupted: Int32 = 5
+  public static let unhealthy: Int32 = 5
   public static let io: Int32 = 6
   /// Too few or too many words, flags that exclude each other, an invalid lease or member ID. An unknown command or
   /// flag, and a flag value that cannot be read, exit with ``error``.

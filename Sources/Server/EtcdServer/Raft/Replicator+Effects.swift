@@ -5,7 +5,7 @@ import Raft
 import Replication
 
 /// Carries out the replica's effects, in their order.
-extension Replicator.Deciding {
+extension Replicator.Worker {
   private var metrics: NodeMetrics { stateMachine.metrics }
   private var logger: Logger { stateMachine.logger }
 
@@ -46,7 +46,7 @@ extension Replicator.Deciding {
       || stateMachine.takesLong(committed.lazy.map { $0.request?.command })
   }
 
-  /// Stops deciding. The other members can elect a leader among themselves, and clients can still read this one's data.
+  /// Stops replicating. The other members can elect a leader among themselves, and clients can still read this one's data.
   private mutating func halt(_ error: EtcdError) {
     failure = error
     if hasStarted { notify(.failed(error)) }

@@ -6,7 +6,7 @@ import Synchronization
 
 /// Makes commands durable, has the cluster agree on them, and applies them to the state machine.
 ///
-/// One thread decides. Everything that arrives while it handles a batch forms the next batch, with a single fdatasync:
+/// One thread does this, the replication thread. Everything that arrives while it handles a batch forms the next batch, with a single fdatasync:
 ///
 ///     callers, peers, clock  ->  inbox  ->  [ a b c ]  Replica: write, send, apply  ->  answers
 ///                                           [ d e ]    waits meanwhile, and is the next batch
@@ -84,8 +84,8 @@ final class Replicator: Sendable {
   /// limit also counts the proposals that etcd would already be writing.
   static let inboxLimit = 20_000
 
-  /// Used by the deciding thread.
-  struct Deciding: Sendable {
+  /// Used by the replication thread.
+  struct Worker: Sendable {
     var replica: Replica<Proposal, Reader>
     let stateMachine: StateMachine
     let storage: any Storage
@@ -93,7 +93,7 @@ final class Replicator: Sendable {
     var notify: @Sendable (Notice) -> Void = { _ in }
     /// Received snapshots, until one of them is installed.
     var received: [SnapshotMessage] = []
-    /// The effect at which an event loop has stopped, for the deciding thread to continue with.
+    /// The effect at which an event loop has stopped, for the replication thread to continue with.
     var postponed: Replica<Proposal, Reader>.Effect?
     /// A commit index that can wait for the next write.
     var unwritten: RaftHardState?
@@ -108,14 +108,14 @@ final class Replicator: Sendable {
   }
 
   private let inbox = Mutex(Inbox())
-  private let deciding: Mutex<Deciding>
+  private let worker: Mutex<Worker>
   private let published: Mutex<(raftStatus: RaftStatus, time: Duration)>
   private let stateMachine: StateMachine
   private let storage: any Storage
   private let runtime: any NodeRuntime
 
   init(_ replica: Replica<Proposal, Reader>, applyingTo stateMachine: StateMachine, storage: any Storage) {
-    deciding = Mutex(Deciding(replica: replica, stateMachine: stateMachine, storage: storage))
+    worker = Mutex(Worker(replica: replica, stateMachine: stateMachine, storage: storage))
     published = Mutex((RaftStatus(replica.raft), stateMachine.now))
     self.stateMachine = stateMachine
     self.storage = storage
@@ -123,7 +123,7 @@ final class Replicator: Sendable {
   }
 
   var raftStatus: RaftStatus { published.withLock { $0.raftStatus } }
-  /// The time since the deciding thread last finished a batch. Each tick of the clock starts one.
+  /// The time since the replication thread last finished a batch. Each tick of the clock starts one.
   var silence: Duration { runtime.now - published.withLock { $0.time } }
   var lastCheckpoint: LastCheckpoint { storage.lastCheckpoint }
   func write(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void) {
@@ -131,10 +131,10 @@ final class Replicator: Sendable {
   }
 
   /// Applies the entries of the log that are known to be committed. Sends nothing to other members yet.
-  /// - Parameter notify: receives all notices from now on, on the deciding thread.
+  /// - Parameter notify: receives all notices from now on, on the replication thread.
   func recover(unconfirmed: [RaftEntry], notifying notify: @escaping @Sendable (Notice) -> Void) throws(EtcdError) {
     work { ($0.notify, $0.unconfirmed) = (notify, unconfirmed) }
-    if let failure = deciding.withLock({ $0.failure }) { throw failure }
+    if let failure = worker.withLock({ $0.failure }) { throw failure }
   }
 
   /// Begins to take part in the cluster. A sole voter leads when this returns.
@@ -144,16 +144,16 @@ final class Replicator: Sendable {
       try storage.beginWriting(stateMachine.checkpoint)
     } catch {
       guard storage.isFull else { throw error }
-      deciding.withLock { $0.failure = error }
+      worker.withLock { $0.failure = error }
     }
-    work { deciding in
-      deciding.links = links
-      deciding.replica.start()
+    work { worker in
+      worker.links = links
+      worker.replica.start()
     }
     drain()
-    let (failure, unconfirmed) = deciding.withLock { deciding in
-      deciding.hasStarted = deciding.failure == nil
-      return (deciding.failure, exchange(&deciding.unconfirmed, with: []))
+    let (failure, unconfirmed) = worker.withLock { worker in
+      worker.hasStarted = worker.failure == nil
+      return (worker.failure, exchange(&worker.unconfirmed, with: []))
     }
     guard let failure else { return nil }
     guard storage.isFull, stateMachine.membership.members.map(\.id) == [stateMachine.memberID],
@@ -168,7 +168,7 @@ final class Replicator: Sendable {
 
   // MARK: Inbox
 
-  /// Accepts a proposal. Its completion is called on the deciding thread after the command has been applied, or at once
+  /// Accepts a proposal. Its completion is called on the replication thread after the command has been applied, or at once
   /// if the proposal is refused.
   ///
   /// - Parameter first: takes the entry right before the proposal's. It is dropped if the proposal is refused at once.
@@ -216,7 +216,7 @@ final class Replicator: Sendable {
 
   func tick() { put { inbox in inbox.isTick = !inbox.isClosed } }
 
-  /// Changes the inbox, and has the deciding thread handle it.
+  /// Changes the inbox, and has the replication thread handle it.
   @discardableResult
   private func put<Result: Sendable>(_ body: (inout Inbox) -> Result) -> Result {
     let (result, mustDrain, mayNeedNoDisk) = inbox.withLock { inbox in
@@ -230,7 +230,7 @@ final class Replicator: Sendable {
     return result
   }
 
-  /// Handles one batch as far as it needs no disk, and leaves the rest to the deciding thread.
+  /// Handles one batch as far as it needs no disk, and leaves the rest to the replication thread.
   private func beginWithoutDisk() {
     let batch = inbox.withLock { $0.mayNeedNoDisk ? $0.takeBatch() : nil }
     let isDone = batch.map { batch in work(mayWait: false) { take(batch, &$0) } } ?? true
@@ -238,7 +238,7 @@ final class Replicator: Sendable {
     if !inbox.withLock({ $0.rests() }) { runtime.run(on: .commit) { self.drain() } }
   }
 
-  /// Has the deciding thread continue with the postponed effect, and then with the inbox.
+  /// Has the replication thread continue with the postponed effect, and then with the inbox.
   private func resume() {
     runtime.run(on: .commit) { [self] in
       if work({ _ in }) { drain() } else { resume() }
@@ -247,7 +247,7 @@ final class Replicator: Sendable {
 
   private func drain() {
     while let batch = inbox.withLock({ $0.rests() ? nil : $0.takeBatch() }) {
-      let isDone = work { deciding in take(batch, &deciding) }
+      let isDone = work { worker in take(batch, &worker) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
       guard isDone else { return resume() }
       // Under load there is always another batch. `isDraining` stays set, so that no other thread begins one.
@@ -257,21 +257,21 @@ final class Replicator: Sendable {
     }
   }
 
-  private func take(_ batch: Inbox, _ deciding: inout Deciding) {
+  private func take(_ batch: Inbox, _ worker: inout Worker) {
     var batch = batch
-    if let failure = deciding.failure {
+    if let failure = worker.failure {
       for proposal in batch.proposals { proposal.completion(.failure(failure)) }
       for reader in batch.readers { reader(failure) }
       return
     }
-    for event in batch.events { deciding.take(event) }
+    for event in batch.events { worker.take(event) }
     if !batch.proposals.isEmpty {
-      batch.refuseProposals(outside: deciding.replica.raft)
+      batch.refuseProposals(outside: worker.replica.raft)
       let (entries, proposals) = admit(batch.entries, for: batch.proposals)
-      if !proposals.isEmpty { deciding.replica.propose(entries, for: proposals) }
+      if !proposals.isEmpty { worker.replica.propose(entries, for: proposals) }
     }
-    if !batch.readers.isEmpty { deciding.replica.read(batch.readers) }
-    if batch.isTick { deciding.tick() }
+    if !batch.readers.isEmpty { worker.replica.read(batch.readers) }
+    if batch.isTick { worker.tick() }
   }
 
   /// Selects the proposals that may go into the log. The first one that the quota refuses is answered after the alarm
@@ -299,25 +299,25 @@ final class Replicator: Sendable {
     return admitted
   }
 
-  /// Changes the replica, then carries out all effects. Called on the deciding thread, or in its place.
+  /// Changes the replica, then carries out all effects. Called on the replication thread, or in its place.
   ///
   /// - Parameter mayWait: false to stop at an effect that may wait for the disk.
   /// - Returns: false if an effect was postponed.
   @discardableResult
-  private func work(mayWait: Bool = true, _ body: (inout Deciding) -> Void) -> Bool {
-    let change = deciding.withLock { deciding -> (Notice, @Sendable (Notice) -> Void)? in
-      body(&deciding)
-      deciding.perform(mayWait: mayWait)
+  private func work(mayWait: Bool = true, _ body: (inout Worker) -> Void) -> Bool {
+    let change = worker.withLock { worker -> (Notice, @Sendable (Notice) -> Void)? in
+      body(&worker)
+      worker.perform(mayWait: mayWait)
       // The status must not show a term or an entry that isn't durable yet.
-      if deciding.postponed != nil { return nil }
-      var now = RaftStatus(deciding.replica.raft)
+      if worker.postponed != nil { return nil }
+      var now = RaftStatus(worker.replica.raft)
       // Raft gets no more messages, and would consider itself the leader forever.
-      if deciding.failure != nil { (now.role, now.leader, now.progress) = (.follower, 0, []) }
+      if worker.failure != nil { (now.role, now.leader, now.progress) = (.follower, 0, []) }
       let before = published.withLock { published in
         defer { published = (now, runtime.now) }
         return published.raftStatus
       }
-      return (.status(before: before, now: now), deciding.notify)
+      return (.status(before: before, now: now), worker.notify)
     }
     guard let (status, notify) = change else { return false }
     notify(status)
@@ -332,9 +332,9 @@ final class Replicator: Sendable {
       defer { inbox = Inbox(isDraining: true, isClosed: true) }
       return inbox
     }
-    let pending = deciding.withLock { deciding in
-      (deciding.links, deciding.postponed) = (nil, nil)
-      return deciding.replica.abandon()
+    let pending = worker.withLock { worker in
+      (worker.links, worker.postponed) = (nil, nil)
+      return worker.replica.abandon()
     }
     // Freed here, outside the locks.
     withExtendedLifetime((waiting, pending)) {}
@@ -345,7 +345,7 @@ final class Replicator: Sendable {
     inbox.withLock { $0.isClosed = true }
     let links = await withCheckedContinuation { continuation in
       runtime.run(on: .commit) { [self] in
-        let (links, isWhole) = deciding.withLock { ($0.links, $0.end()) }
+        let (links, isWhole) = worker.withLock { ($0.links, $0.end()) }
         let checkpoint = isWhole && savesCheckpoint ? stateMachine.checkpoint : nil
         storage.close(with: checkpoint) { continuation.resume(returning: links) }
       }
@@ -354,7 +354,7 @@ final class Replicator: Sendable {
   }
 }
 
-extension Replicator.Deciding {
+extension Replicator.Worker {
   fileprivate mutating func take(_ event: Replicator.Event) {
     switch event {
     case .message(let message): replica.receive(message)

@@ -27,7 +27,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     case open(LogWriter)
   }
 
-  // Everything but `checkpoints` is used by the deciding thread only.
+  // Everything but `checkpoints` is used by the replication thread only.
   let folder: String
   let disk: any Disk
   private var log: Log
@@ -246,7 +246,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   public func close(with checkpoint: Checkpoint?, then: @escaping @Sendable () -> Void) {
-    // Runs after a checkpoint that is being written. The deciding thread no longer uses the storage.
+    // Runs after a checkpoint that is being written. The replication thread no longer uses the storage.
     runtime.run(on: .checkpoint) { [self] in
       switch log {
       case .recovered(let recovered): recovered.close()

@@ -8,7 +8,7 @@ import EtcdState
 ///                                       |                                             |
 ///                                       +----------- recovery reads both -------------+
 ///
-/// Called by the deciding thread, one call at a time.
+/// Called by the replication thread, one call at a time.
 public protocol Storage: AnyObject, Sendable {
   /// Makes what was recovered durable. Until this call or the first append, the storage changes nothing, even when it is
   /// closed.

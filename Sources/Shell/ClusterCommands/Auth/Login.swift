@@ -23,7 +23,7 @@ extension Command {
       throw ShellError(
         "the embedded node needs no login", plainly: "`login` is not needed on an embedded node",
         remedy: "to log in to a remote cluster, run `connect ENDPOINTS` first",
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     }
     var connection = session.connection
     if connection.endpoints.isEmpty { connection.endpoints = session.etcd.endpoints }

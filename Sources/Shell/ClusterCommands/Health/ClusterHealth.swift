@@ -63,11 +63,11 @@ extension Diagnosis {
       return ShellError(
         findings.first?.message ?? verdict.sentence, plainly: findings.first?.text,
         remedy: "use `status` to see the details",
-        status: ExitStatus.interrupted)
+        status: ExitStatus.unhealthy)
     }
     let verb = count == 1 ? "is" : "are"
     let state = verdict == .unknown ? "could not be checked" : "\(verb) not healthy"
-    return ShellError("\(count) of \(checks.count) members \(state)", status: ExitStatus.interrupted)
+    return ShellError("\(count) of \(checks.count) members \(state)", status: ExitStatus.unhealthy)
   }
 }
 
@@ -81,7 +81,7 @@ extension Invocation {
     } catch {
       report("cluster may be unhealthy: failed to list members", ["verdict": .text("unknown")])
       var failure = ShellError(any: error)
-      failure.status = ExitStatus.interrupted
+      failure.status = ExitStatus.unhealthy
       throw failure
     }
   }

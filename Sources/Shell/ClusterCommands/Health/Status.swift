@@ -27,7 +27,7 @@ extension Command {
       try diagnosis.show(for: invocation)
       invocation.showClientURLs()
     }
-    if diagnosis.verdict != .healthy { throw ExitAfterReport(status: ExitStatus.interrupted) }
+    if diagnosis.verdict != .healthy { throw ExitAfterReport(status: ExitStatus.unhealthy) }
   }
 }
 

@@ -22,7 +22,7 @@ extension Command {
       "backup is not supported: it only applies to the v2 store",
       remedy:
         "back up a running member with `etcdctl snapshot save FILE`, and restore with `etcdutl snapshot restore`",
-      status: ExitStatus.badFeature)
+      status: ExitStatus.unsupported)
   }
 
   package static let snapshotSaveElsewhere = Command(

@@ -108,7 +108,7 @@ private func openDestination(_ invocation: Invocation) async throws -> any Etcd 
     throw ShellError(
       "the destination is the cluster of the read-only context \(context)",
       remedy: "to write to that cluster anyway, run `etch make-mirror` outside this session",
-      status: ExitStatus.badFeature,
+      status: ExitStatus.unsupported,
       at: word)
   }
   return destination

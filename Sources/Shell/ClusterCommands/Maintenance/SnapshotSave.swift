@@ -43,7 +43,7 @@ extension Command {
       throw ShellError(
         "a snapshot has the newest revision, and this session reads revision \(revision)",
         plainly: "cannot save a snapshot while the session is viewing the earlier revision \(revision)", remedy: remedy,
-        run: isCopy ? ["at now", "revert --prefix '' --rev \(revision)"] : [], status: ExitStatus.badFeature)
+        run: isCopy ? ["at now", "revert --prefix '' --rev \(revision)"] : [], status: ExitStatus.unsupported)
     }
     var endpoints = invocation.etcd.endpoints
     // An embedded cluster has one set of data, so any node will do.

@@ -18,7 +18,7 @@ struct CallPrinter: Sendable {
     guard invocation.format == .simple || invocation.printsFields else {
       throw ShellError(
         "monitor cannot print calls as \(invocation.format.rawValue)", remedy: "use `-w simple` or `-w ndjson`",
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     }
     self.invocation = invocation
   }

@@ -65,7 +65,7 @@ extension Invocation {
         "monitor works only on an embedded node, not on \(etcd.endpoints.joined(separator: ", "))",
         cause: "etcd's API doesn't report the calls of other clients; a server logs them with --log-level debug",
         remedy: "watch the clients' writes instead", run: ["watch --prefix \(String(decoding: prefix, as: UTF8.self))"],
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     }
     if let monitor = session.node.monitor { return monitor }
     let message = "there is nothing to monitor, because no client can connect to this node"

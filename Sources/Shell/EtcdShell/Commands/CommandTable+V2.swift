@@ -93,7 +93,7 @@ extension Command {
       throw ShellError(
         "\(name) is not supported with ETCDCTL_API=2",
         remedy: "unset ETCDCTL_API to use etcdctl v3" + (advice.map { "; \($0)" } ?? ""),
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     }
   }
 }

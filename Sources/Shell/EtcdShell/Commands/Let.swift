@@ -77,7 +77,7 @@ extension Command {
         plainly: "the variable \(name.text) has no value, because the dry run skipped the command that sets it",
         remedy: (isComputed ? "pass --run-let to run the program anyway, or " : "")
           + "set the variable with -v \(name.text)=VALUE",
-        status: ExitStatus.badFeature, at: name)
+        status: ExitStatus.unsupported, at: name)
     }
   }
 }

@@ -152,7 +152,7 @@ public struct Shell: Sendable {
     } catch {
       _ = Self.report(error, session.console, session.program)
     }
-    await session.guardFirstCluster()
+    await session.updateReadOnlyModeAtStart()
   }
 
   private func runToEnd(_ script: ScriptRunner) async -> Int32 {

@@ -29,7 +29,7 @@ struct EditedValue {
         EncryptedValue(stored).map { "is \($0.description)" }
         ?? "holds a Kubernetes object in a form that cannot be read here"
       throw ShellError(
-        "\(key.shown) \(what)", remedy: "use kubectl to change this object", status: ExitStatus.badFeature, at: key)
+        "\(key.shown) \(what)", remedy: "use kubectl to change this object", status: ExitStatus.unsupported, at: key)
     } else if fragile == .json, decodes {
       let laidOut = stored.dropLast().contains(.newline) ? nil : PrettyJSON.text(of: stored, spacing: .lines)
       let spacing = Self.closestSpacing(to: stored)

@@ -143,7 +143,7 @@ private struct Transfer {
       remedy: """
         add a slash to put the key inside the directory (or --if-rev 0 to create a key with the directory's name)
         """,
-      run: [invocation.suggestion(start, keys: keys)], status: ExitStatus.badFeature,
+      run: [invocation.suggestion(start, keys: keys)], status: ExitStatus.conditionFailed,
       at: invocation.words[1])
   }
 

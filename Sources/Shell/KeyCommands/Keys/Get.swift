@@ -181,7 +181,7 @@ extension Invocation {
       throw ShellError(
         "--\(lowest.flag.name) \(low) is above --\(highest.flag.name) \(high)",
         plainly: "--\(lowest.flag.name) \(low) is greater than --\(highest.flag.name) \(high)",
-        remedy: "swap the two values, because no key can match both limits", status: ExitStatus.badFeature,
+        remedy: "swap the two values, because no key can match both limits", status: ExitStatus.unsupported,
         at: word(of: lowest))
     }
     return (low, high)

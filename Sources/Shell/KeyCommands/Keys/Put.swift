@@ -64,7 +64,7 @@ extension Command {
       if let revisionBeforePipeline, revisionBeforePipeline != current?.modRevision ?? 0 {
         throw ShellError(
           "\(invocation.words[0].shown) was changed while the pipeline ran, so nothing was written",
-          remedy: "run the line again", status: ExitStatus.badFeature)
+          remedy: "run the line again", status: ExitStatus.conditionFailed)
       }
       let failure =
         expected.map { V2Error.revisionDiffers(request.key, expected: $0, actual: current?.modRevision ?? 0) }

@@ -23,7 +23,7 @@ extension Command {
         "\(word.shown) has no lease: it stays until it is deleted",
         plainly: "\(word.shown) has no lease, so it does not expire",
         remedy: "to make a key expire, use `put KEY VALUE --ttl DURATION`",
-        status: ExitStatus.badFeature, at: word)
+        status: ExitStatus.conditionFailed, at: word)
     }
     let response = try await invocation.etcd.leaseTimeToLive(.with { $0.id = kv.lease })
     try await invocation.show(.leaseTimeToLive(response, keys: false))

@@ -179,7 +179,7 @@ private struct Contender {
             throw ShellError(
               "could not acquire the lock \(Quoting.quoted(name)) within \(GoValue.text(limit))",
               cause: "another client holds the lock, with the key \(Quoting.quoted(holder.key))",
-              remedy: "try again later, or increase --timeout", status: ExitStatus.badFeature)
+              remedy: "try again later, or increase --timeout", status: ExitStatus.conditionFailed)
           }
           try await Task.sleep(for: .milliseconds(50))
         }

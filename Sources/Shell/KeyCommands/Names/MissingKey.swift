@@ -37,7 +37,7 @@ extension Invocation {
   private func missingKeyWithHint(_ key: Data, isDirectory: Bool) async -> ShellError {
     let name = Quoting.quoted(key)
     var error = ShellError(
-      "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.badFeature, at: words.first)
+      "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.conditionFailed, at: words.first)
     if flags[Scope.prefix] {
       error.message = "no key begins with \(name)"
       error.plainMessage = error.message

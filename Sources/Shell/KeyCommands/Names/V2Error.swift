@@ -18,7 +18,7 @@ package enum V2Error {
   package func error(at revision: Int64, word: Word? = nil, remedy: String? = nil) -> ShellError {
     // Scripts look for the second space in "Error:  100".
     ShellError(
-      " \(text) [\(revision)]", plainly: plainText, remedy: remedy, status: ExitStatus.badFeature, at: word)
+      " \(text) [\(revision)]", plainly: plainText, remedy: remedy, status: ExitStatus.conditionFailed, at: word)
   }
 
   /// The same for a person, with the key as typed.

@@ -31,7 +31,8 @@ extension Comparer {
     }
     if sameCount == 0, !hasKeys {
       throw ShellError(
-        "no keys found under \(Quoting.quoted(old.key)) or \(Quoting.quoted(new.key))", status: ExitStatus.badFeature)
+        "no keys found under \(Quoting.quoted(old.key)) or \(Quoting.quoted(new.key))",
+        status: ExitStatus.conditionFailed)
     }
     return isDifferent
   }

@@ -58,14 +58,14 @@ extension Command {
     let isDifferent: Bool
     do {
       isDifferent = try await showDifferences(invocation)
-    } catch var error as ShellError where invocation[setsStatus] && error.status == ExitStatus.badFeature {
+    } catch var error as ShellError where invocation[setsStatus] && error.status == ExitStatus.conditionFailed {
       // A missing key must not pass for a difference.
       error.status = ExitStatus.error
       throw error
     }
     if !isDifferent { invocation.noteEmpty("no differences found") }
     if isDifferent, invocation[setsStatus] {
-      throw ExitAfterReport(status: ExitStatus.badFeature, message: "there are differences")
+      throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "there are differences")
     }
   }
 

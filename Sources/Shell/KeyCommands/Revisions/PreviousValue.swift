@@ -52,7 +52,8 @@ extension Invocation {
     throw ShellError(
       "\(name) has no previous value"
         + (extent.compacted > 0 ? " since the compaction at revision \(extent.compacted)" : ""),
-      cause: "the key was created in revision \(present.createRevision)", status: ExitStatus.badFeature, at: words.first
+      cause: "the key was created in revision \(present.createRevision)", status: ExitStatus.conditionFailed,
+      at: words.first
     )
   }
 }

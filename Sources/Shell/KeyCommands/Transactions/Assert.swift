@@ -56,7 +56,7 @@ extension Command {
     var comparisons: [Comparison] = []
     for words in keyParts { comparisons.append(try await Comparison(words, for: invocation, takesNumbers: true)) }
     func failure(_ text: String, _ found: String, at word: Word?) -> ShellError {
-      ShellError("assertion failed: \(text)", cause: found, status: ExitStatus.badFeature, at: word)
+      ShellError("assertion failed: \(text)", cause: found, status: ExitStatus.conditionFailed, at: word)
     }
     try await retrying(for: limit) {
       do {
@@ -114,13 +114,13 @@ extension Command {
       return ShellError(
         "assertion failed: \(name) has failed for another reason",
         plainly: "assertion failed: \(name) failed with a different error than expected", cause: message,
-        status: ExitStatus.badFeature,
+        status: ExitStatus.conditionFailed,
         at: invocation.words[0])
     }
     if session.script.leftOut.count > leftOutCount { return nil }
     return ShellError(
       "assertion failed: \(name) has succeeded",
-      plainly: "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.badFeature,
+      plainly: "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.conditionFailed,
       at: invocation.words[0])
   }
 }

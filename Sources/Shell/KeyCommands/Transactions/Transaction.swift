@@ -116,7 +116,7 @@ extension Invocation {
       of: request.comparisons, at: viewpoint.revision != 0 ? nil : response.header.revision - (hasWritten ? 1 : 0))
     throw ShellError(
       "a comparison has failed" + (unmet.map { ": \(request.comparisons[$0.index].text)" } ?? ""), cause: unmet?.found,
-      status: ExitStatus.badFeature)
+      status: ExitStatus.conditionFailed)
   }
 
   /// etcd compares at the newest revision only.

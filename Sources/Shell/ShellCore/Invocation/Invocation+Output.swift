@@ -140,5 +140,5 @@ extension Invocation {
 }
 
 extension ShellError {
-  fileprivate init(_ error: UnsupportedFormat) { self.init(error.message, status: ExitStatus.badFeature) }
+  fileprivate init(_ error: UnsupportedFormat) { self.init(error.message, status: ExitStatus.unsupported) }
 }

@@ -11,7 +11,7 @@ extension ScreenLoop {
       throw ShellError(
         "\(invocation.command.name) needs a terminal that can move its cursor",
         plainly: "\(invocation.command.name) needs a terminal that supports full-screen output", remedy: remedy,
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     }
     self.init(on: session.console, isColored: session.console.isColored && session.settings.isColored)
   }

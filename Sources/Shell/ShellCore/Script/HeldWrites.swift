@@ -60,7 +60,7 @@ package struct HeldWrites {
         keep the data in a variable with `let NAME = COMMAND`, or create the file first and use --dry-run on the rest \
         of the script
         """,
-      status: ExitStatus.badFeature, at: word)
+      status: ExitStatus.unsupported, at: word)
   }
 
   /// Gives a program that reads JSON the outcome as a last line.
@@ -87,7 +87,7 @@ package struct HeldWrites {
         \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot switch to another cluster or user \
         after it has accessed keys
         """,
-      remedy: "move this line to the beginning of the script", status: ExitStatus.badFeature)
+      remedy: "move this line to the beginning of the script", status: ExitStatus.unsupported)
   }
 
   /// Shows or commits the writes that were held back.
@@ -172,7 +172,7 @@ package struct HeldWrites {
           \(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") changed in the cluster while the \
           script was running
           """,
-        remedy: "run the script again", status: ExitStatus.badFeature)
+        remedy: "run the script again", status: ExitStatus.conditionFailed)
     case .tooLarge(let error):
       ShellError(
         "\(Self.nothingWritten): \(error.message)",

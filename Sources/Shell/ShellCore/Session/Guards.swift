@@ -80,7 +80,7 @@ package struct Guards {
     let flag = parsed.command.flagsWithEffects.first { $0.effects.contains(.changesLeases) }
     throw ShellError(
       "\(parsed.command.name)\(flag.map { " --\($0.name)" } ?? "") cannot be part of an atomic script", cause: reason,
-      remedy: "run the command before or after the script", status: ExitStatus.badFeature)
+      remedy: "run the command before or after the script", status: ExitStatus.unsupported)
   }
 
   /// The parser accepts the prompt's flags and several names, because it doesn't know whether a line was typed.
@@ -102,7 +102,7 @@ package struct Guards {
         "\(command.name) needs remote nodes; this is the embedded one",
         plainly: "\(command.name) needs a remote cluster, but this session uses an embedded node",
         remedy: "connect to a cluster with `connect ENDPOINTS`",
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     case .lab where node.lab == nil && node.labSocket == nil:
       let message =
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)"
@@ -110,16 +110,16 @@ package struct Guards {
         throw ShellError(
           message,
           remedy: "add --nodes to the etch command that started this program, as in `etch --nodes 3 -- PROGRAM`",
-          status: ExitStatus.badFeature)
+          status: ExitStatus.unsupported)
       }
       throw ShellError(
         message, remedy: "start an embedded cluster", run: [.system("\(session.executablePath) --nodes 5")],
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     case .session where session.mode == .oneShot:
       throw ShellError(
         "\(command.name) works only at the prompt and in scripts",
         remedy: LaunchAdvice.remedy(forSessionCommand: command.name),
-        status: ExitStatus.badFeature)
+        status: ExitStatus.unsupported)
     default: break
     }
   }

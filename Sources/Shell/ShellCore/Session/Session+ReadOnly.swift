@@ -3,13 +3,15 @@ import EtcdAPI
 import Keyspace
 import ShellLanguage
 
-// A read-only context guards its cluster, however the session reaches it.
+// MARK: Read-only sessions
+
+// A session is read-only on the cluster of a read-only context, even if it connects by an address.
 extension Session {
   /// Decides whether the session begins read-only on the cluster that it has just reached.
-  func guardCluster(_ identity: ClusterIdentity) {
-    let context = connection.readOnlyContext ?? readOnlyContext(guarding: identity)
+  func updateReadOnlyMode(for identity: ClusterIdentity) {
+    let context = connection.readOnlyContext ?? Self.context(of: identity, among: guardedClusters)
     let wasReadOnly = settings.isReadOnly
-    expectBypass()
+    scheduleBypassCheck()
     change { $0.isReadOnly = $0.staysReadOnly || context != nil }
     if let context, context != connection.context {
       console.writeErrorLine(
@@ -19,10 +21,10 @@ extension Session {
     }
   }
 
-  /// Guards the cluster that a prompt was started on, once its startup file has defined the contexts.
-  package func guardFirstCluster() async {
+  /// The same for the cluster that a prompt was started on, once its startup file has defined the contexts.
+  package func updateReadOnlyModeAtStart() async {
     if node.isEmbedded || connection.readOnlyContext != nil || guardedClusters.isEmpty { return }
-    guardCluster(await identifyCluster())
+    updateReadOnlyMode(for: await identifyCluster())
   }
 
   func identifyCluster() async -> ClusterIdentity {
@@ -32,34 +34,41 @@ extension Session {
     return identity
   }
 
-  /// A script depends only on the contexts that it uses, so one that reaches a read-only cluster in another way is only
-  /// warned.
+  /// The name of a read-only context for these nodes; nil if there is none.
+  package func readOnlyContext(guarding etcd: any Etcd) async -> String? {
+    if guardedClusters.isEmpty { return nil }
+    return Self.context(of: await ClusterIdentity(of: etcd), among: guardedClusters)
+  }
+
+  /// If several contexts may lead to the cluster, returns the first by name.
+  private static func context(of cluster: ClusterIdentity, among contexts: [String: ClusterIdentity]) -> String? {
+    contexts.filter { $0.value.mayBe(cluster) }.keys.min()
+  }
+}
+
+// MARK: Scripts and single commands
+
+// These depend only on the contexts that they use. If they reach a read-only cluster in another way, they bypass its
+// context, and their first write gets a warning.
+extension Session {
   package func noteReadOnlyContexts(among contexts: @autoclosure () -> [String: Connection]) {
     guard program == .etch else { return }
     script[\.readOnlyClusters] = contexts().filter { $1.readOnlyContext != nil }.mapValues(\.clusterIdentity)
-    expectBypass()
+    scheduleBypassCheck()
   }
 
-  private func expectBypass() {
-    script[\.mayBypassReadOnlyContext] =
-      !node.isEmbedded && connection.context == nil && !script[\.readOnlyClusters].isEmpty
+  private func scheduleBypassCheck() {
+    let isConnectedWithoutContext = !node.isEmbedded && connection.context == nil
+    script[\.mayBypassReadOnlyContext] = isConnectedWithoutContext && !script[\.readOnlyClusters].isEmpty
   }
 
   /// Call this before the first write to a cluster.
   func warnOfBypass() async throws(ShellError) {
     let identity = await identifyCluster()
-    if let context = script[\.readOnlyClusters].filter({ $1.mayBe(identity) }).keys.min() {
+    if let context = Self.context(of: identity, among: script[\.readOnlyClusters]) {
       try warn(Warning("writing to a cluster that is marked read-only in context \(context)"))
     }
     script[\.mayBypassReadOnlyContext] = false
   }
 
-  /// The name of a read-only context for these nodes; nil if there is none.
-  package func readOnlyContext(guarding etcd: any Etcd) async -> String? {
-    guardedClusters.isEmpty ? nil : readOnlyContext(guarding: await ClusterIdentity(of: etcd))
-  }
-
-  private func readOnlyContext(guarding identity: ClusterIdentity) -> String? {
-    guardedClusters.filter { $1.mayBe(identity) }.keys.min()
-  }
 }

@@ -350,7 +350,7 @@ package final class Session: Sendable {
     }
     script.nodeWarning = nil
     holdWritesBack()
-    if !changesOnlyUser || !isSameCluster { guardCluster(identity) }
+    if !changesOnlyUser || !isSameCluster { updateReadOnlyMode(for: identity) }
     await close(left)
   }
 

@@ -63,7 +63,7 @@ package enum WriteBan: Sendable {
         error.remedy = "remove --rev, which applies only to reads"
       }
     }
-    error.status = ExitStatus.badFeature
+    error.status = ExitStatus.unsupported
     return error
   }
 }

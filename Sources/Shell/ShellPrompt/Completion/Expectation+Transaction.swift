@@ -6,18 +6,27 @@ extension CommandTable {
   /// The possible continuations of a transaction that is typed on one line.
   func expectation(inTransaction words: ArraySlice<Word>, typed: [UInt8]) -> Expectation {
     let given = OneLineTransaction.withSemicolonsApart(Array(words))
-    let last = given.lastIndex { word in OneLineTransaction.keywords.contains(where: word.isKeyword) }
-    let part = last.map { given[($0 + 1)...] } ?? given[...]
-    if let last, given[last].isKeyword("if") || given[last].isKeyword("and") {
-      guard let word = part.last else { return .comparison }
-      if !word.bytes.isEmpty, word.bytes.allSatisfy(Comparison.isSign) { return .nothing }
-      guard part.count == 1 else { return .keyword(["and", "then"]) }
-      guard let close = word.bytes.lastIndex(of: UInt8(ascii: ")")) else { return .nothing }
-      return .keyword(close + 1 == word.bytes.count ? Comparison.signs : ["and", "then"])
+    let keywordIndex = given.lastIndex { word in OneLineTransaction.keywords.contains(where: word.isKeyword) }
+    let clause = keywordIndex.map { given[($0 + 1)...] } ?? given[...]
+    if let keywordIndex, ["if", "and"].contains(where: given[keywordIndex].isKeyword) {
+      return expectation(inComparison: clause)
     }
-    if !part.isEmpty { return expectation(for: role(of: typed, after: part, Settings()), typed: typed) }
-    if last != nil { return .keyword(OneLineTransaction.requests) }
-    let first = Parameter("request", .choice(["if"] + OneLineTransaction.requests), repeated: true)
-    return .parameter(first, of: self["txn"]!, words: given)
+    // A request that has begun is completed like the command of the same name.
+    if !clause.isEmpty { return expectation(for: role(of: typed, after: clause, Settings()), typed: typed) }
+    if keywordIndex != nil { return .keyword(OneLineTransaction.requests) }
+    let firstWord = Parameter("request", .choice(["if"] + OneLineTransaction.requests), repeated: true)
+    return .parameter(firstWord, of: self["txn"]!, words: given)
+  }
+
+  /// A comparison is typed as `value(k) = 1` or as `value(k)=1`.
+  private func expectation(inComparison words: ArraySlice<Word>) -> Expectation {
+    let afterComparison = Expectation.keyword(["and", "then"])
+    guard let last = words.last?.bytes else { return .comparison }
+    let endsInOperator = !last.isEmpty && last.allSatisfy(Comparison.isSign)
+    if endsInOperator { return .nothing }
+    if words.count > 1 { return afterComparison }
+    let endOfKey = UInt8(ascii: ")")
+    if last.last == endOfKey { return .keyword(Comparison.signs) }
+    return last.contains(endOfKey) ? afterComparison : .nothing
   }
 }

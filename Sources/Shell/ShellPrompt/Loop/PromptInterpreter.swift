@@ -93,7 +93,7 @@ struct PromptInterpreter: Sendable {
     } catch let error as ShellError where error.missingSlashOffset != nil {
       guard let corrected = command.typed.corrected(for: error) else { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
-    } catch let error as ShellError where error.status == ExitStatus.badFeature {
+    } catch let error as ShellError where error.status == ExitStatus.conditionFailed {
       guard let listing = await resourceListing(for: command.typed) else { throw error }
       showTranslation(listing)
       try await session.run(listing)

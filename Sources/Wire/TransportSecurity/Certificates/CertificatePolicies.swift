@@ -5,77 +5,110 @@ import X509
 ///
 /// etcd asks for no particular policy. So they matter only if a certificate demands that its chain has one in common.
 struct CertificatePolicies: Sendable {
-  private static let anyPolicy: ArraySlice<UInt8> = [0x55, 0x1d, 0x20, 0]
+  /// An OID as it is encoded, because a policy may be a UUID, which is too large for `ASN1ObjectIdentifier`.
+  private typealias Policy = ArraySlice<UInt8>
 
-  /// As encoded, because a policy may be a UUID, which is too large for `ASN1ObjectIdentifier`.
-  private var listed: Set<ArraySlice<UInt8>> = []
-  /// For a policy of this CA, the equivalent ones of the certificates that it signs.
-  private var mappings: [ArraySlice<UInt8>: Set<ArraySlice<UInt8>>] = [:]
-  /// The number of further certificates after which a policy is required, mappings end, and `anyPolicy` stops counting.
-  private var limits = Limits()
-
-  private struct Limits {
-    var required = Int.max
-    var mapping = Int.max
-    var any = Int.max
+  private enum ExtensionID {
+    static let certificatePolicies: ASN1ObjectIdentifier = [2, 5, 29, 32]
+    static let policyMappings: ASN1ObjectIdentifier = [2, 5, 29, 33]
+    static let policyConstraints: ASN1ObjectIdentifier = [2, 5, 29, 36]
+    static let inhibitAnyPolicy: ASN1ObjectIdentifier = [2, 5, 29, 54]
   }
+
+  /// The numbers of further certificates after which each rule applies.
+  private struct Countdowns {
+    var untilPolicyIsRequired = Int.max
+    var untilMappingEnds = Int.max
+    var untilWildcardEnds = Int.max
+
+    mutating func pass(_ authority: ParsedCertificate) {
+      let step = authority.isSelfIssued ? 0 : 1
+      let demanded = authority.extensions.policies.countdowns
+      untilPolicyIsRequired = min(untilPolicyIsRequired - step, demanded.untilPolicyIsRequired)
+      untilMappingEnds = min(untilMappingEnds - step, demanded.untilMappingEnds)
+      untilWildcardEnds = min(untilWildcardEnds - step, demanded.untilWildcardEnds)
+    }
+  }
+
+  /// The RFC's `anyPolicy`.
+  private static let wildcard: Policy = [0x55, 0x1d, 0x20, 0]
+
+  private var listed: Set<Policy> = []
+  /// For a policy of this CA, the equivalent ones of the certificates that it signs.
+  private var mappings: [Policy: Set<Policy>] = [:]
+  private var countdowns = Countdowns()
+
+  // MARK: Reading
 
   /// - Returns: false if the extension isn't about policies.
   mutating func read(_ item: Certificate.Extension) throws -> Bool {
-    func policy(_ node: ASN1Node?) throws -> ArraySlice<UInt8> {
-      guard let node, node.identifier == .objectIdentifier else { throw ASN1Error.invalidASN1Object(reason: "no OID") }
-      return node.bytes
-    }
-    func limit(_ node: ASN1Node?) throws -> Int {
-      try node.map { try Int(derEncoded: $0, withIdentifier: $0.identifier) }.flatMap { $0 < 0 ? nil : $0 } ?? .max
-    }
     switch item.oid {
-    case [2, 5, 29, 32]:
-      for entry in try item.sequence().children where try !listed.insert(policy(entry.children.first)).inserted {
-        throw ASN1Error.invalidASN1Object(reason: "a policy is listed twice")
+    case ExtensionID.certificatePolicies:
+      for entry in try item.sequence().children {
+        let isNew = listed.insert(try Self.policy(in: entry.children.first)).inserted
+        guard isNew else { throw ASN1Error.invalidASN1Object(reason: "a policy is listed twice") }
       }
-    case [2, 5, 29, 33]:
-      for pair in try item.sequence().children.map(\.children) {
-        try mappings[policy(pair.first), default: []].insert(policy(pair.dropFirst().first))
+    case ExtensionID.policyMappings:
+      for pair in try item.sequence().children {
+        let issuerPolicy = try Self.policy(in: pair.children.first)
+        let subjectPolicy = try Self.policy(in: pair.children.dropFirst().first)
+        mappings[issuerPolicy, default: []].insert(subjectPolicy)
       }
-    case [2, 5, 29, 36]:
+    case ExtensionID.policyConstraints:
       let constraints = try item.sequence()
-      (limits.required, limits.mapping) = try (limit(constraints[tag: 0]), limit(constraints[tag: 1]))
-    case [2, 5, 29, 54]: limits.any = try limit(DER.parse(item.value))
+      countdowns.untilPolicyIsRequired = try Self.countdown(in: constraints[tag: 0])
+      countdowns.untilMappingEnds = try Self.countdown(in: constraints[tag: 1])
+    case ExtensionID.inhibitAnyPolicy:
+      countdowns.untilWildcardEnds = try Self.countdown(in: DER.parse(item.value))
     default: return false
     }
     return true
   }
 
+  private static func policy(in node: ASN1Node?) throws -> Policy {
+    guard let node, node.identifier == .objectIdentifier else { throw ASN1Error.invalidASN1Object(reason: "no OID") }
+    return node.bytes
+  }
+
+  /// A missing or negative number sets no limit.
+  private static func countdown(in node: ASN1Node?) throws -> Int {
+    guard let node else { return .max }
+    let number = try Int(derEncoded: node, withIdentifier: node.identifier)
+    return number < 0 ? .max : number
+  }
+
+  // MARK: Checking a chain
+
   /// - Parameter chain: from a leaf to a trusted certificate, whose own policies don't count.
   static func areMet(in chain: [ParsedCertificate]) -> Bool {
     guard chain.count > 1 else { return true }
-    var limits = Limits()
-    /// The policies that all certificates so far have in common, under the names that the next one must use.
-    var common: Set = [anyPolicy]
+    var countdowns = Countdowns()
+    // The policies that all certificates so far have in common, under the names that the next one must use.
+    var common: Set = [wildcard]
     for authority in chain.dropFirst().dropLast().reversed() {
-      let own = authority.extensions.policies
-      common = own.narrow(common, countingAny: limits.any > 0 || authority.isSelfIssued)
-      if !common.isEmpty, limits.mapping > 0,
-        own.mappings.contains(where: { $0 == anyPolicy || $1.contains(anyPolicy) })
-      {
-        return false
-      }
-      let mapped = own.mappings.filter { common.contains($0.key) || common.contains(anyPolicy) }
+      let policies = authority.extensions.policies
+      let allowsMapping = countdowns.untilMappingEnds > 0
+      common = policies.shared(with: common, allowsWildcard: countdowns.untilWildcardEnds > 0 || authority.isSelfIssued)
+      if !common.isEmpty, allowsMapping, policies.mapsWildcard { return false }
+      let mapped = policies.mappings.filter { common.contains($0.key) || common.contains(wildcard) }
       common.subtract(mapped.keys)
-      if limits.mapping > 0 { common.formUnion(mapped.values.joined()) }
-      let step = authority.isSelfIssued ? 0 : 1
-      limits.required = min(limits.required - step, own.limits.required)
-      limits.mapping = min(limits.mapping - step, own.limits.mapping)
-      limits.any = min(limits.any - step, own.limits.any)
+      if allowsMapping { common.formUnion(mapped.values.joined()) }
+      countdowns.pass(authority)
     }
-    let own = chain[0].extensions.policies
-    let isRequired = limits.required <= 1 || own.limits.required == 0
-    return !isRequired || !own.narrow(common, countingAny: limits.any > 0).isEmpty
+    let leaf = chain[0].extensions.policies
+    let isPolicyRequired = countdowns.untilPolicyIsRequired <= 1 || leaf.countdowns.untilPolicyIsRequired == 0
+    guard isPolicyRequired else { return true }
+    return !leaf.shared(with: common, allowsWildcard: countdowns.untilWildcardEnds > 0).isEmpty
   }
 
-  private func narrow(_ common: Set<ArraySlice<UInt8>>, countingAny: Bool) -> Set<ArraySlice<UInt8>> {
-    let named = listed.filter { $0 != Self.anyPolicy && (common.contains($0) || common.contains(Self.anyPolicy)) }
-    return countingAny && listed.contains(Self.anyPolicy) ? named.union(common) : named
+  /// The RFC forbids this.
+  private var mapsWildcard: Bool { mappings[Self.wildcard] != nil || mappings.values.joined().contains(Self.wildcard) }
+
+  /// The policies that this certificate has in common with those above it.
+  private func shared(with inherited: Set<Policy>, allowsWildcard: Bool) -> Set<Policy> {
+    var shared = listed.subtracting([Self.wildcard])
+    if !inherited.contains(Self.wildcard) { shared.formIntersection(inherited) }
+    if allowsWildcard, listed.contains(Self.wildcard) { shared.formUnion(inherited) }
+    return shared
   }
 }

@@ -22,7 +22,7 @@ extension Command {
     while let page = try await pages.next() {
       for kv in page where kv.modRevision > newest?.modRevision ?? 0 { newest = kv }
     }
-    guard let newest else { throw ShellError("there is no key here", status: ExitStatus.badFeature) }
+    guard let newest else { throw ShellError("there is no key here", status: ExitStatus.conditionFailed) }
     invocation.report(Quoting.quoted(newest.key), ["key": .key(newest.key), "revision": .count(newest.modRevision)])
   }
 }

@@ -88,7 +88,7 @@ struct ReportTests {
     let folder = TemporaryFolder()
     let save = "snapshot save \(folder.file("f.db"))\n"
     let (status, _, errors) = try await ScriptTests.run("put /a 1\nput /a 2\nat 2\n" + save)
-    #expect(status == ExitStatus.badFeature && !FileManager.default.fileExists(atPath: folder.file("f.db")))
+    #expect(status == ExitStatus.conditionFailed && !FileManager.default.fileExists(atPath: folder.file("f.db")))
     let remedy = errors.matches(of: /run: (.+)/).map { "\($0.1)\n" }.joined()
     let check = "assert value(/a) = 1\n"
     #expect(try await ScriptTests.run("put /a 1\nput /a 2\nat 2\n" + remedy + save + check).0 == 0)

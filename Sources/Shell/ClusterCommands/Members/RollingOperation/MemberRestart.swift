@@ -353,6 +353,6 @@ extension Invocation {
     throw ShellError(
       "\(command.name) needs a cluster; this is a single embedded node",
       remedy: "connect to a cluster with --endpoints, or start an embedded cluster to practice on",
-      run: [.system("etch --nodes 3")], status: ExitStatus.badFeature)
+      run: [.system("etch --nodes 3")], status: ExitStatus.unsupported)
   }
 }
