@@ -4,6 +4,7 @@ import EtcdAPI
 /// The directory of an embedded cluster, with a data directory for each node:
 ///
 ///     demo/nodes              node-1 node-2 node-3          the nodes to start, one name per line
+///     demo/added              1f8b3f7e5fcf86d node-b        the IDs and names from `member add`, one per line
 ///     demo/node-1/member/…    as etcd's data folders are
 ///
 /// The list is written before the first node starts, so that an interrupted bootstrap can be resumed.
@@ -12,6 +13,7 @@ struct ClusterDirectory: Sendable {
   let disk: any Disk
 
   private var list: String { "\(path)/nodes" }
+  private var additions: String { "\(path)/added" }
 
   /// The names of the nodes; nil if there is no cluster here.
   func names() throws(EtcdError) -> [String]? {
@@ -32,6 +34,20 @@ struct ClusterDirectory: Sendable {
     } catch {
       throw EtcdError(
         "cannot write the cluster's folder", plainly: "cannot write to the cluster's data directory", error)
+    }
+  }
+
+  /// The cluster learns a member's name only when that member starts. Without these, `lab start` can still name it.
+  var addedNames: [UInt64: String] {
+    get {
+      let text = String(decoding: (try? disk.read(additions, limit: .small)) ?? [], as: UTF8.self)
+      return text.split(separator: "\n").reduce(into: [:]) { names, line in
+        let fields = line.split(separator: " ", maxSplits: 1)
+        if fields.count == 2, let id = UInt64(fields[0], radix: 16) { names[id] = String(fields[1]) }
+      }
+    }
+    nonmutating set {
+      try? disk.replace(additions, with: newValue.flatMap { id, name in "\(memberText(id)) \(name)\n".utf8 })
     }
   }
 

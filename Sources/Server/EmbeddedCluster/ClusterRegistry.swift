@@ -53,7 +53,8 @@ final class ClusterRegistry: Sendable {
     electorate = PendingCalls(runtime: runtime)
     state = Mutex(
       State(
-        slots: names.enumerated().map { NodeSlot(name: $1, number: $0) }, membership: Membership(initialMembers: names),
+        slots: names.enumerated().map { NodeSlot(name: $1, number: $0) },
+        membership: Membership(initialMembers: names, names: folder.addedNames),
         quorum: LabQuorum(voterCount: names.count, reachableCount: 0)))
   }
 

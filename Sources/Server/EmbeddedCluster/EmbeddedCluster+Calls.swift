@@ -116,6 +116,7 @@ extension EmbeddedCluster {
     let names = slots.map(\.name)
     let down = slots.first { $0.process == nil }?.name ?? voters.first { !names.contains($0) }
     guard let down else { return error.explained(remedy: "start a stopped node with `lab start NODE`") }
+    if down.isEmpty { return error.explained(remedy: "name and start the added member with `lab start NAME`") }
     return error.explained(run: ["lab start \(down)"])
   }
 

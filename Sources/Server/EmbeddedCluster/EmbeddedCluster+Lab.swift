@@ -13,7 +13,10 @@ extension EmbeddedCluster: Lab {
 
   public func observe(_ observer: @escaping @Sendable (LabEvent) -> Void) { board.change { $0.observer = observer } }
 
-  public func name(_ member: UInt64, _ name: String) { board.change { $0.membership.name(member, name) } }
+  public func name(_ member: UInt64, _ name: String) {
+    board.change { $0.membership.name(member, name) }
+    folder.addedNames = board.read { $0.membership.names }
+  }
 
   public var members: [LabMember] {
     board.look()
@@ -118,6 +121,9 @@ extension EmbeddedCluster: Lab {
 
   /// Starts a stopped node with its data, or a member that was added.
   private func start(_ name: String) async throws(EtcdError) {
+    if name.isEmpty {
+      throw EtcdError(.invalidArgument, "the name of the node is empty", remedy: "use `lab start NAME`")
+    }
     let slot = board.read { $0[name] }
     if slot?.process != nil {
       throw EtcdError(

@@ -73,10 +73,14 @@ public final class EmbeddedCluster: Sendable {
       ?? ClusterDirectory(path: "/cluster", disk: MemoryDisk())
     let found = try folder.names()
     if found == nil, try folder.holdsSingleNode() {
+      let copy = (folder.path.hasSuffix("/") ? String(folder.path.dropLast()) : folder.path) + "-cluster"
       throw EtcdError(
         .failedPrecondition, "\(folder.path) holds the data of a single node",
         plainly: "\(folder.path) is the data directory of a single node, not of a cluster",
-        remedy: "omit --nodes, or use a different data directory")
+        remedy: "omit --nodes, or copy the keys into a new cluster",
+        run: [
+          .system("etch --nodes \(String(configuration.nodeCount)) --from-snapshot \(folder.path) --data-dir \(copy)")
+        ])
     }
     let names = found ?? (1...configuration.nodeCount).map { "node-\($0)" }
     // Refuse invalid settings before creating anything.

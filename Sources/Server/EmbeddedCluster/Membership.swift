@@ -10,9 +10,12 @@ struct Membership: Sendable {
   /// The index that the reporting node had applied. Older reports are ignored.
   private var index: UInt64 = 0
   /// Names for members that haven't published theirs yet.
-  private var names: [UInt64: String] = [:]
+  private(set) var names: [UInt64: String]
 
-  init(initialMembers: [String] = []) { self.initialMembers = initialMembers }
+  init(initialMembers: [String] = [], names: [UInt64: String] = [:]) {
+    self.initialMembers = initialMembers
+    self.names = names
+  }
 
   mutating func name(_ id: UInt64, _ name: String) { names[id] = name }
 

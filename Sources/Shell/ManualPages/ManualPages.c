@@ -54,6 +54,9 @@ static const struct ManualPageFile files[] = {
   {"serving", page {
 #embed "../../etch/etch.docc/serving.md"
     , 0}},
+  {"local-cluster", page {
+#embed "../../etch/etch.docc/local-cluster.md"
+    , 0}},
   {"clusters", page {
 #embed "../../etch/etch.docc/clusters.md"
     , 0}},

@@ -226,7 +226,10 @@ extension CommandSpelling {
     Self("watch -n", "every"),
     Self("follow|psubscribe <key>", "watch --prefix <key>"),
     Self("subscribe|addwatch <key>", "watch <key>"),
-    Self("wait", "await"),
+    Self("wait <key>", "await <key>"),
+    Self(
+      "wait",
+      advice: "to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`; for a key, use `await KEY`"),
   ]
 
   private static let writingKeys: [Self] = [
@@ -291,6 +294,10 @@ extension CommandSpelling {
     Self("exec-watch", advice: "use `watch KEY -- PROGRAM`"),
     Self("jq|yq|sort|awk|cut|base64|xargs", advice: "pipe a command into the program, as in `get KEY | jq .`"),
     Self("\\x|\\pset|format|output", advice: "choose an output format with `:set output FORMAT`"),
+    Self(
+      "docker|podman kill|rm|stop|start",
+      advice:
+        "for an embedded cluster, use `lab kill NODE` or `lab start NODE`; to run another program, put ! before it"),
     Self(
       "kubectl|docker|podman|crictl|ssh",
       advice: "to run another program, put ! before it; to use another cluster, run `connect ENDPOINTS`"),

@@ -104,11 +104,15 @@ struct MemberAddition {
     guard session.conventions.helpsWithMembers else { return nil }
     return switch error.message {
     case EtcdError.unhealthy.message: "every member has been connected for five seconds, as etcd requires"
-    // At a prompt, the user has yet to start it.
-    case EtcdError.memberNotEnoughStarted.message where session.mode != .prompt:
+    case EtcdError.memberNotEnoughStarted.message where mayMembersBeStarting:
       "the previously added members have started"
     default: nil
     }
+  }
+
+  /// At a prompt, the user has yet to start them, unless the lab knows better.
+  private var mayMembersBeStarting: Bool {
+    session.mode != .prompt || session.node.lab?.members.allSatisfy { $0.condition != .unstarted } == true
   }
 
   /// A member counts toward quorum as soon as it is added. With `--strict-reconfig-check=false`, etcd accepts that in a

@@ -46,6 +46,8 @@ extension Guards {
     let name = parsed.command.name
     let replaced = parsed.replacedFiles(session.variables)
     if parsed.effects.isDisjoint(with: .needsExistingData), replaced.isEmpty { return }
+    // Only --nodes creates a cluster, so a new one is no accident.
+    if directory.isNew, session.node.lab != nil, parsed.effects.contains(.judgesHealth) { return }
     let remedy = "check the path after --data-dir"
     guard await hasNeverHeldKey else {
       // A backup script may have written a mark of its own first.

@@ -113,7 +113,8 @@ package struct Guards {
           status: ExitStatus.unsupported)
       }
       throw ShellError(
-        message, remedy: "start an embedded cluster", run: [.system("\(session.executablePath) --nodes 5")],
+        message, remedy: "start an embedded cluster of five nodes, or use `--nodes 1` and grow it with `member add`",
+        run: [.system("\(session.executablePath) --nodes 5")],
         status: ExitStatus.unsupported)
     case .session where session.mode == .oneShot:
       throw ShellError(

@@ -92,6 +92,9 @@ struct PromptLoop {
   ///
   /// - Returns: a corrected command for the user to accept.
   private func run(_ text: String) async throws(ExitRequest) -> LineStart? {
+    if PastedCommand.isCommentedOut(text) {
+      session.note(Warning("a line that begins with # is a comment; to run the command, remove the #"))
+    }
     let reader = ScriptReader(name: "prompt", text: Array(PastedCommand.withoutRootPrompts(text).utf8), isTyped: true)
     reader.use(session.systemLineRule)
     session.push(EntryInput(entry: reader, typed: input))

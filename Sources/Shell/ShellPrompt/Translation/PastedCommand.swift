@@ -41,6 +41,11 @@ struct PastedCommand {
     return text.replacing(/^[\/~]\S* # (?=(\S+=\S* )*\S*(etcdctl|etcdutl|etch) )/.anchorsMatchLineEndings(), with: "")
   }
 
+  /// The `#` may be root's prompt, but the line may also have been disabled on purpose.
+  static func isCommentedOut(_ text: String) -> Bool {
+    text.split(separator: "\n").contains { $0.hasPrefix("# etcdctl ") }
+  }
+
   private mutating func readProgram(_ words: inout ArraySlice<Word>) -> ProgramName? {
     while let word = words.popFirst() {
       if let (name, value) = word.assignment {

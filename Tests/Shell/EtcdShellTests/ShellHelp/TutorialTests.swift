@@ -12,7 +12,7 @@ struct TutorialTests {
   @Test("A cluster grows to five nodes and survives the loss of two, which then catch up")
   func fiveNodes() async throws {
     // The tutorial must work when it is pasted. Only a debug build on a busy machine misses etch's own timeouts.
-    try await follow("getting-started.md", patience: Program.isOptimised ? 0 : 120)
+    try await follow("local-cluster.md", patience: Program.isOptimised ? 0 : 120)
   }
 
   /// Defines `step COMMAND LINE…`, which expects the lines in any order; `…` matches any text. Only a command that

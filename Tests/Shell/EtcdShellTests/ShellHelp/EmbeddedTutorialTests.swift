@@ -1,0 +1,71 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import ShellHelp
+
+@Suite("The five-node tutorial on the embedded cluster", .timeLimit(.minutes(20)))
+struct EmbeddedTutorialTests {
+  private static let nodes = ["node-1", "node-b", "node-c", "node-d", "node-e"]
+  private static let allPairs = nodes.flatMap { first in nodes.filter { $0 > first }.map { "\(first) \($0)" } }
+  private static let pairs = Array(allPairs.prefix(TestTier.current == .release ? allPairs.count : 1))
+  private let folder = TemporaryFolder()
+
+  @Test("can be typed at a terminal", arguments: pairs)
+  func typed(killing pair: String) async throws {
+    var steps: [(line: String, output: [String])] = []
+    for case .code("etch-session", let lines) in ManualDocument.named("getting-started.md").blocks {
+      for line in lines.map({ $0.replacing(Self.allPairs[0], with: pair) }) {
+        if line.hasPrefix("> ") {
+          steps.append((String(line.dropFirst(2)), []))
+        } else {
+          steps[steps.count - 1].output.append(line)
+        }
+      }
+    }
+    try #require(steps.count > 20)
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["--nodes", "1"], environment: ["NO_COLOR": "1"])
+    try terminal.wait(for: "etch:")
+    for (line, expected) in steps {
+      func isAsShown() throws -> Bool {
+        let output = try terminal.run(line)
+        return expected.isEmpty ? !output.contains("Error") : expected.allSatisfy { output.contains($0 + "\r\n") }
+      }
+      if line == "cluster-health" {
+        // The test types faster than an election ends.
+        try await eventually { try isAsShown() }
+      } else {
+        try #require(try isAsShown(), "\(terminal.screen.text)")
+      }
+    }
+  }
+
+  @Test("runs as a piped command file, without warnings", arguments: pairs)
+  func piped(killing pair: String) async throws {
+    let script = try String(contentsOfFile: Repository.file("Sources/etch/etch.docc/five-nodes.etch"), encoding: .utf8)
+    try folder.write(script.replacing(Self.allPairs[0], with: pair), to: "tutorial.etch")
+    let output = try await folder.bash(
+      #"cat tutorial.etch | "$ETCH" --nodes 1 --data-dir d --warnings-as-errors"#, timeout: .seconds(600))
+    #expect(output.status == 0 && output.text.hasSuffix("cluster is healthy\n"), "\(output)")
+    let hashes = output.text.matches(of: /node-.,? +up\b.*\b3,? +(\w+)\n/).map(\.1)
+    #expect(hashes.count == 5 && Set(hashes).count == 1, "\(output)")
+  }
+
+  @Test("can be paused before a new member starts")
+  func paused() async throws {
+    let output = try await folder.bash(
+      #"""
+      "$ETCH" --nodes 1 --data-dir d -c 'set one uno' -c 'member add node-b http://10.10.10.12:2380' >/dev/null 2>&1
+      "$ETCH" --nodes 1 --data-dir d --keep-going -c "lab start ''" -c 'lab start all' -c 'get one'
+      "$ETCH" --nodes 1 --data-dir d get one
+      """#)
+    #expect(output.text == "node-b started\none\nuno\none\nuno\n", "\(output)")
+    #expect(output.errorText.contains("the name of the node is empty"), "\(output)")
+  }
+
+  @Test("is what a standalone node's refusals lead to", arguments: ["member add b http://b:2380", "lab start b"])
+  func refusal(line: String) async throws {
+    let output = try await folder.bash(#""$ETCH" --data-dir d \#(line)"#)
+    #expect(output.status != 0 && output.errorText.contains("--nodes 1"), "\(output)")
+  }
+}
