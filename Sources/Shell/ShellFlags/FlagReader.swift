@@ -104,14 +104,13 @@ package struct FlagReader {
     if let remedy = remedy(forSpelling: "--\(name)") {
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
-    let selectsCopy = Flag.list(GlobalFlags.snapshot, GlobalFlags.replay, GlobalFlags.until).contains {
-      $0.name == name
-    }
-    if commandName != nil, selectsCopy {
-      let remedy = """
-        --\(name) applies to the whole session, so pass it when you start etch, before any command; see `etch \
-        --help`
-        """
+    let isScriptFlag = (GlobalFlags.script + Flag.list(GlobalFlags.file, GlobalFlags.line)).contains { $0.name == name }
+    if GlobalFlags.afterCommand.contains(where: { $0.name == name }) {
+      let remedy =
+        "--\(name) applies to the whole session, so pass it when you start etch, before any command; see `etch --help`"
+      return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
+    } else if isScriptFlag, word.isArgument {
+      let remedy = "--\(name) applies to scripts, so pass the command with -c; see `etch help scripts`"
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name
@@ -145,6 +144,9 @@ package struct FlagReader {
 
   private func remedy(meant: String?) -> String? {
     if let meant { return "did you mean --\(meant)?" }
+    if startsEtch {
+      return "`etch options` lists the global flags, and `etch help scripts` explains how to run scripts"
+    }
     guard let commandName else { return nil }
     if takesValue { return "see `help \(commandName)` for the valid flags; \(Self.dashAdvice)" }
     let names = flags.map(\.name).filter { name in !GlobalFlags.all.contains { $0.name == name } }

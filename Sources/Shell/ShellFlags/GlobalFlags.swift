@@ -92,7 +92,7 @@ package enum GlobalFlags {
   /// purposes, and must not be sent to another cluster.
   package static let withVariable = all.filter { flag in !(host + [help.flag]).contains { $0.name == flag.name } }
 
-  // MARK: Only on the program's command line, before the command
+  // MARK: Only on the program's command line
 
   package static let file = Flag.file("file", short: "f", "run the commands in a file; may be repeated")
   package static let line = Flag.bytes("command", short: "c", "run this command line; may be repeated").withPlaceholder(
@@ -151,6 +151,8 @@ package enum GlobalFlags {
   package static let script = Flag.list(variable, strict, warningsAsErrors, stay) + onlyForScripts
 
   package static let program = launch + script
+  /// The program's flags that may also follow a single command. `put KEY VALUE --version 3` must not succeed.
+  package static let afterCommand = embedded + Flag.list(keepGoing, readOnly, salvage, until) + alsoForSingleCommands
 
   // MARK: Groups for help
 

@@ -84,11 +84,15 @@ extension FlagSpelling {
       "--seed --init --script --fixture", of: program,
       .advice("use `-f FILE` for a script, or `-c 'import FILE'` for a data file")),
     Self("--snapshot --restore", of: program, .resembles("--from-snapshot")),
+    Self("--continue-on-error --ignore-errors -k", of: program, .resembles("--keep-going")),
+    Self(
+      "--wait --retry --retries --wait-ready", of: program,
+      .advice("to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`")),
     Self(
       "-J --jump --proxy-jump --bastion", of: program,
       .advice("for --ssh through a jump host, set ProxyJump in ~/.ssh/config")),
     Self(
-      "--verbose --trace --monitor", of: program,
+      "--verbose --trace --monitor -x", of: program,
       .advice("use --echo to print each script line, or `-c 'monitor &'` to print each client request")),
   ]
 }

@@ -67,6 +67,7 @@ package enum HelpTopics {
     ("repl interactive keyboard keybindings", ["shell"]),
     ("quoting escaping pipes redirection heredoc", ["scripts"]),
     ("cron automation ci", ["unattended", "scripts"]),
+    ("ready readiness wait retry", ["unattended"]),
     ("troubleshooting debugging runbook problem failure corruption skew", ["incidents", "health", "status"]),
     ("access security secure ssl https x509 certificate", ["access", "serving"]),
     ("membership reconfiguration scaling resize multi", ["clusters", "member add", "member remove"]),

@@ -55,6 +55,8 @@ struct Launch: Sendable {
   var variables = Variables()
   /// Set if the embedded node is probably not what the user meant.
   var nodeWarning: Warning?
+  /// True if a flag selects a cluster or an embedded node.
+  var isClusterChosenByFlag = false
   /// True with `--check`.
   var onlyChecks = false
   /// True if standard input is a terminal.
@@ -85,6 +87,8 @@ struct Launch: Sendable {
     var words = arguments.dropFirst().map { Word($0, endsBare: false) }
     let externalProgram = program == .etch ? try Self.takeProgram(from: &words, table) : nil
 
+    if program == .etch, words.contains(where: \.looksLikeEndpoint) { try Self.nameBareEndpoint(in: &words, table) }
+
     // Flags before the command. Those after it are parsed with the command below.
     var flags = FlagValues()
     var rest: [Word]
@@ -104,13 +108,6 @@ struct Launch: Sendable {
 
     try Connection.rejectDetachedFile(rest.first, after: flags)
 
-    // `etch HOST:2379` opens a prompt.
-    if program == .etch, isInteractive, rest.count == 1, rest[0].looksLikeEndpoint,
-      ScriptSource.all(in: flags).isEmpty, !flags.isGiven(GlobalFlags.endpoints)
-    {
-      let endpoints = rest.removeFirst()
-      try flags.set(GlobalFlags.endpoints.flag, to: endpoints.bytes, word: endpoints)
-    }
     try Self.addWatchedKey(&rest, environment, self.table)
 
     // An exported ETCDCTL_ENDPOINTS must not send a seed script to a real cluster.
@@ -141,6 +138,7 @@ struct Launch: Sendable {
     try chooseFollowUp(flags, program: externalProgram)
     labSocket = inheritedLabSocket(environment)
     try chooseNode(flags, environment)
+    isClusterChosenByFlag = (GlobalFlags.remote + GlobalFlags.embedded).contains(where: flags.isGiven)
     try rejectUnusedReplay()
     try applyScriptFlags(flags, environment)
     try rejectSavingContext(flags)
@@ -156,27 +154,6 @@ struct Launch: Sendable {
   }
 
   var opensPrompt: Bool { if case .prompt = mode { true } else { followUp == .prompt } }
-
-  /// Reads the flags before the first other word.
-  ///
-  /// - Returns: the words from there on, with the command's own flags behind its name.
-  static func readLeadingFlags(
-    _ words: [Word], _ known: [Flag], _ table: CommandTable, into flags: inout FlagValues
-  ) throws(ShellError) -> [Word] {
-    var position = words.startIndex
-    var early: [Word] = []
-    while position < words.endIndex, words[position].looksLikeFlag {
-      try table.readEarlyFlag(words[...], &position, known, into: &flags, others: &early)
-    }
-    var rest = Array(words[position...])
-    if rest.isEmpty, !early.isEmpty {
-      // Reports the flag as unknown, because no command follows that could have it.
-      var start = early.startIndex
-      try FlagReader(flags: known, commandName: nil).read(early[...], &start, into: &flags)
-    }
-    rest.insert(contentsOf: early, at: min(1, rest.count))
-    return rest
-  }
 
   /// Starts with the context named by `--context`, which other flags may change.
   private mutating func applyContext(_ flags: FlagValues) throws(ShellError) {
@@ -308,46 +285,6 @@ struct Launch: Sendable {
         """)
   }
 
-  /// Moves connection flags, and others such as `--strict`, out of the command's words. They are accepted anywhere on the
-  /// line, but the command doesn't know them.
-  private static func extractSessionFlags(
-    _ words: inout [Word], _ table: CommandTable, _ flags: inout FlagValues
-  ) throws(ShellError) {
-    let first = words[0].text
-    let isFamily = !table.family(first).isEmpty
-    let command = table[isFamily && words.count > 1 ? "\(first) \(words[1].text)" : first] ?? table[first]
-    // Such a command takes its words unchanged.
-    if let command, !command.readsFlags || table.asksAboutFlag(command, words.dropFirst()) { return }
-    let taken = GlobalFlags.connection + (table.program == .etch ? GlobalFlags.alsoForSingleCommands : [])
-    let others = (command?.flags ?? []) + table.commonFlags
-    var kept: [Word] = []
-    var position = words.startIndex
-    while position < words.endIndex {
-      let word = words[position]
-      if word.bytes == [UInt8(ascii: "-"), UInt8(ascii: "-")] { break }
-      guard word.looksLikeFlag else {
-        kept.append(word)
-        position += 1
-        continue
-      }
-      let start = position
-      var ignored = FlagValues()
-      if (try? FlagReader(flags: others, commandName: nil).read(words[...], &position, into: &ignored)) != nil {
-        kept += words[start..<position]
-        continue
-      }
-      position = start
-      if names(word, one: taken) {
-        try FlagReader(flags: taken, commandName: nil).read(words[...], &position, into: &flags)
-      } else {
-        // The command's own parser reports unknown and invalid flags.
-        kept.append(word)
-        position = start + 1
-      }
-    }
-    words = kept + words[position...]
-  }
-
   /// Adds the key from etcdctl's variables to a `watch` without one.
   private static func addWatchedKey(
     _ words: inout [Word], _ environment: [String: String], _ table: CommandTable
@@ -361,14 +298,6 @@ struct Launch: Sendable {
     }
     guard let parsed = try? table.parse(words), parsed.leadingWordCount == 0 else { return }
     words.insert(contentsOf: [key, end].filter { !$0.isEmpty }.map { Word($0) }, at: 1)
-  }
-
-  private static func names(_ word: Word, one flags: [Flag]) -> Bool {
-    let text = word.text
-    return flags.contains { flag in
-      text == "--\(flag.name)" || text.hasPrefix("--\(flag.name)=")
-        || flag.shorthand.map { text.hasPrefix("-\($0)") } ?? false
-    }
   }
 
   /// The flags that select the same node in another process.

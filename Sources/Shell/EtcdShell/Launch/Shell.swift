@@ -122,7 +122,8 @@ public struct Shell: Sendable {
   private func prompt(for node: Session.Node, _ launch: Launch, _ environment: [String: String]) -> PromptRunner {
     PromptRunner(
       environment: environment, makeSession: { session(node, launch, $0, .prompt, $1, historyFile: $2) },
-      greet: { await Banner.show($0.node, launch, on: $0.console) }, runStartupFile: runStartupFile)
+      greet: { await Banner.show($0.node, launch, on: $0.console) },
+      runStartupFile: { await runStartupFile($0, $1, keepsCluster: launch.isClusterChosenByFlag) })
   }
 
   private func runScript(
@@ -144,10 +145,12 @@ public struct Shell: Sendable {
   }
 
   /// Runs the commands in ~/.etchrc. Ctrl-C ends the current one, and each error is reported.
-  func runStartupFile(_ session: Session, _ interrupts: InterruptSource) async {
+  func runStartupFile(_ session: Session, _ interrupts: InterruptSource, keepsCluster: Bool) async {
     do {
       if let reader = try session.startupFile.map(StartupFile.init)?.reader() {
-        _ = await runToEnd(ScriptRunner(session: session, reader: reader, interrupts: interrupts, isStartupFile: true))
+        var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts, isStartupFile: true)
+        runner.keepsCluster = keepsCluster
+        _ = await runToEnd(runner)
       }
     } catch {
       _ = Self.report(error, session.console, session.program)

@@ -14,6 +14,8 @@ package struct ScriptRunner {
   /// True for `~/.etchrc`, which continues after an error, so that the aliases and settings that follow still apply.
   /// Only lines that may write are skipped then, because they may depend on the one that failed.
   var isStartupFile = false
+  /// Skips the lines of `~/.etchrc` that would leave the cluster that the command line has selected.
+  package var keepsCluster = false
   /// Receives the output in place of the session's console.
   var output: Console?
   var isSourced = false
@@ -148,6 +150,14 @@ package struct ScriptRunner {
   private func run(_ line: Line, _ outcome: inout Outcome) async throws(ExitRequest) {
     let statement = line.statement
     echo(line)
+    if keepsCluster, let parsed = try? line.command.get(), parsed.effects.contains(.connects),
+      parsed.command.group != .auth || outcome.status != ExitStatus.success
+    {
+      // The logins and writes that follow were meant for the other cluster.
+      outcome.status = ExitStatus.error
+      return session.note(
+        Warning("`\(parsed.command.name)` in ~/.etchrc is skipped, because a flag selects the cluster"))
+    }
     do {
       if isStartupFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
         try await WriteBan.imposing(ShellError("this line was skipped because an earlier line failed")) {

@@ -104,6 +104,11 @@ extension CommandTable {
     return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
   }
 
+  /// The command that the words name, even if the rest of them is invalid.
+  package func command(namedIn words: [Word], globals: [Flag]) -> Command? {
+    try? head(of: words[...], globals: globals).parsed.command
+  }
+
   /// Parses the words after a command's name.
   func parse(_ words: ArraySlice<Word>, after head: Head, globals: [Flag]? = nil) throws(ShellError) -> Parsed {
     var parsed = head.parsed

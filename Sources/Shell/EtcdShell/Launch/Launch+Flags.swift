@@ -1,0 +1,89 @@
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+// Separates the global flags from a single command. They may stand before or after it.
+extension Launch {
+  /// Reads the flags before the first other word.
+  ///
+  /// - Returns: the words from there on, with the command's own flags behind its name.
+  static func readLeadingFlags(
+    _ words: [Word], _ known: [Flag], _ table: CommandTable, into flags: inout FlagValues
+  ) throws(ShellError) -> [Word] {
+    var position = words.startIndex
+    var early: [Word] = []
+    while position < words.endIndex, words[position].looksLikeFlag {
+      try table.readEarlyFlag(words[...], &position, known, into: &flags, others: &early)
+    }
+    var rest = Array(words[position...])
+    if rest.isEmpty, !early.isEmpty {
+      // Reports the flag as unknown, because no command follows that could have it.
+      var start = early.startIndex
+      try FlagReader(flags: known, commandName: nil).read(early[...], &start, into: &flags)
+    }
+    rest.insert(contentsOf: early, at: min(1, rest.count))
+    return rest
+  }
+
+  /// Moves connection flags, and others such as `--strict`, out of the command's words. They are accepted anywhere on the
+  /// line, but the command doesn't know them.
+  static func extractSessionFlags(
+    _ words: inout [Word], _ table: CommandTable, _ flags: inout FlagValues
+  ) throws(ShellError) {
+    let launchFlags = table.program == .etch ? GlobalFlags.afterCommand : []
+    let command = table.command(namedIn: words, globals: table.commonFlags + GlobalFlags.connection + launchFlags)
+    // Such a command takes its words unchanged.
+    if let command, !command.readsFlags || table.asksAboutFlag(command, words.dropFirst()) { return }
+    var ownFlags = command?.flags ?? []
+    // In `assert --fails COMMAND`, a flag may also belong to that command.
+    if ownFlags.contains(where: { $0.role == .command }) { ownFlags = table.commands.flatMap(\.flags) }
+    let taken = GlobalFlags.connection + launchFlags.filter { flag in !ownFlags.contains { $0.name == flag.name } }
+    let others = (command?.flags ?? []) + table.commonFlags
+    var kept: [Word] = []
+    var position = words.startIndex
+    while position < words.endIndex {
+      let word = words[position]
+      if word.bytes == [UInt8(ascii: "-"), UInt8(ascii: "-")] { break }
+      guard word.looksLikeFlag else {
+        kept.append(word)
+        position += 1
+        continue
+      }
+      let start = position
+      var ignored = FlagValues()
+      if (try? FlagReader(flags: others, commandName: nil).read(words[...], &position, into: &ignored)) != nil {
+        kept += words[start..<position]
+        continue
+      }
+      position = start
+      // In `lock NAME etcd --data-dir DIR`, the user has forgotten the `--` before the program.
+      let followsProgram = command?.group == .locks && (try? table.parse(kept))?.effects.contains(.runsPrograms) == true
+      if names(word, one: taken), !(followsProgram && names(word, one: GlobalFlags.embedded)) {
+        try FlagReader(flags: taken, commandName: nil).read(words[...], &position, into: &flags)
+      } else {
+        // The command's own parser reports unknown and invalid flags.
+        kept.append(word)
+        position = start + 1
+      }
+    }
+    words = kept + words[position...]
+  }
+
+  private static func names(_ word: Word, one flags: [Flag]) -> Bool {
+    let text = word.text
+    return flags.contains { flag in
+      text == "--\(flag.name)" || text.hasPrefix("--\(flag.name)=")
+        || flag.shorthand.map { text.hasPrefix("-\($0)") } ?? false
+    }
+  }
+
+  /// Reads `etch HOST:2379 …` as `etch --endpoints HOST:2379 …`.
+  static func nameBareEndpoint(in words: inout [Word], _ table: CommandTable) throws(ShellError) {
+    var flags = FlagValues()
+    let rest = try readLeadingFlags(words, GlobalFlags.program + GlobalFlags.all, table, into: &flags)
+    guard let first = rest.first, first.looksLikeEndpoint, !flags.isGiven(GlobalFlags.endpoints),
+      words[words.count - rest.count].bytes == first.bytes
+    else { return }
+    words.insert(Word("--\(GlobalFlags.endpoints.flag.name)"), at: words.count - rest.count)
+  }
+}
