@@ -20,7 +20,8 @@ struct EmbeddedBoot {
       var node = try await boot(start)
       node.monitor = ports.monitor
       node.clientFiles = ports.clientFiles
-      node.warnings = ports.warnings
+      node.warnings = ports.warnings.map { Warning($0) }
+      if let note = ports.note { node.warnings.append(Warning(note).asNote) }
       node.seedDidRun = { ports.seedDidRun() }
       node.closePorts = { [close = node.closePorts] in
         await close()

@@ -50,6 +50,7 @@ public final class EmbeddedPorts: Sendable {
   /// The files that a client needs, by the name of etcdctl's flag.
   public var clientFiles: [String: String] { tls?.clientFiles ?? [:] }
   public var warnings: [String] { settings.warnings + (tls?.warnings ?? []) }
+  public var note: String? { settings.note }
 
   /// Lets `/health` and `/readyz` succeed.
   public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }

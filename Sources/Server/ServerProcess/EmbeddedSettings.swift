@@ -9,30 +9,42 @@ struct EmbeddedSettings: Sendable {
   private(set) var server = ServerSettings.standard
   private(set) var logger = NodeConfiguration.silentLogger
   private(set) var warnings: [String] = []
+  private(set) var note: String?
+
+  private static let serverResources = [
+    "listen-client-urls", "advertise-client-urls", "log-outputs", "log-level", "enable-log-rotation",
+  ]
 
   init() {}
 
-  /// Refuses unknown settings and those that only `etch serve` can apply, because a test may depend on them.
+  /// Skips the settings that only a real server can apply, so that a test can share a project's file.
   init(file path: String, isCluster: Bool) throws(EtcdError) {
-    var problems: [String] = []
     values = try ConfigFileReader.read(fileAt: path) { _, message, details in
-      problems.append("\(message): \(details["key"] ?? "") at \(details["place"] ?? "")")
+      warnings.append("\(message): \(details["key"] ?? "") at \(details["place"] ?? "")")
     }
-    server = try ServerSettings(values)
-    for (flag, text) in values.flags where !flag.isStandard(text) {
-      if ["client-cert-file", "client-key-file"].contains(flag.name) { continue }
-      if case .none(let reason) = flag.effect {
-        warnings.append("\(path): \(flag.name) has no effect: \(reason)")
-      } else if let reason = reasonToRefuse(flag, isCluster: isCluster) {
-        problems.append("\(flag.name) cannot apply: \(reason)")
-      }
-    }
-    guard problems.isEmpty else {
+    server = values.uncheckedSettings
+    let changed = values.flags.filter { !$0.flag.isStandard($0.text) }.map(\.flag)
+    // A test that expects client certificates to be checked must not pass without them.
+    if !usesTLS,
+      let flag = changed.first(where: { ["client-cert-auth", "trusted-ca-file", "client-crl-file"].contains($0.name) })
+    {
       throw EtcdError(
         .invalidArgument, "\(path) has settings that the embedded node cannot use",
-        cause: problems.joined(separator: "; "),
+        cause: "\(flag.name) cannot apply: without cert-file and key-file, the node has no TLS",
         remedy: "correct or remove these settings, or use the file with `etch serve`")
     }
+    var skipped = changed.filter { needsRealServer($0, isCluster: isCluster) }
+    // The file describes a real server. The node must not answer that server's clients, or write to its log.
+    if !skipped.isEmpty { skipped += values.flags.map(\.flag).filter { Self.serverResources.contains($0.name) } }
+    for flag in changed where !["client-cert-file", "client-key-file"].contains(flag.name) {
+      if case .none = flag.effect { skipped.append(flag) }
+    }
+    for flag in skipped { values.remove(flag) }
+    if !skipped.isEmpty {
+      note =
+        "the embedded node skips these settings of \(path): \(Set(skipped.map(\.name)).sorted().joined(separator: ", "))"
+    }
+    server = try ServerSettings(values)
     if values.flags.contains(where: { $0.flag.name.hasPrefix("log-") }) {
       do { logger = try ServeCommand.logger(server.log) } catch {
         throw error as? EtcdError ?? .refusal("cannot open the log: \(error)")
@@ -47,22 +59,18 @@ struct EmbeddedSettings: Sendable {
     server.clients.isGenerated || server.clients.certificateFile != nil || server.clients.keyFile != nil
   }
 
-  private func reasonToRefuse(_ flag: ServerFlag, isCluster: Bool) -> String? {
+  private func needsRealServer(_ flag: ServerFlag, isCluster: Bool) -> Bool {
+    if case .none = flag.effect { return false }
+    if case .refused = flag.effect { return true }
     switch flag.name {
-    case "data-dir", "wal-dir": return "the keys stay in memory unless you pass --data-dir"
-    case "name": return isCluster ? "the nodes are named node-1, node-2 and so on" : nil
+    case "data-dir", "wal-dir", "listen-metrics-urls", "listen-client-http-urls", "force-new-cluster",
+      "experimental-initial-corrupt-check":
+      return true
+    case "name": return isCluster
     case "advertise-client-urls":
-      let ports = [server.advertiseClientURLs, server.listenClientURLs].map { Set($0.map(\.port)) }
-      return ports[0] == ports[1] ? nil : "an embedded node advertises the address that it listens on"
-    case "listen-metrics-urls", "listen-client-http-urls": return "the client port serves HTTP and metrics"
-    case "force-new-cluster", "experimental-initial-corrupt-check": return "only `etch serve` supports it"
-    case "client-cert-auth", "trusted-ca-file", "client-crl-file":
-      return usesTLS ? nil : "without cert-file and key-file, the node has no TLS"
-    case "initial-cluster-token": return nil
-    default:
-      let concernsPeers =
-        flag.name.contains("peer") || ["initial-cluster", "raft-"].contains(where: flag.name.hasPrefix)
-      return concernsPeers ? "the nodes of --nodes reach each other inside the process" : nil
+      return Set(server.advertiseClientURLs.map(\.port)) != Set(server.listenClientURLs.map(\.port))
+    case "initial-cluster-token": return false
+    default: return flag.name.contains("peer") || ["initial-cluster", "raft-"].contains(where: flag.name.hasPrefix)
     }
   }
 }

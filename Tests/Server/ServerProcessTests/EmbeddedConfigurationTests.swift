@@ -50,10 +50,8 @@ import Testing
   }
 
   @Test(
-    "A setting that cannot apply is an error, and the program does not run",
+    "An invalid setting is an error, and the program does not run",
     arguments: [
-      ("data-dir: d", "", "--data-dir"), ("max-txn-opz: 5", "", "max-txn-opz at etcd.yml:1"),
-      ("name: a", "--nodes 3", "node-1"), ("listen-peer-urls: http://127.0.0.1:1", "", "listen-peer-urls"),
       ("auto-tls: true", "--listen http://127.0.0.1:0", "https"), ("client-cert-auth: true", "", "no TLS"),
       ("max-txn-ops: many", "", "etcd.yml:1:14"), ("ETCD_NAME=a", "", "instead of YAML"),
       ("", "--max-txn-ops 5", "set `max-txn-ops:` in a YAML file"),
@@ -116,7 +114,15 @@ import Testing
       (#""$ETCH" --readonly --data-dir d --listen 0 -c 'echo'"#, "other clients can still change"),
       (#""$ETCH" --listen 0 --dial-timeout 100ms -c 'connect unix://nowhere:1'"#, "connecting stops the embedded node"),
       (#""$ETCH" --max-request-bytes 9 -- true"#, "set `max-request-bytes:`"),
-      (#"echo 'enable-pprof: true' > c.yml; "$ETCH" --config-file c.yml -- true"#, "enable-pprof has no effect"),
+      (#"echo 'enable-pprof: true' > c.yml; "$ETCH" --config-file c.yml -- true"#, "of c.yml: enable-pprof"),
+      (
+        #"echo 'max-txn-opz: 5' > c.yml; "$ETCH" --config-file c.yml -- true"#,
+        "warning: unrecognized key in the configuration file: max-txn-opz"
+      ),
+      (#""$ETCH" --config-file etcd.yml put a 1"#, "`--local=etcd.yml`"),
+      (#""$ETCH" --config-file etcd.yml --warnings-as-errors health"#, "this warning is an error"),
+      (#"ETCD_QUOTA_BACKEND_BYTES=1 "$ETCH" -- true"#, "ignores ETCD_QUOTA_BACKEND_BYTES"),
+      (#""$ETCH" --nodes 1 -c 'put a 1' -c 'export a a.json'"#, "use --format json"),
       (
         #"echo 'quota-backend-bytes: 1' > c.yml; "$ETCH" --config-file c.yml --nodes 1 --keep-going -c 'put a 1' -c 'lab heal all'"#,
         "an alarm makes the cluster refuse writes"
@@ -127,5 +133,23 @@ import Testing
   func explained(script: String, explanation: String) async throws {
     let output = try await run(script)
     #expect(output.errorText.contains(explanation), "\(output)")
+  }
+
+  @Test("A real server's file gives its limits, but not its directory, ports or log", arguments: ["", "--nodes 3"])
+  func serverFile(flags: String) async throws {
+    let output = try await run(
+      #""$ETCH" \#(flags) --warnings-as-errors --config-file etcd.yml -- "$ETCH" txn put a 1 \; put b 2; ls"#,
+      with: """
+        name: infra1
+        data-dir: data
+        listen-client-urls: http://127.0.0.1:1
+        listen-peer-urls: http://127.0.0.1:2
+        initial-cluster: infra1=http://127.0.0.1:2,infra2=http://127.0.0.2:2
+        initial-cluster-state: existing
+        log-outputs: [etcd.log]
+        max-txn-ops: 1
+        """)
+    #expect(output.text == "etcd.yml\ntmp\n" && output.errorText.contains("too many operations"), "\(output)")
+    #expect(output.errorText.matches(of: /note: .*data-dir.*listen-client-urls/).count == 1, "\(output)")
   }
 }

@@ -20,6 +20,8 @@ struct FlagValues: Sendable, Equatable {
     }
   }
 
+  mutating func remove(_ flag: ServerFlag) { given[flag.name] = nil }
+
   /// Nil for a flag that isn't set.
   subscript(flag: ServerFlag) -> String? { given[flag.name]?.text }
   func source(of flag: ServerFlag) -> Source? { given[flag.name]?.source }

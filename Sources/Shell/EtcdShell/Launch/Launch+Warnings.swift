@@ -20,11 +20,30 @@ extension Launch {
         "--\(flag.name) is ignored, because the embedded node needs no login or TLS",
         remedy: "omit --\(flag.name), or select a cluster with --endpoints")
     }
+    if let warning = mistakenConfigFile(flags) { return warning }
     // A script or a prompt can still save its changes.
     guard case .copy(_, directory: nil) = node, command?.allEffects.writes == true else { return nil }
     return Warning(
       "changes to this temporary copy are discarded, and no cluster is changed",
       remedy: "to keep the changes, add `--data-dir NEW-DIRECTORY`")
+  }
+
+  /// `--config-file` is easily taken for a way to connect to the server that the file describes.
+  private func mistakenConfigFile(_ flags: FlagValues) -> Warning? {
+    guard let file = embedded.configFile, followUp == nil, GlobalFlags.embedded.count(where: flags.isGiven) == 1 else {
+      return nil
+    }
+    let warning = Warning(
+      "--config-file has started a new, empty in-memory node",
+      remedy:
+        "to connect to the server that the file describes, use `--local=\(file)`; if you want a new node, add `--nodes 1`"
+    )
+    // Other clients can use the node while a session or a long command runs, and a benchmark needs no keys.
+    guard let command, command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
+      [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
+        || command.allEffects.contains(.backsUp)
+    else { return warning.asNote }
+    return warning
   }
 
   private func missingCluster(_ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String]) -> Warning?

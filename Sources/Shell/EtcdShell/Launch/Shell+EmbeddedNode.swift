@@ -5,6 +5,18 @@ import ShellLanguage
 import ShellTerminal
 
 extension Shell {
+  /// Compose files configure etcd with environment variables, which only `etch serve` reads.
+  func noteOnServerVariables(in environment: [String: String]) -> Warning? {
+    let ignored = environment.keys.filter { $0.hasPrefix("ETCD_") && $0 != "ETCD_CONFIG_FILE" }.filter { variable in
+      localNodes.serveFlags().contains { variable == "ETCD_" + $0.name.uppercased().replacing("-", with: "_") }
+    }
+    if ignored.isEmpty { return nil }
+    return Warning(
+      "the embedded node ignores \(ignored.sorted().joined(separator: ", "))",
+      remedy: "put the settings into a YAML file, and pass it with --config-file"
+    ).asNote
+  }
+
   /// Starts the session's embedded node or cluster.
   func boot(_ requested: LocalNodes.Start, _ name: String, _ launch: Launch, _ console: Console) async throws
     -> Session.Node
@@ -17,7 +29,7 @@ extension Shell {
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
-    node.warnings = local.warnings.map { Warning($0) }
+    node.warnings = local.warnings
     node.clientFiles = local.clientFiles
     node.seedDidRun = local.seedDidRun
     node.lab = local.lab

@@ -101,6 +101,7 @@ public struct Shell: Sendable {
       if launch.opensPrompt { launch.connection = launch.connection.followingMembers() }
     }
     var node = try await open(&launch, console)
+    if launch.embedded.listens, let note = noteOnServerVariables(in: environment) { node.warnings.append(note) }
     for warning in node.warnings { try warning.issue(on: console, with: launch.settings) }
     node.isUnasked = launch.isNodeUnasked
     node.launchArguments = launch.node == .remote ? launchArguments : launch.nodeArguments

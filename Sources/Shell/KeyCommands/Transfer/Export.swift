@@ -144,8 +144,12 @@ extension Command {
   }
 
   private static func warnOfMisleadingExtension(of name: String, _ invocation: Invocation) throws(ShellError) {
-    guard !invocation.isGiven(format),
-      let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
+    if invocation.isGiven(format) { return }
+    // `import` reads such a file whatever its name, so correct scripts do this too.
+    if ["json", "csv"].contains(KeyFileFormat.ending(of: name)) {
+      invocation.remark("the file is written as lines of JSON; use --format json to write a single JSON document")
+    }
+    guard let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
     else { return }
     let description = meant == "env" ? "NAME=VALUE" : "YAML"
     try invocation.warn("the file is written as lines of JSON; use --format \(meant) to write \(description)")

@@ -45,7 +45,7 @@ public struct LocalNodes: Sendable {
     public var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
     /// A message about the start, for the user.
     public var notice: String?
-    package var warnings: [String] = []
+    package var warnings: [Warning] = []
     /// The TLS files that other clients need, by the name of etcdctl's flag.
     package var clientFiles: [String: String] = [:]
     package var seedDidRun: @Sendable () -> Void = {}
