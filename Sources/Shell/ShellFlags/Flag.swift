@@ -17,6 +17,8 @@ package struct Flag: Sendable {
   package var role: Role?
   /// True if the command takes its keys exactly as they were typed when the flag is given.
   package var makesKeysLiteral = false
+  /// True if the flag is accepted only for compatibility.
+  package var isIgnored = false
   /// The effects that the flag adds to its command's.
   package var effects: Effects = []
   /// Overrides the ``placeholder`` that the flag's name and kind suggest.
@@ -186,6 +188,13 @@ extension Flag {
   /// The command's body gets a number for each spelling.
   package static func revision(_ name: String, _ summary: String) -> TypedFlag<Int64> {
     integer(name, summary).with(.revision)
+  }
+
+  /// A number that only one of etcd's programs uses.
+  package static func ignored(_ name: String, of program: String) -> TypedFlag<Int64> {
+    var ignored = integer(name, "ignored (accepted for compatibility with \(program))")
+    ignored.flag.isIgnored = true
+    return ignored
   }
 
   /// The ID of a lease; 0 is none.

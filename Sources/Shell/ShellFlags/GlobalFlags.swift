@@ -63,9 +63,8 @@ package enum GlobalFlags {
   ).withPlaceholder("DOMAIN")
   package static let discoveryName = Flag.text(
     "discovery-srv-name", "cluster name to look up, if the domain has SRV records for several clusters")
-  package static let requestLimit = Flag.integer(
-    "max-request-bytes", "ignored (accepted for compatibility with etcdctl)")
-  static let responseLimit = Flag.integer("max-recv-bytes", "ignored (accepted for compatibility with etcdctl)")
+  package static let requestLimit = Flag.ignored("max-request-bytes", of: "etcdctl")
+  static let responseLimit = Flag.ignored("max-recv-bytes", of: "etcdctl")
   package static let debug = Flag.bool("debug", "print every remote request on standard error")
 
   package static let connection = Flag.list(

@@ -47,7 +47,7 @@ struct UsagePage {
     let more = layout.list([
       ("etch help", "list the common commands (`etch help all` for all)"),
       ("etch options", "list all flags, grouped by purpose"),
-      ("etch help getting-started", "read the tutorial"),
+      ("etch help getting-started", "read the tutorial, and enable shell completion"),
     ])
     return """
       \(head(Self.waysToRun))

@@ -60,7 +60,7 @@ enum RestoreFlags {
     "bump-revision", "increase the restored revision by this amount; requires --mark-compacted")
   static let marksCompacted = Flag.bool(
     "mark-compacted", "mark all earlier revisions as compacted; requires --bump-revision")
-  static let mapSize = Flag.integer("initial-memory-map-size", "ignored; accepted for compatibility with etcdutl")
+  static let mapSize = Flag.ignored("initial-memory-map-size", of: "etcdutl")
 
   static let movesOldData = Flag.bool(
     MemberData.flagName, "with --member, restore into the stopped member's data directory, and keep its old data")

@@ -34,14 +34,19 @@ struct CompletionScriptWriter {
   var name: String { table.program.rawValue }
 
   /// The flags that stand only before the command.
-  var programFlags: [Flag] { table.program == .etch ? GlobalFlags.program : [] }
+  var programFlags: [Flag] {
+    guard table.program == .etch else { return [] }
+    return GlobalFlags.program.filter { flag in !GlobalFlags.afterCommand.contains { $0.name == flag.name } }
+  }
+  /// The flags to offer in any position.
+  var globalFlags: [Flag] { offered(table.globalFlags) + (table.program == .etch ? GlobalFlags.afterCommand : []) }
 
-  var own: [Flag] { programFlags + table.globalFlags }
+  func offered(_ flags: [Flag]) -> [Flag] { flags.filter { !$0.isIgnored } }
 
   /// Commands that make sense as one-shots. As etcdctl, only its own.
   var commands: [Command] {
     table.commands.filter { command in
-      command.place != .session && command.place != .lab && table.listed?.contains(command.name) ?? true
+      command.place != .session && table.listed?.contains(command.name) ?? true
     }
   }
 
@@ -88,7 +93,9 @@ struct CompletionScriptWriter {
   /// Every flag that takes a value, once. Flags with the same name take the same kind of value.
   var valueFlags: [Flag] {
     var seen: Set<String> = []
-    return (own + commands.flatMap(\.flags) + serveFlags).filter { $0.needsValue && seen.insert($0.name).inserted }
+    return (programFlags + globalFlags + table.globalFlags + commands.flatMap(\.flags) + serveFlags).filter {
+      $0.needsValue && seen.insert($0.name).inserted
+    }
   }
 
   func spellings(_ flag: Flag) -> [String] { ["--\(flag.name)"] + (flag.shorthand.map { ["-\($0)"] } ?? []) }

@@ -18,9 +18,13 @@ extension CompletionScriptWriter {
           else words[++last]=$word; fi
         done
         local current=${words[last]} previous=${words[last-1]} first= second= index
+        if [[ " ${words[*]:0:last} " == *' -- '* ]]; then
+          if [[ $previous == -- && $current != */* ]]; then _\(name)_paths -c; else _\(name)_paths -f; fi
+          return
+        fi
         if [[ $current == -*=* ]]; then previous=${current%%=*} current=${current#*=}; fi
-        if [[ ${words[last]} == --\(GlobalFlags.local.flag.name)=* ]]; then COMPREPLY=($(compgen -f -- "$current")); return; fi
-        local everywhere='\(flagWords(table.globalFlags))'
+        if [[ ${words[last]} == --\(GlobalFlags.local.flag.name)=* ]]; then _\(name)_paths -f; return; fi
+        local everywhere='\(flagWords(globalFlags))'
         for ((index = 1; index < last; index++)); do
           case ${words[index]} in
             \(valueFlags.flatMap(spellings).joined(separator: "|"))) ((index++)) ;;
@@ -39,12 +43,13 @@ extension CompletionScriptWriter {
     }
     text += """
           --\(GlobalFlags.context.flag.name)) _\(name)_words "$(\(Self.listContexts))"; return ;;
-          \(files.joined(separator: "|"))) COMPREPLY=($(compgen -f -- "$current")); return ;;
+          \(files.joined(separator: "|"))) _\(name)_paths -f; return ;;
           \(others.joined(separator: "|"))) return ;;
         esac
         case $first,$second in
           ,)
             if [[ $current == -* ]]; then _\(name)_words "\(flagWords(programFlags)) $everywhere"
+            elif [[ $current == */* ]]; then _\(name)_paths -f
             else _\(name)_words '\((firstWords.map(\.word) + programWords.map(\.word)).joined(separator: " "))'; fi
             return ;;
 
@@ -61,12 +66,12 @@ extension CompletionScriptWriter {
       let pattern = words.count == 2 ? words.joined(separator: ",") : "\(words[0]),*"
       let isFile = command.parameters.contains { $0.kind == .file }
       text += "    \(pattern))\n"
-      let flags = command.flags.isEmpty ? "" : flagWords(command.flags) + " "
+      let flags = command.flags.isEmpty ? "" : flagWords(offered(command.flags)) + " "
       text += "      if [[ $current == -* ]]; then _\(name)_words \"\(flags)$everywhere\""
       if let choices = choices(command) {
         text += "; elif [[ -z $second ]]; then _\(name)_words '\(choices.joined(separator: " "))'"
       }
-      text += isFile ? "; else COMPREPLY=($(compgen -f -- \"$current\")); fi ;;\n" : "; fi ;;\n"
+      text += isFile ? "; else _\(name)_paths -f; fi ;;\n" : "; fi ;;\n"
     }
     return text + """
         esac
@@ -74,7 +79,14 @@ extension CompletionScriptWriter {
 
       _\(name)_words() { COMPREPLY=($(compgen -W "$1" -- "$current")); }
 
-      complete -o filenames -F _\(name) \(name)
+      # Only paths get quotes and a slash. The command `member` must not, even beside a directory of that name.
+      _\(name)_paths() {
+        local path typed=${current#[\\"\\']}
+        compopt -o filenames 2>/dev/null
+        while IFS= read -r path; do COMPREPLY+=("$path"); done < <(compgen "$1" -- "${typed//\\\\/}")
+      }
+
+      complete -F _\(name) \(name)
 
       """
   }

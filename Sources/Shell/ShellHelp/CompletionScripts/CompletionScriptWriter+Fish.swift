@@ -13,8 +13,8 @@ extension CompletionScriptWriter {
                   set skip 0
               else if contains -- $word \(valueFlags.flatMap(spellings).joined(separator: " "))
                   set skip 1
-              else if not string match -q -- '-*' $word
-                  echo $word
+              else if test "$word" = --; or not string match -q -- '-*' $word
+                  printf '%s\\n' $word
               end
           end
       end
@@ -34,10 +34,19 @@ extension CompletionScriptWriter {
           \(Self.listContexts)
       end
 
+      function __\(name)_program
+          set -l words (commandline -opc)
+          set -e words[1..(contains -i -- -- $words)]
+          complete -C (string join -- ' ' (string escape -- $words) (commandline -ct))
+      end
+
       complete -c \(name) -f
+      complete -c \(name) -n 'contains -- -- (commandline -opc)' -a '(__\(name)_program)'
+      complete -c \(name) -n '__\(name)_after; and string match -q -- "*/*" (commandline -ct)' -F
 
       """
-    text += own.map { "complete -c \(name) \(fishFlag($0))\n" }.joined()
+    text += globalFlags.map { "complete -c \(name) \(fishFlag($0))\n" }.joined()
+    text += programFlags.map { "complete -c \(name) -n '__\(name)_after' \(fishFlag($0))\n" }.joined()
     for (word, summary, family) in firstWords {
       text += "complete -c \(name) -n '__\(name)_after' -a \(fishQuoted(word)) -d \(fishQuoted(summary))\n"
       for command in family {
@@ -54,7 +63,8 @@ extension CompletionScriptWriter {
         let words = fishQuoted(choices.joined(separator: " "))
         text += "complete -c \(name) -n '__\(name)_after \(command.name)' -a \(words)\n"
       }
-      text += command.flags.map { "complete -c \(name) -n '__\(name)_at \(command.name)' \(fishFlag($0))\n" }.joined()
+      text += offered(command.flags).map { "complete -c \(name) -n '__\(name)_at \(command.name)' \(fishFlag($0))\n" }
+        .joined()
       if command.parameters.contains(where: { $0.kind == .file }) {
         text += "complete -c \(name) -n '__\(name)_at \(command.name)' -F\n"
       }

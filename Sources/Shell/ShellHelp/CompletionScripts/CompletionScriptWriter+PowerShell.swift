@@ -31,14 +31,14 @@ extension CompletionScriptWriter {
     text += """
           }
         } elseif ($current.StartsWith('-')) {
-          \(list(flagNames(table.globalFlags)))
+          \(list(flagNames(globalFlags)))
           switch -CaseSensitive ($first, "$first $second") {
             '' { \(list(flagNames(programFlags))) }
 
       """
     if !programWords.isEmpty { text += "      '\(Self.serve)' { \(list(flagNames(serveFlags))) }\n" }
     for command in commands where !command.flags.isEmpty {
-      text += "      '\(command.name)' { \(list(flagNames(command.flags))) }\n"
+      text += "      '\(command.name)' { \(list(flagNames(offered(command.flags)))) }\n"
     }
     text += """
           }

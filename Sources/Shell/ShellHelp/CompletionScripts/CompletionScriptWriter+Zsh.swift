@@ -11,10 +11,16 @@ extension CompletionScriptWriter {
         local -a commands everywhere
         local context state state_descr line
         typeset -A opt_args
+        local dashes=${words[(i)--]}
+        if ((dashes < CURRENT)); then
+          shift $dashes words; ((CURRENT -= dashes))
+          _normal
+          return
+        fi
         everywhere=(
 
       """
-    text += table.globalFlags.map { "    \(zshFlag($0))\n" }.joined()
+    text += globalFlags.map { "    \(zshFlag($0))\n" }.joined()
     text += """
         )
         _arguments -C $everywhere \\
@@ -32,7 +38,7 @@ extension CompletionScriptWriter {
     text += words.map { "        \(zshDescribed($0, $1))\n" }.joined()
     text += """
             )
-            _describe command commands ;;
+            if [[ $PREFIX == */* ]]; then _files; else _describe command commands; fi ;;
           rest)
             _\(name)_command "$line[1]" ;;
         esac
@@ -73,7 +79,7 @@ extension CompletionScriptWriter {
   }
 
   private func zshArguments(_ command: Command, indent: String) -> String {
-    let flags = command.flags.map { "\(indent)  \(zshFlag($0)) \\\n" }.joined()
+    let flags = offered(command.flags).map { "\(indent)  \(zshFlag($0)) \\\n" }.joined()
     let words = choices(command)?.joined(separator: " ") ?? ""
     let action = command.parameters.contains { $0.kind == .file } ? "_files" : "(\(words))"
     return "\(indent)_arguments $everywhere \\\n\(flags)\(indent)  '*:word:\(action)'\n"
@@ -94,9 +100,9 @@ extension CompletionScriptWriter {
       }
     var equals = flag.kind == .bool ? "" : "="
     if flag.valueIfOmitted != nil { equals = "=-" }
-    guard let short = flag.shorthand else { return "'--\(flag.name)\(equals)[\(summary)]\(value)'" }
+    guard let short = flag.shorthand else { return "'*--\(flag.name)\(equals)[\(summary)]\(value)'" }
     let plus = flag.kind == .bool ? "" : "+"
-    return "{-\(short)\(plus),--\(flag.name)\(equals)}'[\(summary)]\(value)'"
+    return "'*'{-\(short)\(plus),--\(flag.name)\(equals)}'[\(summary)]\(value)'"
   }
 
   private func zshDescribed(_ word: String, _ summary: String) -> String {

@@ -24,36 +24,42 @@ struct CompletionScriptTests {
     #expect(CompletionScript.allCases.allSatisfy { text.contains($0.rawValue) })
   }
 
-  @Test(
-    "bash completes commands, flags and values",
-    arguments: [
-      ("etch ge", "get"), ("etch lease g", "grant"), ("etch get --pre", "--prefix"), ("etch get -w nd", "ndjson"),
-      ("etch --endpoints x lease rev", "revoke"),
-      // The words as bash splits --endpoints 10.0.0.1:2379, --endpoints=x and --write-out=ndj.
-      ("etch --endpoints 10.0.0.1 : 2379 lease rev", "revoke"), ("etch --endpoints = x lease rev", "revoke"),
-      ("etch get --write-out = nd", "ndjson"),
-      ("etch get --write-out =", "simple fields json protobuf table ndjson yaml"),
-      ("etch ser", "serve"), ("etch serve --listen-client-u", "--listen-client-urls"),
-      ("etch serve --initial-cluster-state e", "existing"), ("etch serve --data-dir x --name n --wal", "--wal-dir"),
-      ("etch compl", "completion"), ("etch completion f", "fish"),
-      ("etch help scri", "scripts"), ("etch help @lo", "@locks"), ("etch --context pr", "prod"),
-      ("etch --context = pr", "prod"), ("etch --ke", "--key --keepalive-time --keepalive-timeout --keep-going"),
-    ])
-  func bash(line: String, expected: String) async throws {
-    let words = line.split(separator: " ").map { "'\($0)'" }.joined(separator: " ")
-    let script = """
-      source '\(Self.folder.path)/etch.bash'
-      COMP_WORDS=(\(words)); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); COMPREPLY=()
-      _etch
-      printf '%s\\n' "${COMPREPLY[@]}"
-      """
+  /// The typed text, and what the line becomes after Tab.
+  private static let cases = [
+    ("ge", "get"), ("lease g", "lease grant"), ("get --pre", "get --prefix"), ("get -w nd", "get -w ndjson"),
+    ("--endpoints 127.0.0.1:1 lease rev", "--endpoints 127.0.0.1:1 lease revoke"),
+    ("--endpoints=x lease rev", "--endpoints=x lease revoke"), ("get --write-out=nd", "get --write-out=ndjson"),
+    ("ser", "serve"), ("serve --listen-client-u", "serve --listen-client-urls"),
+    ("serve --initial-cluster-state ex", "serve --initial-cluster-state existing"),
+    ("serve --data-dir x --wal", "serve --data-dir x --wal-dir"), ("compl", "completion"),
+    ("completion f", "completion fish"), ("help scri", "help scripts"), ("--context pr", "--context prod"),
+    ("--context=pr", "--context=prod"), ("--keep-g", "--keep-going"), ("get /a --data-d", "get /a --data-dir"),
+    ("--nodes 3 -- ./run-t", "--nodes 3 -- ./run-tests"), ("-- whoam", "-- whoami"), ("-- cat see", "-- cat seed.etch"),
+    ("./see", "./seed.etch"), ("lab ki", "lab kill"), ("memb", "member"), ("-f my", "-f my file.etch"),
+    ("-f a -f see", "-f a -f seed.etch"), ("snapshot status see", "snapshot status seed.etch"),
+    ("get --max-recv", "get --max-recv"), ("get --run-le", "get --run-le"),
+  ]
+
+  /// Presses Tab in a real shell, in which `etch` only prints its arguments.
+  func complete(in shell: String, after setup: String) async throws {
     let home = TemporaryFolder()
     try home.write("alias prune del --prefix\n  context prod --endpoints a:1\n", to: ".etchrc")
-    let output = try await Program.run(
-      "bash", ["-c", script], environment: ["HOME": home.path])
-    #expect(Set(output.text.split(separator: "\n")) == Set(expected.split(separator: " ")))
-    #expect(output.errorText == "")
+    try home.write("#!/bin/sh\necho \"ARGUMENTS<$*>END\"\n", to: "etch")
+    _ = try await home.bash("mkdir member; touch run-tests seed.etch 'my file.etch'; chmod +x etch run-tests")
+    let terminal = try PseudoTerminal.run(
+      "/bin/sh", arguments: ["-c", "cd && PATH=$HOME:$PATH exec \(shell)"],
+      environment: ["HOME": home.path, "SCRIPTS": Self.folder.path], columns: 200)
+    try terminal.run(setup)
+    for (typed, expected) in Self.cases {
+      terminal.type("etch \(typed)\t\n")
+      try terminal.wait(for: "ARGUMENTS<")
+      // zsh and fish add an equals sign to a flag that takes a value.
+      #expect(["\(expected)>END", "\(expected)=>END"].contains(try terminal.wait(for: ">END")), "\(typed)")
+    }
   }
+
+  @Test("bash completes commands, flags, values, scripts and programs")
+  func bash() async throws { try await complete(in: "bash --norc", after: #"source "$SCRIPTS/etch.bash""#) }
 
   @Test(
     "Under etcd's names, the scripts complete the commands of etcd's programs", arguments: CompletionScript.allCases)
