@@ -21,6 +21,10 @@ package struct HelpPage {
     if [Self.all, "commands"].contains(query.lowercased()) { return overview() }
     if query.hasPrefix("@") { return try groupPage(String(query.dropFirst()).lowercased(), at: first) }
     if let command = table[query] { return page(command) }
+    if table.program == .etch, ["serve", "manual"].contains(query) {
+      let usage = UsagePage.synopsis.filter { line, _ in line.hasPrefix("etch \(query)") }
+      return layout.list(usage) + "\n" + (related(HelpSearch(table: table).answers(for: query)) ?? "")
+    }
     let finding = table.program == .etch ? FindingEntry.named(query)?.text(in: layout) : nil
     // A code such as `quota` is an ordinary word too.
     if let finding, query.contains("-") { return finding }
@@ -40,7 +44,11 @@ package struct HelpPage {
       throw CommandTable.notInFamily(first.text, family, first, [words[1]])
     }
     let relatedFlags = flags.list(matching: SearchText(query))
-    if answers.isEmpty, relatedFlags == nil { throw table.unknownCommand(first) }
+    if answers.isEmpty, relatedFlags == nil {
+      var error = table.unknownCommand(first)
+      error.plainMessage = "there is no help on \"\(first.shown)\""
+      throw error
+    }
     let section = table.program == .etch ? ManualPage.section(titled: query).map(text(of:)) : nil
     var parts = [finding, section, relatedFlags, related(answers)].compactMap(\.self)
     if section == nil, let advice = sectionAdvice(among: answers, for: SearchText(query)) { parts.append(advice) }

@@ -1,7 +1,6 @@
 import Roff
 import ShellCore
 import ShellFlags
-import ShellLanguage
 
 /// The manual page etch(1), written from the command table.
 struct ShellManual {
@@ -11,6 +10,12 @@ struct ShellManual {
     var page = ManPage("etch", section: 1, source: "etch \(Version.etch)", summary: "the shell for etcd")
     page.section("SYNOPSIS")
     for (line, explanation) in UsagePage.synopsis { page.item(line, explanation) }
+    page.section("DESCRIPTION")
+    page.paragraphs(
+      """
+      etch is an interactive shell for etcd. It runs etcdctl's commands on a remote cluster or on an embedded one. For a \
+      tutorial, run `etch help getting-started`.
+      """)
     page.section("OPTIONS")
     for group in GlobalFlags.groups {
       page.subsection(group.title)
@@ -29,7 +34,7 @@ struct ShellManual {
     page.item("~/.etch_history", "The default command history file.")
     page.item("~/.etchrc", "The startup file. Its commands run whenever you open the prompt.")
     page.section("EXIT STATUS")
-    for (status, meaning) in Self.statuses { page.item("\(status)", meaning) }
+    for row in Self.statuses { page.item(row[0], row[1]) }
     page.section("SEE ALSO")
     page.paragraphs("etch-serve(8)")
     return page.text
@@ -44,14 +49,10 @@ struct ShellManual {
     }
   }
 
-  private static let statuses = [
-    (ExitStatus.success, "The command succeeded."),
-    (ExitStatus.error, "The command failed, or there is no such command or flag."),
-    (ExitStatus.badConnection, "The connection failed, or a connection flag is invalid."),
-    (ExitStatus.invalidInput, "The input is invalid."),
-    (ExitStatus.unsupported, "The output format is not supported, or a key is missing or already exists."),
-    (ExitStatus.interrupted, "The command was interrupted, or the cluster is unhealthy."),
-    (ExitStatus.io, "A file could not be read or written."),
-    (ExitStatus.badArguments, "The command's arguments or flags are invalid."),
-  ]
+  /// The manual's table, whose examples are tested.
+  private static var statuses: ArraySlice<[String]> {
+    let blocks = MarkdownBlock.blocks(in: ManualPage.named("scripts")?.markdown ?? "")
+    for case .table(let rows) in blocks where rows[0][0] == "Status" { return rows.dropFirst() }
+    return []
+  }
 }

@@ -30,7 +30,7 @@ extension Command {
       At the prompt, a Kubernetes object that you pipe to jq is converted to JSON, and to YAML for text tools.
 
       If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
-      range, or in a machine-readable format (-w fields, json, protobuf or ndjson).
+      range, or with -w fields, json, protobuf, ndjson or table.
       """,
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,
