@@ -8,12 +8,16 @@ _etch() {
     else words[++last]=$word; fi
   done
   local current=${words[last]} previous=${words[last-1]} first= second= index
+  if [[ " ${words[*]:0:last} " == *' -- '* ]]; then
+    if [[ $previous == -- && $current != */* ]]; then _etch_paths -c; else _etch_paths -f; fi
+    return
+  fi
   if [[ $current == -*=* ]]; then previous=${current%%=*} current=${current#*=}; fi
-  if [[ ${words[last]} == --local=* ]]; then COMPREPLY=($(compgen -f -- "$current")); return; fi
-  local everywhere='--write-out --hex --command-timeout --help --endpoints --context --local --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
+  if [[ ${words[last]} == --local=* ]]; then _etch_paths -f; return; fi
+  local everywhere='--write-out --hex --command-timeout --help --endpoints --context --local --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug --data-dir --from-snapshot --replay --listen --nodes --config-file --keep-going --readonly --salvage --until --strict --warnings-as-errors --atomic'
   for ((index = 1; index < last; index++)); do
     case ${words[index]} in
-      --file|-f|--command|-c|--data-dir|--from-snapshot|--replay|--until|--nodes|--listen|--config-file|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--ssh|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--strip|--depth|--max-delete|--into|--sort|--with|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
+      --file|-f|--command|-c|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--ssh|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--discovery-srv|-d|--discovery-srv-name|--data-dir|--from-snapshot|--replay|--listen|--nodes|--config-file|--until|--max-request-bytes|--max-recv-bytes|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--strip|--depth|--max-delete|--into|--sort|--with|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
       -*) ;;
       *)
         if [[ -z $first ]]; then first=${words[index]}; else second=${words[index]}; break; fi ;;
@@ -31,17 +35,19 @@ _etch() {
     --v2-deprecation) _etch_words 'not-yet write-only write-only-drop-data write-only-skip-check gone'; return ;;
     --log-format) _etch_words 'json console'; return ;;
     --context) _etch_words "$(sed -n 's/^[[:blank:]]*context[[:blank:]]\{1,\}\([^[:blank:]]*\).*/\1/p' ~/.etchrc 2>/dev/null)"; return ;;
-    --file|-f|--data-dir|--from-snapshot|--replay|--config-file|--cacert|--cert|--key|--with|--wal-dir|--dest-cert|--dest-key|--dest-cacert|--cert-file|--key-file|--client-crl-file|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-crl-file) COMPREPLY=($(compgen -f -- "$current")); return ;;
-    --command|-c|--until|--nodes|--listen|--variable|-v|--command-timeout|--endpoints|--ssh|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--strip|--depth|--max-delete|--into|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--client-cert-allowed-cn|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
+    --file|-f|--cacert|--cert|--key|--data-dir|--from-snapshot|--replay|--config-file|--with|--wal-dir|--dest-cert|--dest-key|--dest-cacert|--cert-file|--key-file|--client-crl-file|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-crl-file) _etch_paths -f; return ;;
+    --command|-c|--variable|-v|--command-timeout|--endpoints|--ssh|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--discovery-srv|-d|--discovery-srv-name|--listen|--nodes|--until|--max-request-bytes|--max-recv-bytes|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--strip|--depth|--max-delete|--into|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--client-cert-allowed-cn|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
   esac
   case $first,$second in
     ,)
-      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --replay --until --version --nodes --listen --config-file --variable --strict --warnings-as-errors --stay --echo --check --dry-run --run-let --atomic --batch $everywhere"
-      else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
+      if [[ $current == -* ]]; then _etch_words "--file --command --version --variable --stay --echo --check --dry-run --run-let --batch $everywhere"
+      elif [[ $current == */* ]]; then _etch_paths -f
+      else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft lab auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
       return ;;
     lease,) _etch_words 'grant revoke timetolive list of keep-alive'; return ;;
     member,) _etch_words 'list add remove update promote replace restart'; return ;;
     endpoint,) _etch_words 'health status hashkv'; return ;;
+    lab,) _etch_words 'status stop start kill pause resume partition delay drop disk heal timeline'; return ;;
     auth,) _etch_words 'enable disable status'; return ;;
     user,) _etch_words 'add delete get list passwd grant-role revoke-role'; return ;;
     role,) _etch_words 'add delete get list grant-permission revoke-permission'; return ;;
@@ -72,9 +78,9 @@ _etch() {
     mv,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --exclude --if-rev --dry-run --yes --recursive $everywhere"; fi ;;
     export,*)
-      if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --rev $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --rev $everywhere"; else _etch_paths -f; fi ;;
     import,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage $everywhere"; else _etch_paths -f; fi ;;
     browse,*)
       if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     ls,*)
@@ -149,6 +155,30 @@ _etch() {
       if [[ $current == -* ]]; then _etch_words "--cluster --rev $everywhere"; fi ;;
     raft,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,status)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,stop)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,start)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,kill)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,pause)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,resume)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,partition)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,delay)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,drop)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,disk)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,heal)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+    lab,timeline)
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     auth,enable)
       if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     auth,disable)
@@ -188,13 +218,13 @@ _etch() {
     defrag,*)
       if [[ $current == -* ]]; then _etch_words "--rolling --dry-run --yes --cluster --data-dir --timeout --metrics-urls $everywhere"; fi ;;
     snapshot,save)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; else _etch_paths -f; fi ;;
     snapshot,status)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; else _etch_paths -f; fi ;;
     snapshot,restore)
-      if [[ $current == -* ]]; then _etch_words "--member --data-dir --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--member --data-dir --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted $everywhere"; else _etch_paths -f; fi ;;
     hashkv,*)
-      if [[ $current == -* ]]; then _etch_words "--rev --timeout $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--rev --timeout $everywhere"; else _etch_paths -f; fi ;;
     migrate,*)
       if [[ $current == -* ]]; then _etch_words "--data-dir --target-version --force --timeout $everywhere"; fi ;;
     alarm,list)
@@ -248,7 +278,7 @@ _etch() {
     version,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     help,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts unattended results recipes connecting developing contexts time-travel files kubernetes access fault-lab serving clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary metrics promises changes benchmarks'; fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft lab auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts unattended results recipes connecting developing contexts time-travel files kubernetes access fault-lab serving local-cluster clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary metrics promises changes benchmarks'; fi ;;
     set,*)
       if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index --dry-run --yes $everywhere"; fi ;;
     mk,*)
@@ -268,4 +298,11 @@ _etch() {
 
 _etch_words() { COMPREPLY=($(compgen -W "$1" -- "$current")); }
 
-complete -o filenames -F _etch etch
+# Only paths get quotes and a slash. The command `member` must not, even beside a directory of that name.
+_etch_paths() {
+  local path typed=${current#[\"\']}
+  compopt -o filenames 2>/dev/null
+  while IFS= read -r path; do COMPREPLY+=("$path"); done < <(compgen "$1" -- "${typed//\\/}")
+}
+
+complete -F _etch etch

@@ -6,10 +6,10 @@ function __etch_words
     for word in (commandline -opc)[2..]
         if test $skip = 1
             set skip 0
-        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --replay --until --nodes --listen --config-file --variable -v --write-out -w --command-timeout --endpoints --context --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --exclude --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --max-delete --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --watch-time --new-user-password --member --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
+        else if contains -- $word --file -f --command -c --variable -v --write-out -w --command-timeout --endpoints --context --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --discovery-srv -d --discovery-srv-name --data-dir --from-snapshot --replay --listen --nodes --config-file --until --max-request-bytes --max-recv-bytes --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --exclude --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --max-delete --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --watch-time --new-user-password --member --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
             set skip 1
-        else if not string match -q -- '-*' $word
-            echo $word
+        else if test "$word" = --; or not string match -q -- '-*' $word
+            printf '%s\n' $word
         end
     end
 end
@@ -29,30 +29,15 @@ function __etch_contexts
     sed -n 's/^[[:blank:]]*context[[:blank:]]\{1,\}\([^[:blank:]]*\).*/\1/p' ~/.etchrc 2>/dev/null
 end
 
+function __etch_program
+    set -l words (commandline -opc)
+    set -e words[1..(contains -i -- -- $words)]
+    complete -C (string join -- ' ' (string escape -- $words) (commandline -ct))
+end
+
 complete -c etch -f
-complete -c etch -s f -l file -r -F -d 'run the commands in a file; may be repeated'
-complete -c etch -s c -l command -x -d 'run this command line; may be repeated'
-complete -c etch -l keep-going -d 'continue the script after a command fails'
-complete -c etch -l readonly -d 'reject all commands that could modify the cluster'
-complete -c etch -l data-dir -r -F -d 'start an embedded node that stores its data in this directory'
-complete -c etch -l from-snapshot -r -F -d 'start an embedded node from a copy of a snapshot or data directory'
-complete -c etch -l salvage -d 'read the intact parts of a damaged snapshot or data directory'
-complete -c etch -l replay -r -F -d 'recover compacted history by replaying a member\'s WAL; add --from-snapshot to start from a backup'
-complete -c etch -l until -x -d 'stop --replay at this revision, or for Kubernetes at a time such as 14:05'
-complete -c etch -l version -d 'print the version'
-complete -c etch -l nodes -x -d 'start an embedded cluster of 1, 3, 5 or 7 nodes'
-complete -c etch -l listen -x -d 'let other clients connect to the embedded node at this URL, HOST:PORT or port'
-complete -c etch -l config-file -r -F -d 'configure the embedded node\'s TLS, limits and compaction with this etcd YAML file'
-complete -c etch -s v -l variable -x -d 'set a script variable; without =VALUE, copy the environment variable NAME; may be repeated'
-complete -c etch -l strict -d 'refuse doubtful syntax and incomplete input; also expand variables in JSON strings and here-documents'
-complete -c etch -l warnings-as-errors -d 'fail at any warning, before the action that the warning is about'
-complete -c etch -l stay -d 'open a prompt after the script; without a terminal, keep serving clients at the --listen address'
-complete -c etch -l echo -d 'print each line of a script on standard error before it runs'
-complete -c etch -l check -d 'check a script for errors without running it or connecting to a cluster'
-complete -c etch -l dry-run -d 'show the changes that a script would make, without making them'
-complete -c etch -l run-let -d 'run the external programs in `let` lines even during --dry-run'
-complete -c etch -l atomic -d 'apply all writes of a script or command in a single transaction'
-complete -c etch -l batch -d 'speed up a script by sending consecutive `put` and `del` commands in batches'
+complete -c etch -n 'contains -- -- (commandline -opc)' -a '(__etch_program)'
+complete -c etch -n '__etch_after; and string match -q -- "*/*" (commandline -ct)' -F
 complete -c etch -s w -l write-out -x -a 'simple fields json protobuf table ndjson yaml' -d 'the output format'
 complete -c etch -l hex -d 'print keys and values in hexadecimal'
 complete -c etch -l command-timeout -x -d 'timeout for a command, not counting the time to connect'
@@ -71,14 +56,35 @@ complete -c etch -l auth-jwt-token -x -d 'log in with this JWT instead of a user
 complete -c etch -l dial-timeout -x -d 'timeout for connecting; if specified, also waits for a starting server'
 complete -c etch -l keepalive-time -x -d 'send a keepalive ping after the connection has been idle for this long'
 complete -c etch -l keepalive-timeout -x -d 'close the connection if a keepalive ping gets no response within this time'
-complete -c etch -l max-request-bytes -x -d 'ignored (accepted for compatibility with etcdctl)'
-complete -c etch -l max-recv-bytes -x -d 'ignored (accepted for compatibility with etcdctl)'
 complete -c etch -l insecure-skip-tls-verify -d 'do not verify the server\'s certificate (insecure; for testing only)'
 complete -c etch -l insecure-transport -d 'allow connections without TLS'
 complete -c etch -l insecure-discovery -d 'accept discovered endpoints that do not use TLS'
 complete -c etch -s d -l discovery-srv -x -d 'discover the endpoints from this domain\'s DNS SRV records'
 complete -c etch -l discovery-srv-name -x -d 'cluster name to look up, if the domain has SRV records for several clusters'
 complete -c etch -l debug -d 'print every remote request on standard error'
+complete -c etch -l data-dir -r -F -d 'start an embedded node that stores its data in this directory'
+complete -c etch -l from-snapshot -r -F -d 'start an embedded node from a copy of a snapshot or data directory'
+complete -c etch -l replay -r -F -d 'recover compacted history by replaying a member\'s WAL; add --from-snapshot to start from a backup'
+complete -c etch -l listen -x -d 'let other clients connect to the embedded node at this URL, HOST:PORT or port'
+complete -c etch -l nodes -x -d 'start an embedded cluster of 1, 3, 5 or 7 nodes'
+complete -c etch -l config-file -r -F -d 'configure the embedded node\'s TLS, limits and compaction with this etcd YAML file'
+complete -c etch -l keep-going -d 'continue the script after a command fails'
+complete -c etch -l readonly -d 'reject all commands that could modify the cluster'
+complete -c etch -l salvage -d 'read the intact parts of a damaged snapshot or data directory'
+complete -c etch -l until -x -d 'stop --replay at this revision, or for Kubernetes at a time such as 14:05'
+complete -c etch -l strict -d 'refuse doubtful syntax and incomplete input; also expand variables in JSON strings and here-documents'
+complete -c etch -l warnings-as-errors -d 'fail at any warning, before the action that the warning is about'
+complete -c etch -l atomic -d 'apply all writes of a script or command in a single transaction'
+complete -c etch -n '__etch_after' -s f -l file -r -F -d 'run the commands in a file; may be repeated'
+complete -c etch -n '__etch_after' -s c -l command -x -d 'run this command line; may be repeated'
+complete -c etch -n '__etch_after' -l version -d 'print the version'
+complete -c etch -n '__etch_after' -s v -l variable -x -d 'set a script variable; without =VALUE, copy the environment variable NAME; may be repeated'
+complete -c etch -n '__etch_after' -l stay -d 'open a prompt after the script; without a terminal, keep serving clients at the --listen address'
+complete -c etch -n '__etch_after' -l echo -d 'print each line of a script on standard error before it runs'
+complete -c etch -n '__etch_after' -l check -d 'check a script for errors without running it or connecting to a cluster'
+complete -c etch -n '__etch_after' -l dry-run -d 'show the changes that a script would make, without making them'
+complete -c etch -n '__etch_after' -l run-let -d 'run the external programs in `let` lines even during --dry-run'
+complete -c etch -n '__etch_after' -l batch -d 'speed up a script by sending consecutive `put` and `del` commands in batches'
 complete -c etch -n '__etch_after' -a 'get' -d 'Reads a key, or a range of keys'
 complete -c etch -n '__etch_after' -a 'put' -d 'Writes a value to a key'
 complete -c etch -n '__etch_after' -a 'del' -d 'Deletes a key, or a range of keys'
@@ -129,6 +135,19 @@ complete -c etch -n '__etch_after endpoint' -a 'health' -d 'Checks whether each 
 complete -c etch -n '__etch_after endpoint' -a 'status' -d 'Shows the version, size and Raft state of each endpoint'
 complete -c etch -n '__etch_after endpoint' -a 'hashkv' -d 'Hashes the keys and their history at each endpoint'
 complete -c etch -n '__etch_after' -a 'raft' -d 'Shows each member\'s Raft role, term and log position'
+complete -c etch -n '__etch_after' -a 'lab' -d 'status, stop, start, kill, pause, resume, partition, delay, drop, disk, heal, timeline'
+complete -c etch -n '__etch_after lab' -a 'status' -d 'Shows each node\'s state, Raft role and data hash'
+complete -c etch -n '__etch_after lab' -a 'stop' -d 'Shuts nodes down cleanly, as SIGTERM does'
+complete -c etch -n '__etch_after lab' -a 'start' -d 'Starts stopped nodes or newly added members'
+complete -c etch -n '__etch_after lab' -a 'kill' -d 'Kills nodes immediately, as SIGKILL does'
+complete -c etch -n '__etch_after lab' -a 'pause' -d 'Freezes nodes, as SIGSTOP does'
+complete -c etch -n '__etch_after lab' -a 'resume' -d 'Resumes paused nodes'
+complete -c etch -n '__etch_after lab' -a 'partition' -d 'Partitions the network into isolated groups of nodes'
+complete -c etch -n '__etch_after lab' -a 'delay' -d 'Delays messages from one node to another'
+complete -c etch -n '__etch_after lab' -a 'drop' -d 'Drops a percentage of messages from one node to another'
+complete -c etch -n '__etch_after lab' -a 'disk' -d 'Slows down the disk of a node'
+complete -c etch -n '__etch_after lab' -a 'heal' -d 'Removes all injected network and disk faults'
+complete -c etch -n '__etch_after lab' -a 'timeline' -d 'Lists elections, commits and faults in time order'
 complete -c etch -n '__etch_after' -a 'auth' -d 'enable, disable, status'
 complete -c etch -n '__etch_after auth' -a 'enable' -d 'Enables authentication'
 complete -c etch -n '__etch_after auth' -a 'disable' -d 'Disables authentication and access control'
@@ -531,7 +550,6 @@ complete -c etch -n '__etch_at snapshot restore' -l initial-advertise-peer-urls 
 complete -c etch -n '__etch_at snapshot restore' -l skip-hash-check -d 'do not verify the checksum; required for a db file copied from a data directory'
 complete -c etch -n '__etch_at snapshot restore' -l bump-revision -x -d 'increase the restored revision by this amount; requires --mark-compacted'
 complete -c etch -n '__etch_at snapshot restore' -l mark-compacted -d 'mark all earlier revisions as compacted; requires --bump-revision'
-complete -c etch -n '__etch_at snapshot restore' -l initial-memory-map-size -x -d 'ignored; accepted for compatibility with etcdutl'
 complete -c etch -n '__etch_at snapshot restore' -F
 complete -c etch -n '__etch_at hashkv' -l rev -x -d 'hash the history up to this revision instead of the latest revision'
 complete -c etch -n '__etch_at hashkv' -l timeout -x -d 'how long to wait for another process to unlock the database (0 waits forever; etcdutl\'s default is 10s)'
@@ -604,7 +622,7 @@ complete -c etch -n '__etch_at bench txn' -l val-size -x -d 'size of each value 
 complete -c etch -n '__etch_at bench txn' -l prefix -x -d 'prefix for the test keys; no existing key may have this prefix'
 complete -c etch -n '__etch_at bench txn' -s y -l yes -d 'do not ask for confirmation'
 complete -c etch -n '__etch_after completion' -a 'bash zsh fish powershell'
-complete -c etch -n '__etch_after help' -a 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts unattended results recipes connecting developing contexts time-travel files kubernetes access fault-lab serving clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary metrics promises changes benchmarks'
+complete -c etch -n '__etch_after help' -a 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft lab auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts unattended results recipes connecting developing contexts time-travel files kubernetes access fault-lab serving local-cluster clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary metrics promises changes benchmarks'
 complete -c etch -n '__etch_at set' -l ttl -x -d 'make the key expire after this time, by attaching it to a new lease'
 complete -c etch -n '__etch_at set' -l swap-with-value -x -d 'write only if the key has this value'
 complete -c etch -n '__etch_at set' -l swap-with-index -x -d 'write only if the key was last modified at this revision'

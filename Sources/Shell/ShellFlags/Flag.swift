@@ -134,7 +134,7 @@ package final class TypedFlag<Value: Sendable>: CommandFlag {
 
   package func withValueIfOmitted(_ value: String) -> TypedFlag { changed { $0.valueIfOmitted = value } }
 
-  private func changed(_ change: (inout Flag) -> Void) -> TypedFlag {
+  fileprivate func changed(_ change: (inout Flag) -> Void) -> TypedFlag {
     var flag = flag
     change(&flag)
     return TypedFlag(flag: flag, fallback: fallback, read: read)
@@ -192,9 +192,8 @@ extension Flag {
 
   /// A number that only one of etcd's programs uses.
   package static func ignored(_ name: String, of program: String) -> TypedFlag<Int64> {
-    var ignored = integer(name, "ignored (accepted for compatibility with \(program))")
-    ignored.flag.isIgnored = true
-    return ignored
+    integer(name, "ignored (accepted for compatibility with \(program))")
+      .changed { $0.isIgnored = true }
   }
 
   /// The ID of a lease; 0 is none.
