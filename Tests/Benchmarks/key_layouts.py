@@ -33,6 +33,11 @@ def protobuf(number: int) -> bytes:
     return b"k8s\0" + message(message(b"v1", b"ConfigMap"), message(metadata, message(b"host", b"db.prod.svc")))
 
 
+def record(key: str, value: bytes) -> str:
+    field = {"value_base64": base64.b64encode(value).decode()} if b"\0" in value else {"value": value.decode()}
+    return json.dumps({"key": key, **field}, separators=(",", ":")) + "\n"
+
+
 def small_directory(number: int) -> str:
     return f"{random_name(number // 3)}/{['owner', 'spec', 'status'][number % 3]}"
 
@@ -50,8 +55,7 @@ class Layout:
         pairs = sorted((self.directory + self.key(number), self.value(number)) for number in range(count))
         if not is_sorted:
             random.Random(0).shuffle(pairs)
-        file.write_text("".join(json.dumps({"key": key, "value_base64": base64.b64encode(value).decode()}) + "\n"
-                                for key, value in pairs))
+        file.write_text("".join(record(key, value) for key, value in pairs))
         return file
 
 

@@ -87,7 +87,7 @@ class FilledServer:
             pid = prompt.process.pid
             begun, cpu = time.perf_counter(), cpu_seconds(pid)
             prompt.send("\t" if line == "Tab" else "\r")
-            prompt.wait_for(rb"\w[/:]|0000" if line == "Tab" else rb"q quits|\n[^\n]*etch:[^\n]*> |(?s:1049h.*\d (B|keys))")
+            prompt.wait_for(rb"\w[/:]|0000" if line == "Tab" else rb"q quits|2004h[\d.:]+> |(?s:1049h.*\d (B|keys))")
             return Cost(time.perf_counter() - begun, cpu_seconds(pid) - cpu, peak_megabytes(pid))
 
 

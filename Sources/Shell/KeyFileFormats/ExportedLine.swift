@@ -4,7 +4,7 @@ import EtcdAPI
 import Platform
 import ShellLanguage
 
-/// Recognises a line exactly as `export` writes it, without building a tree of it. Most large files are exports.
+/// Recognises a line as `export` writes it, with or without the revisions, and builds no tree. Most large files are exports.
 /// ``KeyRecords`` reads every other line, and reports all mistakes.
 ///
 ///     {"key":"/a","value":"1","create_revision":2,"mod_revision":7,"version":3,"lease":"694d77aa9e38260f"}
@@ -20,20 +20,32 @@ struct ExportedLine {
       case .decoded(let bytes): bytes.withUnsafeBytes(body)
       }
     }
+
+    fileprivate var decodedBase64: Text? { withBytes { Data(base64Encoded: Data($0)) }.map { .decoded(Array($0)) } }
   }
 
   let key: Text
   private let value: Text
   private var lease: Int64 = 0
 
-  init?(_ bytes: UnsafeRawBufferPointer) {
+  /// - Parameter needsRevisions: false if the file is known to have text. Otherwise only the revisions tell it from Base64.
+  init?(_ bytes: UnsafeRawBufferPointer, needsRevisions: Bool) {
     var line = Scanner(line: bytes)
-    guard line.skip("{\"key\":"), let key = line.string(), key.withBytes({ !$0.isEmpty }), line.skip(",\"value\":"),
-      let value = line.string(), line.skipNumber(after: ",\"create_revision\":"),
-      line.skipNumber(after: ",\"mod_revision\":"), line.skipNumber(after: ",\"version\":")
+    guard line.skip("{\"key\":"), let key = line.string(), key.withBytes({ !$0.isEmpty }) else { return nil }
+    let isBinary = line.skip(",\"value_base64\":")
+    guard isBinary || line.skip(",\"value\":"), let text = line.string(),
+      let value = isBinary ? text.decodedBase64 : text
     else { return nil }
     self.key = key
     self.value = value
+    if line.skip("}") {
+      let isUnambiguous = isBinary || (!needsRevisions && key.decodedBase64 == nil)
+      guard isUnambiguous, line.position == bytes.count else { return nil }
+      return
+    }
+    guard line.skipNumber(after: ",\"create_revision\":"), line.skipNumber(after: ",\"mod_revision\":"),
+      line.skipNumber(after: ",\"version\":")
+    else { return nil }
     if line.skip(",\"lease\":") {
       guard let id = line.string()?.withBytes({ Numbers.lease(String(decoding: $0, as: UTF8.self)) }) else {
         return nil

@@ -95,7 +95,7 @@ package struct KeyFile: KeyPages {
   }
 
   private func takeExportedLines(_ take: (ExportedLine) -> Void) -> Bool {
-    isStarted && !records.isBase64 && text.takeExportedLines(take)
+    isStarted && !records.isBase64 && text.takeExportedLines(needsRevisions: !records.isMeantAsText, take)
   }
 
   /// Returns any number of keys; nil at the end.

@@ -81,11 +81,13 @@ package struct KeyFileText {
   /// Passes on the next lines, as far as those have arrived and are as `export` writes them.
   ///
   /// - Returns: false if there was none.
-  func takeExportedLines(_ take: (ExportedLine) -> Void) -> Bool {
+  func takeExportedLines(needsRevisions: Bool, _ take: (ExportedLine) -> Void) -> Bool {
     guard ahead.isEmpty else { return false }
     var hasTaken = false
     input.takeLinesAtHand { bytes in
-      guard bytes.count <= KeyFile.valueMax, let line = ExportedLine(bytes) else { return false }
+      guard bytes.count <= KeyFile.valueMax, let line = ExportedLine(bytes, needsRevisions: needsRevisions) else {
+        return false
+      }
       take(line)
       hasTaken = true
       return true

@@ -7,7 +7,10 @@ import ShellTerminal
 extension Shell {
   /// Compose files configure etcd with environment variables, which only `etch serve` reads.
   func noteOnServerVariables(in environment: [String: String]) -> Warning? {
-    let ignored = environment.keys.filter { $0.hasPrefix("ETCD_") && $0 != "ETCD_CONFIG_FILE" }.filter { variable in
+    // ETCD_CONFIG_FILE has its own warning, and CI jobs use ETCD_VERSION for downloads.
+    let ignored = environment.keys.filter {
+      $0.hasPrefix("ETCD_") && !["ETCD_CONFIG_FILE", "ETCD_VERSION"].contains($0)
+    }.filter { variable in
       localNodes.serveFlags().contains { variable == "ETCD_" + $0.name.uppercased().replacing("-", with: "_") }
     }
     if ignored.isEmpty { return nil }

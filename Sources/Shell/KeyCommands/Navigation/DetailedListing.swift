@@ -19,7 +19,7 @@ struct DetailedListing {
   }
 
   /// A table's columns depend on all its rows. So a terminal gets a long listing as several tables of this length.
-  private static let rowsPerTable = 500
+  static let rowsPerTable = 500
 
   private let invocation: Invocation
   private let heading: String

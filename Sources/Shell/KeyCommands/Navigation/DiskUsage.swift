@@ -100,6 +100,10 @@ private struct UsageTable {
     invocation.reportRow(["key": .key(entry.name), "keys": .count(entry.count), "bytes": size]) {
       if invocation.audience == .person {
         let name: Records.Field = entry.name.isEmpty ? .text("total") : .key(invocation.nameHere(entry.name))
+        if records.rows.count == DetailedListing.rowsPerTable, invocation.format == .simple {
+          try? end()
+          records.rows = []
+        }
         records.rows.append([size, .count(entry.count), name])
       } else {
         invocation.console.writeLine(

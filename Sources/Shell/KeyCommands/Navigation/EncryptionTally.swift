@@ -5,6 +5,8 @@ import StoredValues
 
 /// Counts the values that Kubernetes has encrypted, by provider and key, and the Secrets that it has not.
 struct EncryptionTally {
+  private static let secretsName = Array("/secrets/".utf8)
+
   /// The directory of the Secrets that are not encrypted.
   private var secrets = Data()
 
@@ -14,7 +16,8 @@ struct EncryptionTally {
   mutating func add(_ kv: KeyValue) {
     if let encrypted = EncryptedValue(kv.value) {
       counts[encrypted.description, default: 0] += 1
-    } else if KubernetesObject.mayBe(kv.value), let directory = kv.key.firstRange(of: Data("/secrets/".utf8)),
+    } else if KubernetesObject.mayBe(kv.value), kv.key.withUnsafeBytes({ $0.contains(text: Self.secretsName) }),
+      let directory = kv.key.firstRange(of: Self.secretsName),
       KubernetesObject(kv.value)?.kind == "Secret"
     {
       secrets = kv.key[..<directory.upperBound]

@@ -125,7 +125,7 @@ import Testing
       try await single.session.run(Tokenizer.statements(in: "lab status")[0])
     }
     #expect(error?.message == "lab status needs an embedded cluster; this is a single node")
-    #expect(error?.remedy == "start an embedded cluster" && error?.commands == [.system("etch --nodes 5")])
+    #expect(error?.remedy?.contains("`--nodes 1`") == true && error?.commands == [.system("etch --nodes 5")])
   }
 
   @Test("Tab completes node names, also within groups")

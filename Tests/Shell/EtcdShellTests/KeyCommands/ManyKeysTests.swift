@@ -93,18 +93,19 @@ struct ManyKeysTests {
   func exportedLines() throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let lines = [
+      #"{"key":"L2E=x","value":"MQ=="}"#, #"{"key":"/a","value_base64":"/wA="}"#,
       #"{"key":"/a","value":"1","create_revision":2,"mod_revision":70,"version":3}"#,
       #"{"key":"/a/longer/key","value":"eight by eight by eight","create_revision":2,"mod_revision":2,"version":1}"#,
       #"{"key":"é\"","value":"\u003c\\","create_revision":2,"mod_revision":7,"version":3,"lease":"00000000000012ab"}"#,
     ].map { Array($0.utf8) }
-    for line in lines { #expect(line.withUnsafeBytes({ ExportedLine($0)?.pair }) != nil) }
+    for line in lines { #expect(line.withUnsafeBytes({ ExportedLine($0, needsRevisions: false)?.pair }) != nil) }
     let signs = Array(#""\{},:0u- "#.utf8) + [0x09, 0xc3, 0xff]
     for _ in 0..<3000 {
       var line = lines.randomElement(using: &random)!
       let start = Int.random(in: 0..<line.count, using: &random)
       let end = min(line.count, start + .random(in: 0...2, using: &random))
       line.replaceSubrange(start..<end, with: signs.shuffled(using: &random).prefix(.random(in: 0...1, using: &random)))
-      guard let quick = line.withUnsafeBytes({ ExportedLine($0)?.pair }) else { continue }
+      guard let quick = line.withUnsafeBytes({ ExportedLine($0, needsRevisions: false)?.pair }) else { continue }
       var text = KeyFileText(ScriptReader(name: "a test", text: []), named: "a test", remedyForGaps: nil) {
         Issue.record("warns: \($0)")
       }

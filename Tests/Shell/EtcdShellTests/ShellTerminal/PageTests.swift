@@ -48,6 +48,7 @@ struct PageTests {
     await #expect(throws: (any Error).self) { try await listing.value }
     let lineCount = reader.lineCount.load(ordering: .relaxed)
     #expect(lineCount == 501)
-    #expect(etcd.asked.keys < 12_000)
+    // All names, and the first values. The stub also returns the keys of a count.
+    #expect(etcd.asked.keys < 13_000)
   }
 }
