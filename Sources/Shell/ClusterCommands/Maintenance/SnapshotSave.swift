@@ -112,7 +112,7 @@ extension Invocation {
     }
     // kine has neither a cluster ID nor a leader, and refuses the download.
     if status.header.clusterID == 0 { return }
-    if status.leader == 0 {
+    if status.leader == 0, (try? await etcd.memberList(MemberListRequest()))?.members.count != 1 {
       try session.warn(
         Warning(
           "the member at \(endpoint) has no leader, so the snapshot may lack recent writes",

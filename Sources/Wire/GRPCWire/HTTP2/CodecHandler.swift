@@ -110,6 +110,8 @@ extension CodecHandler {
     // During `flush`, this is caused by its own write. Its loop continues by itself, and output added now would be
     // lost.
     guard context.channel.isWritable, !turn.isFlushing else { return }
+    // Hundreds of connections with large responses may become writable in the same turn.
+    if codec.backlogBytes > maxWrittenAtOnce { return flushAfterPause() }
     flush()
     handleEvents()
   }
