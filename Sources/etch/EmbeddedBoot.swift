@@ -22,6 +22,7 @@ struct EmbeddedBoot {
       node.clientFiles = ports.clientFiles
       node.warnings = ports.warnings.map { Warning($0) }
       if let note = ports.note { node.warnings.append(Warning(note).asNote) }
+      node.hasFileOfRealServer = ports.hasFileOfRealServer
       node.seedDidRun = { ports.seedDidRun() }
       node.closePorts = { [close = node.closePorts] in
         await close()

@@ -51,6 +51,7 @@ public final class EmbeddedPorts: Sendable {
   public var clientFiles: [String: String] { tls?.clientFiles ?? [:] }
   public var warnings: [String] { settings.warnings + (tls?.warnings ?? []) }
   public var note: String? { settings.note }
+  public var hasFileOfRealServer: Bool { settings.describesRealServer }
 
   /// Lets `/health` and `/readyz` succeed.
   public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }

@@ -10,6 +10,7 @@ struct EmbeddedSettings: Sendable {
   private(set) var logger = NodeConfiguration.silentLogger
   private(set) var warnings: [String] = []
   private(set) var note: String?
+  private(set) var describesRealServer = false
 
   private static let serverResources = [
     "listen-client-urls", "advertise-client-urls", "log-outputs", "log-level", "enable-log-rotation",
@@ -34,8 +35,9 @@ struct EmbeddedSettings: Sendable {
         remedy: "correct or remove these settings, or use the file with `etch serve`")
     }
     var skipped = changed.filter { needsRealServer($0, isCluster: isCluster) }
-    // The file describes a real server. The node must not answer that server's clients, or write to its log.
-    if !skipped.isEmpty { skipped += values.flags.map(\.flag).filter { Self.serverResources.contains($0.name) } }
+    describesRealServer = !skipped.isEmpty
+    // The node must not answer that server's clients, or write to its log.
+    if describesRealServer { skipped += values.flags.map(\.flag).filter { Self.serverResources.contains($0.name) } }
     for flag in changed where !["client-cert-file", "client-key-file"].contains(flag.name) {
       if case .none = flag.effect { skipped.append(flag) }
     }

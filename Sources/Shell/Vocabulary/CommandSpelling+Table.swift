@@ -228,7 +228,7 @@ extension CommandSpelling {
     Self("subscribe|addwatch <key>", "watch <key>"),
     Self("wait <key>", "await <key>"),
     Self(
-      "wait",
+      "wait|ready",
       advice: "to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`; for a key, use `await KEY`"),
   ]
 
@@ -301,6 +301,7 @@ extension CommandSpelling {
     Self(
       "kubectl|docker|podman|crictl|ssh",
       advice: "to run another program, put ! before it; to use another cluster, run `connect ENDPOINTS`"),
+    Self("tutorial", "help getting-started tutorial"),
     Self("listen", advice: "to let clients connect, start etch with `--listen PORT`"),
     Self("drain", advice: "before you stop the leader, use `move-leader OTHER-MEMBER`; a follower needs no draining"),
     Self(

@@ -47,6 +47,7 @@ extension FlagSpelling {
     Self("--at=", of: "get, ls, tree, find, keys, grep, du, browse, export, cp, bigkeys, hotkeys", .flags("--rev")),
     Self("--revision=", .flags("--rev")),
     Self("--dry-run=client --dry-run=server", .flags("--dry-run")),
+    Self("-f --file", of: "import", .advice("omit the flag, as in `import FILE`")),
     Self("-f --force", .resembles("--yes")),
     Self("-n", .resembles("--limit")),
     Self("-p", .resembles("--prefix")),
@@ -78,15 +79,16 @@ extension FlagSpelling {
         REVISION snapshot save NEW-FILE`; see `help replay`
         """)),
     Self(
-      "--port", of: program,
+      "--port --host -p", of: program,
       .advice("use `--listen PORT` to accept clients, or `--endpoints HOST:PORT` to connect to a cluster")),
     Self(
       "--seed --init --script --fixture", of: program,
       .advice("use `-f FILE` for a script, or `-c 'import FILE'` for a data file")),
     Self("--snapshot --restore", of: program, .resembles("--from-snapshot")),
+    Self("--embedded --memory --in-memory", of: program, .advice("use `--nodes 1` for an in-memory node")),
     Self("--continue-on-error --ignore-errors -k", of: program, .resembles("--keep-going")),
     Self(
-      "--wait --retry --retries --wait-ready", of: program,
+      "--wait --retry --retries --wait-ready", of: "\(program), health, status, endpoint health, cluster-health",
       .advice("to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`")),
     Self(
       "-J --jump --proxy-jump --bastion", of: program,

@@ -4,10 +4,12 @@ import Testing
 @testable import EtcdShellTests
 
 @Suite(.timeLimit(.minutes(5))) struct ShellCompletionInteropTests {
-  @Test("zsh completes what bash does", .needsProgram("zsh"))
-  func zsh() async throws {
+  @Test(
+    "zsh completes what bash does", .needsProgram("zsh"),
+    arguments: ["fpath=($SCRIPTS $fpath); compinit -u", "compinit -u; source <(cat $SCRIPTS/_etch)"])
+  func zsh(setup: String) async throws {
     try await CompletionScriptTests().complete(
-      in: "zsh -f", after: "fpath=($SCRIPTS $fpath); autoload compinit; compinit -u")
+      in: "zsh -f", after: "autoload compinit; \(setup)")
   }
 
   @Test("fish completes what bash does", .needsProgram("fish"))

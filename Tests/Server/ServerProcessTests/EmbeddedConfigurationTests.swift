@@ -119,6 +119,11 @@ import Testing
         #"echo 'max-txn-opz: 5' > c.yml; "$ETCH" --config-file c.yml -- true"#,
         "warning: unrecognized key in the configuration file: max-txn-opz"
       ),
+      (
+        #"echo 'data-dir: d' > c.yml; "$ETCH" --config-file c.yml --warnings-as-errors -c 'put a 1'"#,
+        "this warning is an error"
+      ),
+      (#"ETCH_ENDPOINTS=a:1 "$ETCH" -c 'put a 1'"#, "set ETCDCTL_ENDPOINTS"),
       (#""$ETCH" --config-file etcd.yml put a 1"#, "`--local=etcd.yml`"),
       (#""$ETCH" --config-file etcd.yml --warnings-as-errors health"#, "this warning is an error"),
       (#"ETCD_QUOTA_BACKEND_BYTES=1 "$ETCH" -- true"#, "ignores ETCD_QUOTA_BACKEND_BYTES"),

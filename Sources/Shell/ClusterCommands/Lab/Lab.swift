@@ -92,7 +92,10 @@ extension Command {
       if isNaming, try control.meansAllNodes { return try await control.startAll() }
       var names: [String] = []
       for word in invocation.words { names.append(isNaming ? word.text : try await control.node(word)) }
-      for (name, word) in zip(names, invocation.words) {
+      // A node that is already running must not keep the others down, so its error comes last.
+      let running = isNaming ? try control.names(.up) : []
+      let steps = Array(zip(names, invocation.words))
+      for (name, word) in steps.filter({ !running.contains($0.0) }) + steps.filter({ running.contains($0.0) }) {
         try await control.perform(action(name), ["node": .text(name)], at: word)
       }
     }
@@ -237,6 +240,11 @@ private struct LabControl {
       if error.code == .notFound, let name = word?.text, name == "all" || Int(name) != nil {
         failure.remedy = "specify the nodes by name: \(names.joined(separator: ", "))"
         failure.commands = []
+      } else if error.code == .notFound, let name = word?.text,
+        let meant = NearMiss.best(for: name, among: try namesToStart())
+      {
+        failure.remedy = "did you mean \(meant)? For a new node, use `member add` first"
+        failure.commands = []
       }
       throw failure
     }
@@ -252,7 +260,7 @@ private struct LabControl {
     }
   }
 
-  private func names(_ condition: LabMember.Condition) throws(ShellError) -> [String] {
+  func names(_ condition: LabMember.Condition) throws(ShellError) -> [String] {
     try lab.members.filter { $0.condition == condition && !$0.name.isEmpty }.map(\.name)
   }
 

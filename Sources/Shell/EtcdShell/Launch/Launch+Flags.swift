@@ -80,10 +80,12 @@ extension Launch {
   /// Reads `etch HOST:2379 …` as `etch --endpoints HOST:2379 …`.
   static func nameBareEndpoint(in words: inout [Word], _ table: CommandTable) throws(ShellError) {
     var flags = FlagValues()
-    let rest = try readLeadingFlags(words, GlobalFlags.program + GlobalFlags.all, table, into: &flags)
-    guard let first = rest.first, first.looksLikeEndpoint, !flags.isGiven(GlobalFlags.endpoints),
-      words[words.count - rest.count].bytes == first.bytes
+    let ownWords = Array(words.prefix { $0.text != "--" })
+    let rest = try readLeadingFlags(ownWords, GlobalFlags.program + GlobalFlags.all, table, into: &flags)
+    let position = ownWords.count - rest.count
+    guard let first = rest.first, first.looksLikeEndpoint, words[position].bytes == first.bytes,
+      !flags.isGiven(GlobalFlags.endpoints)
     else { return }
-    words.insert(Word("--\(GlobalFlags.endpoints.flag.name)"), at: words.count - rest.count)
+    words.insert(Word("--\(GlobalFlags.endpoints.flag.name)"), at: position)
   }
 }

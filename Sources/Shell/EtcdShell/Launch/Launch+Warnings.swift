@@ -20,7 +20,6 @@ extension Launch {
         "--\(flag.name) is ignored, because the embedded node needs no login or TLS",
         remedy: "omit --\(flag.name), or select a cluster with --endpoints")
     }
-    if let warning = mistakenConfigFile(flags) { return warning }
     // A script or a prompt can still save its changes.
     guard case .copy(_, directory: nil) = node, command?.allEffects.writes == true else { return nil }
     return Warning(
@@ -29,8 +28,8 @@ extension Launch {
   }
 
   /// `--config-file` is easily taken for a way to connect to the server that the file describes.
-  private func mistakenConfigFile(_ flags: FlagValues) -> Warning? {
-    guard let file = embedded.configFile, followUp == nil, GlobalFlags.embedded.count(where: flags.isGiven) == 1 else {
+  func mistakenConfigFile(isOfRealServer: Bool) -> Warning? {
+    guard let file = embedded.configFile, followUp == nil, clusterFlags.count == 1 else {
       return nil
     }
     let warning = Warning(
@@ -38,6 +37,7 @@ extension Launch {
       remedy:
         "to connect to the server that the file describes, use `--local=\(file)`; if you want a new node, add `--nodes 1`"
     )
+    if isOfRealServer { return warning }
     // Other clients can use the node while a session or a long command runs, and a benchmark needs no keys.
     guard let command, command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
       [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
@@ -97,6 +97,17 @@ extension Launch {
       Warning(
         "--readonly restricts only etch's own commands; other clients can still change the keys in \(directory)",
         remedy: "to serve a temporary copy, use --from-snapshot instead of --data-dir"))
+  }
+
+  /// etch sets ETCH_ENDPOINTS for other programs, so users expect it to read such variables too.
+  mutating func noteUnreadVariables(in environment: [String: String]) {
+    guard program == .etch, clusterFlags.isEmpty, followUp == nil else { return }
+    for flag in Flag.list(GlobalFlags.endpoints, GlobalFlags.context) where environment[flag.variable] == nil {
+      let variable = "ETCH_\(flag.name.uppercased())"
+      if environment[variable] != nil {
+        warnings.append(Warning("etch ignores \(variable); set \(flag.variable)").asNote)
+      }
+    }
   }
 
   /// A single command without a cluster uses the default endpoint, as etcdctl does.

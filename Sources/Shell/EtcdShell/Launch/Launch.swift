@@ -55,8 +55,8 @@ struct Launch: Sendable {
   var variables = Variables()
   /// Set if the embedded node is probably not what the user meant.
   var nodeWarning: Warning?
-  /// True if a flag selects a cluster or an embedded node.
-  var isClusterChosenByFlag = false
+  /// The flags on the command line that select a cluster or an embedded node.
+  var clusterFlags: [Flag] = []
   /// True with `--check`.
   var onlyChecks = false
   /// True if standard input is a terminal.
@@ -85,9 +85,8 @@ struct Launch: Sendable {
     startupFile = environment["HOME"].map { "\($0)/.etchrc" }
     // The calling shell has already interpreted unquoted semicolons, so any `;` left is literal.
     var words = arguments.dropFirst().map { Word($0, endsBare: false) }
-    let externalProgram = program == .etch ? try Self.takeProgram(from: &words, table) : nil
-
     if program == .etch, words.contains(where: \.looksLikeEndpoint) { try Self.nameBareEndpoint(in: &words, table) }
+    let externalProgram = program == .etch ? try Self.takeProgram(from: &words, table) : nil
 
     // Flags before the command. Those after it are parsed with the command below.
     var flags = FlagValues()
@@ -138,12 +137,13 @@ struct Launch: Sendable {
     try chooseFollowUp(flags, program: externalProgram)
     labSocket = inheritedLabSocket(environment)
     try chooseNode(flags, environment)
-    isClusterChosenByFlag = (GlobalFlags.remote + GlobalFlags.embedded).contains(where: flags.isGiven)
+    clusterFlags = (GlobalFlags.remote + GlobalFlags.embedded).filter(flags.isGiven)
     try rejectUnusedReplay()
     try applyScriptFlags(flags, environment)
     try rejectSavingContext(flags)
     nodeWarning = warningAboutEmbeddedNode(flags, variables, environment)
     warnOfIgnoredFlags(flags)
+    noteUnreadVariables(in: environment)
     if let defaultContext { warnIfLeaving(defaultContext, flags) }
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }

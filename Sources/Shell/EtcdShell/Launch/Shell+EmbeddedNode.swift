@@ -21,7 +21,7 @@ extension Shell {
   }
 
   /// Starts the session's embedded node or cluster.
-  func boot(_ requested: LocalNodes.Start, _ name: String, _ launch: Launch, _ console: Console) async throws
+  func boot(_ requested: LocalNodes.Start, _ name: String, _ launch: inout Launch, _ console: Console) async throws
     -> Session.Node
   {
     let dataDirectory = requested.directory.map(DataDirectory.init)
@@ -29,6 +29,9 @@ extension Shell {
     let local = try await localNodes.boot(start, launch.embedded)
     if let directory = start.directory, dataDirectory?.isNew == true, console.isTerminal {
       console.writeErrorLine("created a new data directory in \(directory)")
+    }
+    if launch.nodeWarning == nil {
+      launch.nodeWarning = launch.mistakenConfigFile(isOfRealServer: local.hasFileOfRealServer)
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)

@@ -124,7 +124,7 @@ public struct Shell: Sendable {
     PromptRunner(
       environment: environment, makeSession: { session(node, launch, $0, .prompt, $1, historyFile: $2) },
       greet: { await Banner.show($0.node, launch, on: $0.console) },
-      runStartupFile: { await runStartupFile($0, $1, keepsCluster: launch.isClusterChosenByFlag) })
+      runStartupFile: { await runStartupFile($0, $1, keepsCluster: !launch.clusterFlags.isEmpty) })
   }
 
   private func runScript(
@@ -194,10 +194,10 @@ public struct Shell: Sendable {
   private func open(_ launch: inout Launch, _ console: Console) async throws -> Session.Node {
     switch launch.node {
     case .remote: return try launch.connection.open(console)
-    case .memory: return try await boot(.empty, "memory", launch, console)
-    case .durable(let directory): return try await boot(.directory(directory), directory, launch, console)
+    case .memory: return try await boot(.empty, "memory", &launch, console)
+    case .durable(let directory): return try await boot(.directory(directory), directory, &launch, console)
     case .cluster(let count, let directory):
-      return try await boot(.cluster(nodeCount: count, directory: directory), directory ?? "memory", launch, console)
+      return try await boot(.cluster(nodeCount: count, directory: directory), directory ?? "memory", &launch, console)
     case .copy(let snapshot, let directory):
       var source = try await BackupSource(snapshot, salvages: launch.salvages)
       source.replay = launch.replay
@@ -209,7 +209,7 @@ public struct Shell: Sendable {
       }
       let name = launch.replay.map { "replay of \($0.directory)" } ?? "copy of \(source.path)"
       let start = LocalNodes.Start.copy(of: source, directory: directory, nodeCount: launch.nodeCount)
-      let node = try await boot(start, directory ?? name, launch, console)
+      let node = try await boot(start, directory ?? name, &launch, console)
       guard launch.replay?.lastRevision != nil else { return node }
       for deletion in await PendingDeletion.ofNamespaces(in: node.etcd) {
         console.writeErrorLine("note: \(deletion.namespaceText)")

@@ -46,6 +46,8 @@ public struct LocalNodes: Sendable {
     /// A message about the start, for the user.
     public var notice: String?
     package var warnings: [Warning] = []
+    /// True if the configuration file has settings that only a real server can use.
+    package var hasFileOfRealServer = false
     /// The TLS files that other clients need, by the name of etcdctl's flag.
     package var clientFiles: [String: String] = [:]
     package var seedDidRun: @Sendable () -> Void = {}

@@ -23,6 +23,10 @@ extension CommandTable {
         "unknown command \"\(word.shown)\"", remedy: "type the command without the leading `\(word.text)`", at: word
       )
     }
+    if word.text == ">" || word.text.hasPrefix("etch:") {
+      return ShellError(
+        "unknown command \"\(word.shown)\"", remedy: "if you copied this line, leave out the prompt", at: word)
+    }
     if word.looksLikeEndpoint {
       let way = word.isArgument ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
       return ShellError("unknown command \"\(word.shown)\"", remedy: "to connect to a cluster, \(way)", at: word)

@@ -10,7 +10,7 @@ extension Command {
       To enable completion, run the line for your shell (bash, zsh, fish or PowerShell):
 
         source <(etch completion bash)
-        etch completion zsh > "${fpath[1]}/_etch"
+        autoload -U compinit && compinit && source <(etch completion zsh)
         etch completion fish > ~/.config/fish/completions/etch.fish
         etch completion powershell | Out-String | Invoke-Expression
 

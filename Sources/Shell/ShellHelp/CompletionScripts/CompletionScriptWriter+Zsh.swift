@@ -8,7 +8,7 @@ extension CompletionScriptWriter {
       # zsh completion for \(name), written by `\(name) completion zsh`.
 
       _\(name)() {
-        local -a commands everywhere
+        local -a described everywhere
         local context state state_descr line
         typeset -A opt_args
         local dashes=${words[(i)--]}
@@ -28,17 +28,17 @@ extension CompletionScriptWriter {
       """
     text += programFlags.map { "    \(zshFlag($0)) \\\n" }.joined()
     text += """
-          '1:command:->first' '*::word:->rest'
+          '(-)1:command:->first' '(-)*::word:->rest'
         case $state in
           first)
-            commands=(
+            described=(
 
       """
     let words = firstWords.map { ($0.word, $0.summary) } + programWords.map { ($0.word, $0.summary) }
     text += words.map { "        \(zshDescribed($0, $1))\n" }.joined()
     text += """
             )
-            if [[ $PREFIX == */* ]]; then _files; else _describe command commands; fi ;;
+            if [[ $PREFIX == */* ]]; then _files; else _describe command described; fi ;;
           rest)
             _\(name)_command "$line[1]" ;;
         esac
@@ -63,9 +63,9 @@ extension CompletionScriptWriter {
       if family.isEmpty {
         text += zshArguments(table[word]!, indent: "      ")
       } else {
-        text += "      if ((CURRENT == 2)); then\n        commands=(\n"
+        text += "      if ((CURRENT == 2)); then\n        described=(\n"
         text += family.map { "          \(zshDescribed(secondWord($0), $0.summary))\n" }.joined()
-        text += "        )\n        _describe command commands\n      else\n        shift words; ((CURRENT--))\n"
+        text += "        )\n        _describe command described\n      else\n        shift words; ((CURRENT--))\n"
         text += "        case $words[1] in\n"
         for command in family {
           text +=
@@ -75,7 +75,9 @@ extension CompletionScriptWriter {
       }
       text += "      ;;\n"
     }
-    return text + "  esac\n}\n\n_\(name) \"$@\"\n"
+    // zsh runs the script at the first Tab if it is in fpath, but it can be sourced too.
+    return text
+      + "  esac\n}\n\nif [[ $funcstack[1] == _\(name) ]]; then _\(name) \"$@\"; else compdef _\(name) \(name); fi\n"
   }
 
   private func zshArguments(_ command: Command, indent: String) -> String {

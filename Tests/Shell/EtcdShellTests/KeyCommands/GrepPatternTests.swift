@@ -30,8 +30,7 @@ struct GrepPatternTests {
       let pattern = text(of: String(repeating: "a a b b A k ab ", count: 4) + signs, 1...5)
       let ignoresCase = Bool.random(using: &random)
       guard let expression = try? Regex(pattern).ignoresCase(ignoresCase).wordBoundaryKind(.simple) else { continue }
-      // The Kelvin sign is a k, if case is ignored. A pattern without special characters is compared as bytes.
-      let lines = (0..<12).map { _ in text(of: "a a b b A k ab B | . 1 ] \t \r é \u{212a}", 1...4) }
+      let lines = (0..<12).map { _ in text(of: "a a b b A k ab B | . 1 ] \t \r é É", 1...4) }
       let found = try matches(of: pattern, in: lines, ignoresCase: ignoresCase)
       #expect(found == lines.filter { $0.contains(expression) }, "\(pattern) in \(lines)")
     }
@@ -47,6 +46,11 @@ struct GrepPatternTests {
       let expected = try await Program.run("grep", ["-E", pattern, folder.file("lines")]).text
       #expect(try matches(of: pattern, in: lines).map { $0 + "\n" }.joined() == expected, "\(pattern)")
     }
+  }
+
+  @Test("The Kelvin sign is a k, which Regex itself forgets before a quantifier", arguments: ["k", "k+"])
+  func kelvinSign(pattern: String) throws {
+    #expect(try matches(of: pattern, in: ["\u{212a}"], ignoresCase: true).count == 1)
   }
 
   private static let host = "paymentsgateway.production.internal.example.org:80"

@@ -68,4 +68,11 @@ struct EmbeddedTutorialTests {
     let output = try await folder.bash(#""$ETCH" --data-dir d \#(line)"#)
     #expect(output.status != 0 && output.errorText.contains("--nodes 1"), "\(output)")
   }
+
+  @Test("forgives a mistyped or running node in lab start")
+  func slips() async throws {
+    let output = try await folder.bash(
+      #""$ETCH" --nodes 3 --keep-going -c 'lab kill node-2' -c 'lab start node2' -c 'lab start node-1 node-2'"#)
+    #expect(output.text.hasSuffix("node-2 started\n") && output.errorText.contains("did you mean node-2?"), "\(output)")
+  }
 }
