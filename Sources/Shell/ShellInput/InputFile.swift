@@ -24,6 +24,8 @@ package final class InputFile: Sendable {
   /// Counts the pieces that may still be read ahead. Starts at zero and is raised at once, because a semaphore must not
   /// be destroyed below its initial value.
   private let room = DispatchSemaphore(value: 0)
+  /// Without O_NONBLOCK, opening a named pipe would wait for a writer, and Ctrl-C could not end that.
+  static let openFlags = O_RDONLY | O_CLOEXEC | O_NONBLOCK
   private static let pieceSize = 256 << 10
   private static let depth = 4
 
@@ -43,6 +45,7 @@ package final class InputFile: Sendable {
   ///
   /// - Parameter beforeWaiting: called if nothing has been read ahead.
   package func next(beforeWaiting: () -> Void) async throws(ShellError) -> [UInt8]? {
+    if isOwned { try await waitForWriter() }
     while true {
       let (piece, isDone, failure) = take()
       if let failure { throw failure }
@@ -66,6 +69,18 @@ package final class InputFile: Sendable {
       }
       if Task.isCancelled { throw ShellError(any: CancellationError()) }
     }
+  }
+
+  /// Polls, because a thread that outlived a cancelled command would take the bytes meant for the next one.
+  private func waitForWriter() async throws(ShellError) {
+    if state.withLock({ $0.hasStarted }) { return }
+    let flags = fcntl(descriptor, F_GETFL)
+    guard flags & O_NONBLOCK != 0 else { return }
+    var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
+    while poll(&request, 1, 0) <= 0 {
+      do { try await Task.sleep(for: .milliseconds(5)) } catch { throw ShellError(any: error) }
+    }
+    _ = fcntl(descriptor, F_SETFL, flags & ~O_NONBLOCK)
   }
 
   /// True if the next bytes have been read ahead.

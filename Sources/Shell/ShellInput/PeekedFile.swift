@@ -20,7 +20,7 @@ package final class PeekedFile: Sendable {
 
   /// - Parameter path: `-` for standard input.
   package init(_ path: String) throws(ShellError) {
-    descriptor = path == "-" ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) : open(path, O_RDONLY | O_CLOEXEC)
+    descriptor = path == "-" ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) : open(path, InputFile.openFlags)
     guard descriptor >= 0 else { throw cannotRead(path) }
     self.path = path
     size = ScriptReader.size(of: descriptor)

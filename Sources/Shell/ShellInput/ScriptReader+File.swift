@@ -30,7 +30,7 @@ package func cannotRead(_ path: String, _ error: Int32 = errno) -> ShellError {
 
 /// - Returns: the file's descriptor.
 package func openForReading(_ path: String) throws(ShellError) -> Int32 {
-  let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+  let descriptor = open(path, InputFile.openFlags)
   guard descriptor >= 0 else { throw cannotRead(path) }
   var facts = stat()
   guard fstat(descriptor, &facts) == 0, facts.st_mode & S_IFMT != S_IFDIR else {

@@ -39,7 +39,7 @@ package struct KeyLookup {
   package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
     found = [:]
     lastKnown = Data()
-    guard etcd.remoteReader != nil else { return }
+    guard etcd.remoteReader != nil || etcd.isKine else { return }
     do throws(EtcdError) {
       var rest = keys
       while rest.count > Self.groupMin { rest = try await scan(for: rest) }

@@ -17,6 +17,8 @@ extension Command {
     details: """
       Prints key:line for every line that matches the pattern, which is a regular expression. The search reads every
       value under the directory. Kubernetes objects are searched both as YAML and in their stored form.
+
+      Back references and lookahead can be very slow, and may keep one core busy even after Ctrl-C.
       """,
     examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
     output: .records
