@@ -147,7 +147,7 @@ extension Result<Void, any Error> {
 extension Session {
   /// The standard input of a program that a command is about to run.
   package var programInput: ChildProcess.Input {
-    if let path = (input as? FileInput)?.path, let file = try? openForReading(path) { return .pipe(file) }
+    if let file = (input as? FileInput)?.openForProgram() { return .pipe(file) }
     return mode == .script ? .nothing : .own
   }
 }
@@ -168,6 +168,12 @@ private final class FileInput: LineInput {
     } catch {
       throw ShellError(error.message, status: error.status, at: name)
     }
+  }
+
+  /// Unlike etch, other programs expect a descriptor that blocks.
+  func openForProgram() -> Int32? {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    return descriptor < 0 ? nil : descriptor
   }
 
   var person: (any LineInput)? { outer.person }

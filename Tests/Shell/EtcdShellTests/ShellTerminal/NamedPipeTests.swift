@@ -22,4 +22,15 @@ import Testing
     try terminal.wait(for: "OK")
     #expect(try terminal.run("get k").contains("written"))
   }
+
+  @Test("A program waits for input that arrives late")
+  func program() async throws {
+    let output = try await TemporaryFolder().bash(
+      #"""
+      mkfifo pipe started
+      { read -r < started; echo late; } > pipe &
+      "$ETCH" --nodes 1 -c "lock l -- sh -c 'echo > started; cat' < pipe"
+      """#)
+    #expect(output.text == "late\n", "\(output)")
+  }
 }
