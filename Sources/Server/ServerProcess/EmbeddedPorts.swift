@@ -52,6 +52,7 @@ public final class EmbeddedPorts: Sendable {
   public var warnings: [String] { settings.warnings + (tls?.warnings ?? []) }
   public var note: String? { settings.note }
   public var hasFileOfRealServer: Bool { settings.describesRealServer }
+  public var hasFileWithClientURLs: Bool { !settings.listenURLs.isEmpty }
 
   /// Lets `/health` and `/readyz` succeed.
   public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }

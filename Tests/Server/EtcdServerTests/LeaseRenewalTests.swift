@@ -109,7 +109,7 @@ import Testing
     _ = try await node.txn(TxnRequest((0..<1100).map { .put("k\($0)") }))
     #expect(answer.withLock { $0 } == 2)
     #expect(try await node.range(RangeRequest("lock")).count == 1)
-    runtime.pass(.seconds(10))
+    runtime.pass(.seconds(2))
     runtime.fireTimers()
     #expect(try await node.range(RangeRequest("lock")).count == 0)
   }

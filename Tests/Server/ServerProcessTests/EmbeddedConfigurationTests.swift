@@ -125,7 +125,11 @@ import Testing
       ),
       (#"ETCH_ENDPOINTS=a:1 "$ETCH" -c 'put a 1'"#, "set ETCDCTL_ENDPOINTS"),
       (#""$ETCH" --config-file etcd.yml put a 1"#, "`--local=etcd.yml`"),
-      (#""$ETCH" --config-file etcd.yml --warnings-as-errors health"#, "this warning is an error"),
+      (#""$ETCH" --config-file etcd.yml --warnings-as-errors put a 1"#, "note: --config-file has started"),
+      (
+        #"echo 'listen-client-urls: http://127.0.0.1:0' > c.yml; "$ETCH" --config-file c.yml --warnings-as-errors health"#,
+        "this warning is an error"
+      ),
       (#"ETCD_QUOTA_BACKEND_BYTES=1 "$ETCH" -- true"#, "ignores ETCD_QUOTA_BACKEND_BYTES"),
       (#""$ETCH" --nodes 1 -c 'put a 1' -c 'export a a.json'"#, "use --format json"),
       (

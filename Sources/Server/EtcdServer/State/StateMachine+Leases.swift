@@ -64,7 +64,7 @@ extension StateMachine.Core {
       return .postponed
     }
     // A later deadline needs no timer of its own: the timer for the old deadline finds it.
-    expiry.set(id, deadline: now + .seconds(grant.timeToLive))
+    expiry.renew(id, for: .seconds(grant.timeToLive), now: now)
     return .renewed(grant)
   }
 

@@ -58,7 +58,7 @@ extension Launch {
       position = start
       // In `lock NAME etcd --data-dir DIR`, the user has forgotten the `--` before the program.
       let followsProgram = command?.group == .locks && (try? table.parse(kept))?.effects.contains(.runsPrograms) == true
-      if names(word, one: taken), !(followsProgram && names(word, one: GlobalFlags.embedded)) {
+      if names(word, one: taken), !(followsProgram && names(word, one: GlobalFlags.launch)) {
         try FlagReader(flags: taken, commandName: nil).read(words[...], &position, into: &flags)
       } else {
         // The command's own parser reports unknown and invalid flags.
@@ -86,6 +86,9 @@ extension Launch {
     guard let first = rest.first, first.looksLikeEndpoint, words[position].bytes == first.bytes,
       !flags.isGiven(GlobalFlags.endpoints)
     else { return }
+    if position > 0, words[position - 1].text == "-h" {
+      throw .badArguments("-h shows help, and takes no host", remedy: "use `--endpoints HOST:PORT`")
+    }
     words.insert(Word("--\(GlobalFlags.endpoints.flag.name)"), at: position)
   }
 }

@@ -1,3 +1,4 @@
+import ShellLanguage
 import Connections
 import ShellCore
 import ShellFlags
@@ -28,7 +29,7 @@ extension Launch {
   }
 
   /// `--config-file` is easily taken for a way to connect to the server that the file describes.
-  func mistakenConfigFile(isOfRealServer: Bool) -> Warning? {
+  func mistakenConfigFile(of local: LocalNodes.Node) -> Warning? {
     guard let file = embedded.configFile, followUp == nil, clusterFlags.count == 1 else {
       return nil
     }
@@ -37,9 +38,10 @@ extension Launch {
       remedy:
         "to connect to the server that the file describes, use `--local=\(file)`; if you want a new node, add `--nodes 1`"
     )
-    if isOfRealServer { return warning }
+    if local.hasFileOfRealServer { return warning }
     // Other clients can use the node while a session or a long command runs, and a benchmark needs no keys.
-    guard let command, command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
+    guard local.hasFileWithClientURLs, let command,
+      command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
       [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
         || command.allEffects.contains(.backsUp)
     else { return warning.asNote }
@@ -97,6 +99,19 @@ extension Launch {
       Warning(
         "--readonly restricts only etch's own commands; other clients can still change the keys in \(directory)",
         remedy: "to serve a temporary copy, use --from-snapshot instead of --data-dir"))
+  }
+
+  /// After a command, the word may also be a key, so this is no error.
+  mutating func noteDetachedLocalFile(in words: [Word]) {
+    guard let flag = words.firstIndex(where: { $0.text == "--local" }), let file = words.dropFirst(flag + 1).first,
+      [".yaml", ".yml", ".env", ".conf"].contains(where: file.text.hasSuffix),
+      command?.command.parameters.contains(where: { $0.kind == .file }) == false
+    else { return }
+    warnings.append(
+      Warning(
+        "\(file.shown) is an argument of the command",
+        remedy: "if it is etcd's configuration, use `--local=\(file.shown)`"
+      ).asNote)
   }
 
   /// etch sets ETCH_ENDPOINTS for other programs, so users expect it to read such variables too.

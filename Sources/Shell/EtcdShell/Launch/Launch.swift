@@ -144,6 +144,7 @@ struct Launch: Sendable {
     nodeWarning = warningAboutEmbeddedNode(flags, variables, environment)
     warnOfIgnoredFlags(flags)
     noteUnreadVariables(in: environment)
+    noteDetachedLocalFile(in: words)
     if let defaultContext { warnIfLeaving(defaultContext, flags) }
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }

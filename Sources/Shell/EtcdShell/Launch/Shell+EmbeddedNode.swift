@@ -31,7 +31,7 @@ extension Shell {
       console.writeErrorLine("created a new data directory in \(directory)")
     }
     if launch.nodeWarning == nil {
-      launch.nodeWarning = launch.mistakenConfigFile(isOfRealServer: local.hasFileOfRealServer)
+      launch.nodeWarning = launch.mistakenConfigFile(of: local)
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)

@@ -13,7 +13,8 @@ package enum LaunchAdvice {
     if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
     let meansProgram =
       ["run", "exec", "make"].contains(word.text) || !resemblesCommand && ChildProcess.isInstalled(word.text)
-    return meansProgram ? "to run a program against a new node, use `etch -- PROGRAM`" : nil
+    return meansProgram
+      ? "to run a program against a new node, use `etch -- PROGRAM`; for a script, use `etch -f FILE`" : nil
   }
 
   package static func remedy(forServerFlag name: String) -> String {

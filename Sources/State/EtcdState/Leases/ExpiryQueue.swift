@@ -46,6 +46,11 @@ public struct ExpiryQueue: Sendable {
     }
   }
 
+  /// Unlike a plain deadline, this is also exact while the clock is stopped.
+  public mutating func renew(_ id: Int64, for duration: Duration, now: Duration) {
+    set(id, deadline: leaseTime(at: now) + stoppedDuration + duration)
+  }
+
   /// Stops a lease's clock until it gets a deadline.
   public mutating func pause(_ id: Int64, remaining: Duration) { (deadlines[id], paused[id]) = (nil, remaining) }
 

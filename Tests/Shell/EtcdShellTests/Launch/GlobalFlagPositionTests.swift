@@ -64,6 +64,7 @@ struct GlobalFlagPositionTests {
       }
     }
     #expect(count > 10)
+    #expect(meaning(of: ["lock", "a", "make", "--keep-going"]).contains("unknown flag"))
     #expect(meaning(of: ["lock", "a", "etcd", "--data-dir", "d"]).contains("unknown flag"))
   }
 
@@ -84,5 +85,14 @@ struct GlobalFlagPositionTests {
     try terminal.wait(for: "etch:")
     #expect(try terminal.run("hello").contains("hi there"))
     #expect(try terminal.run("get mark").contains("not found"))
+  }
+
+  @Test("explain a host after -h, and a file apart from --local")
+  func slips() throws {
+    #expect(meaning(of: ["-h", "127.0.0.1", "put", "a", "1"]).contains("--endpoints"))
+    #expect(
+      try launch(["get", "a", "--local", "etcd.yml"]).warnings.first?.problem.remedy?.contains("--local=etcd.yml")
+        == true)
+    #expect(try launch(["import", "--local", "keys.yml"]).warnings.isEmpty)
   }
 }
