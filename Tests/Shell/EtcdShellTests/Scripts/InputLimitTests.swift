@@ -81,7 +81,7 @@ struct InputLimitTests {
         grep -q 'too large to read into memory' errors || break
         echo refused
       done
-      echo "status $status"; grep -v warning: errors | head -n 3
+      echo "status $status"; grep -v -e warning: -e note: errors | head -n 3
       """)
     #expect(output.text.hasSuffix("refused\nstatus 0\n"), "\(output)")
   }

@@ -29,7 +29,8 @@ import Testing
       #"""
       mkfifo pipe started
       { read -r < started; echo late; } > pipe &
-      "$ETCH" --nodes 1 -c "lock l -- sh -c 'echo > started; cat' < pipe"
+      echo 'echo > started; cat' > program
+      "$ETCH" --nodes 1 -c 'lock l sh program < pipe'
       """#)
     #expect(output.text == "late\n", "\(output)")
   }
