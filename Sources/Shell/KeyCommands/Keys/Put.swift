@@ -111,6 +111,7 @@ extension Invocation {
   func putRequestWithoutValue() -> PutRequest {
     var request = PutRequest()
     request.key = words[0].data
+    if flags.isEmpty { return request }
     request.ignoreValue = self[PutFlags.ignoresValue]
     request.ignoreLease = self[PutFlags.ignoresLease]
     request.prevKv = self[PutFlags.previous]

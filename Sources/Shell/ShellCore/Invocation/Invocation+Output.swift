@@ -18,6 +18,7 @@ extension Invocation {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
     console.result?.take(output, in: format)
+    guard typedPipeline != nil else { return try write(output, part: part, by: writer) }
     try write(adaptedToPipe(output), part: part, by: writer)
   }
 

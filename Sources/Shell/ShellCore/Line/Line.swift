@@ -95,7 +95,7 @@ extension Word {
   fileprivate var isPlain: Bool {
     if mayHaveVariables || attachedOperator != nil { return false }
     guard endsBare, let last = bytes.last else { return true }
-    return !";|<>".utf8.contains(last)
+    return ![UInt8(ascii: ";"), UInt8(ascii: "|"), UInt8(ascii: "<"), UInt8(ascii: ">")].contains(last)
   }
 
   /// The pipe or redirection operator that this word spells; its command may still treat it as text.

@@ -235,7 +235,8 @@ package struct ScriptRunner {
   private var continuesAfterError: Bool { isStartupFile || session.continuesAfterError }
 
   private func run(_ line: Line) async throws {
-    if interpreter == nil, (try? line.command.get()) == nil || !line.warnings.isEmpty,
+    let isInvalid = if case .failure = line.command { true } else { false }
+    if interpreter == nil, isInvalid || !line.warnings.isEmpty,
       try await session.script[\.runForeignLine]?(line.statement, output) == true
     {
       return

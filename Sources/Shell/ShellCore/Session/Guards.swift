@@ -127,6 +127,11 @@ package struct Guards {
 
   /// Checks what variables have made of a command's keys.
   package func checkKeys(of parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
+    // All of these mistakes come from variables, which most lines of a long script don't have.
+    let hasVariables = parsed.words.indices.contains {
+      !parsed.words[$0].valueParts.isEmpty || parsed.words[$0].origin == .variable
+    }
+    guard hasVariables || !parsed.flags.isEmpty || !viewpoint.directory.isEmpty else { return }
     let reported = mayWrite ? try checkRange(of: parsed) : []
     let command = parsed.command
     var words = parsed.words.indices.filter { index in

@@ -257,7 +257,10 @@ package final class Session: Sendable {
   package var takesTimes: Bool { isAttended }
 
   /// True if the typed text decides whether a name is literal, a pattern or a directory.
-  package var expandsPatterns: Bool { (isAttended || settings.expandsPatterns) && !settings.isEtcdctlLine }
+  package var expandsPatterns: Bool {
+    let isAttended = isAttended
+    return state.withLock { (isAttended || $0.settings.expandsPatterns) && !$0.settings.isEtcdctlLine }
+  }
 
   /// A script's line for etcdctl keeps etcdctl's exit status.
   package var failsOnMissingKey: Bool { conventions.failsOnMissingKey && (isAttended || !settings.isEtcdctlLine) }
