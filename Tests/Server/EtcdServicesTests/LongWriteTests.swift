@@ -55,6 +55,23 @@ import Testing
     #expect(try await served.node.range(count).count == 1)
     try await served.stop()
   }
+
+  @Test("Watches that share large events each get them under their own ID")
+  func sharedEvents() async throws {
+    let served = try await ServedNode.start()
+    let stream = try await RawStream.open(RPCs.watch, on: try await RawPeer.connect(served.address))
+    for id: Int64 in [7, 8] {
+      try await stream.send(.with { $0.createRequest = .with { ($0.key, $0.watchID) = ("k".data, id) } })
+      #expect(try await stream.next()?.created == true)
+    }
+    let value = String(repeating: "v", count: 200_000)
+    _ = try await served.node.put(PutRequest("k", value))
+    let responses = [try await stream.next(), try await stream.next()]
+    #expect(Set(responses.map { $0?.watchID }) == [7, 8])
+    let areWhole = responses.allSatisfy { $0?.header.revision == 2 && $0?.events.map(\.kv.value) == [value.data] }
+    #expect(areWhole)
+    try await served.stop()
+  }
 }
 
 /// Stands still, so that the disk never seems slow. While it is stalling, only event loops get an answer. Any other
