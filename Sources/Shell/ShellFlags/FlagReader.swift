@@ -110,7 +110,8 @@ package struct FlagReader {
         "--\(name) applies to the whole session, so pass it when you start etch, before any command; see `etch --help`"
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     } else if isScriptFlag, word.isArgument {
-      let remedy = "--\(name) applies to scripts, so pass the command with -c; see `etch help scripts`"
+      let remedy =
+        "--\(name) applies to scripts, so pass the script with -f, or pass the command with -c; see `etch help scripts`"
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name

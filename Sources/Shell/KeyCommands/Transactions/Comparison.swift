@@ -115,6 +115,17 @@ package struct Comparison {
       }
     }[...]
     func isOperator(_ piece: (byte: UInt8, isTyped: Bool)) -> Bool { piece.isTyped && isSign(piece.byte) }
+    // A system shell needs quotes around the whole comparison: `'mod(/a) = 3'`.
+    if pieces.count == 1, let whole = pieces.first {
+      let parts = whole.split(omittingEmptySubsequences: false) { $0 == (UInt8(ascii: " "), true) }
+      let sign = zip(parts, parts.dropFirst()).first { before, part in
+        before.last?.byte == UInt8(ascii: ")") && !part.isEmpty && part.allSatisfy(isOperator)
+      }?.1
+      if let sign, !whole[..<sign.startIndex].drop(while: { $0.byte != UInt8(ascii: ")") }).contains(where: isOperator)
+      {
+        pieces = [whole[..<sign.startIndex].dropLast(), sign, whole[sign.endIndex...].dropFirst()].map(Array.init)[...]
+      }
+    }
     guard let first = words.first, let head = pieces.popFirst(),
       let open = head.firstIndex(where: { $0 == (UInt8(ascii: "("), true) })
     else { throw malformed }
