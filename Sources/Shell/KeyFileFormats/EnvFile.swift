@@ -111,7 +111,7 @@ struct EnvFile {
       let isEscape = byte == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"")
       let escaped = isEscape ? rest.dropFirst().first.flatMap { Self.escapes[$0] } : nil
       if let escaped, escaped < 0x20 {
-        text.note(
+        try text.notePossibleMistake(
           #"has \n, \r or \t in double quotes, which is read as an escape; use single quotes to prevent this"#,
           kind: "\\", line: line)
       }

@@ -145,7 +145,7 @@ package struct KeyFile: KeyPages {
     if content == .empty || keys?.isEmpty == true && (isMap || !isJSON) { isExplicitlyEmpty = true }
     // Truncated JSON fails to parse.
     if isForPruning, !isJSON, text.endsWithoutNewline {
-      text.noteOnWhole("\(text.name) does not end with a newline, so it may be truncated", kind: "newline")
+      try text.notePossibleMistake("does not end with a newline, so it may be truncated", kind: "newline", line: nil)
     }
     if !isMap, content == .text, layout != MapLayout() {
       throw text.error(

@@ -9,7 +9,7 @@ import ShellOutput
 
 /// Prints a warning, or throws it if the session treats warnings as errors.
 package typealias WarningHandler = (_ message: String) throws(ShellError) -> Void
-/// The same for what a correct file may also have.
+/// Prints a note that only informs.
 package typealias NoteHandler = (_ message: String) -> Void
 
 /// The lines of a file of keys, and the errors and warnings that point into it.
@@ -18,6 +18,7 @@ package struct KeyFileText {
   private let input: any LineInput
   private let warn: WarningHandler
   package var showNote: NoteHandler = { _ in }
+  package var showPossibleMistake: WarningHandler = { _ in }
   /// Nil if a gap is only warned of.
   private let remedyForGaps: String?
   private var warnings: Set<String> = []
@@ -181,13 +182,17 @@ package struct KeyFileText {
     try warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
   }
 
-  /// Like a warning, for what a correct file may also have.
-  mutating func note(_ what: String, kind: String, line: Int? = nil) {
-    noteOnWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
+  /// Says how a line is read.
+  mutating func note(_ what: String, kind: String, line: Int?) {
+    if warnings.insert(kind).inserted { showNote("line \(line ?? self.line) of \(name) \(what)".escapingControls) }
   }
 
-  mutating func noteOnWhole(_ message: String, kind: String) {
-    if warnings.insert(kind).inserted { showNote(message.escapingControls) }
+  /// Like a warning, for what a correct file may also have.
+  ///
+  /// - Parameter line: nil for the whole file.
+  mutating func notePossibleMistake(_ what: String, kind: String, line: Int?) throws(ShellError) {
+    let subject = line.map { "line \($0) of \(name)" } ?? name
+    if warnings.insert(kind).inserted { try showPossibleMistake("\(subject) \(what)".escapingControls) }
   }
 
   mutating func warnOfWhole(_ message: String, kind: String) throws(ShellError) {

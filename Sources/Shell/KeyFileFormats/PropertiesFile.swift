@@ -81,7 +81,7 @@ enum PropertiesFile {
           "has a backslash that will be dropped; write two backslashes to keep it", kind: "\\", line: line)
       }
       if escaped != nil {
-        text.note(
+        try text.notePossibleMistake(
           #"has \t, \n, \r or \f, which is read as a control character; write two backslashes to prevent this"#,
           kind: "escape", line: line)
       }

@@ -131,8 +131,10 @@ package enum GlobalFlags {
   ).withPlaceholder("NAME=VALUE")
   package static let strict = Flag.bool(
     "strict", "refuse doubtful syntax and incomplete input; also expand variables in JSON strings and here-documents")
-  package static let warningsAsErrors = Flag.bool(
-    "warnings-as-errors", "fail at any warning, before the action that the warning is about")
+  package static let warningsAsErrors = Flag.text(
+    "warnings-as-errors",
+    "fail at any warning, before the action that it is about; with =all, also at a note about a possible mistake"
+  ).withPlaceholder("all").withValueIfOmitted("true")
   package static let echo = Flag.bool("echo", "print each line of a script on standard error before it runs")
   package static let check = Flag.bool(
     "check", "check a script for errors without running it or connecting to a cluster")

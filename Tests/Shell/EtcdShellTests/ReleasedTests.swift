@@ -40,6 +40,7 @@ import Testing
         switch flag.kind {
         case .bool: ["\(command) \(name)"]
         case .choice(let words): words.map { "\(command) \(name) \($0)" }
+        case _ where !flag.needsValue: ["\(command) \(name)", "\(command) \(name) VALUE"]
         default: ["\(command) \(name) VALUE"]
         }
       }

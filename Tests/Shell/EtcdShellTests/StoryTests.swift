@@ -44,7 +44,9 @@ import Testing
   func atomicWithFullOutput() async throws {
     let output = try await runInShell(
       "etch --data-dir data --atomic -c 'put /a 1' > /dev/full; echo $?; etch --data-dir data -c 'ls | wc -l'")
-    #expect(output.text == "Error: cannot write to standard output: No space left on device\n6\n0\n")
+    #expect(
+      output.text == "note: created a new data directory in data\n"
+        + "Error: cannot write to standard output: No space left on device\n6\n0\n")
   }
 
   private func tell(_ story: Story, in captured: CapturedSession, normalize: (String) -> String = { $0 }) async throws {

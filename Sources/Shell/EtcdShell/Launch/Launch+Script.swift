@@ -48,7 +48,7 @@ extension Launch {
   mutating func applyScriptFlags(_ flags: FlagValues, _ environment: [String: String]) throws(ShellError) {
     for text in flags.all(GlobalFlags.variable) { try define(text, environment) }
     settings.isStrict = flags[GlobalFlags.strict]
-    settings.treatsWarningsAsErrors = flags[GlobalFlags.warningsAsErrors]
+    for text in flags.all(GlobalFlags.warningsAsErrors) { settings.warningsAsErrors = try .init(flagValue: text) }
     settings.echoes = flags[GlobalFlags.echo]
     let isAtomic = flags[GlobalFlags.atomic]
     let runsKeptPrograms = flags[GlobalFlags.runsKeptPrograms]
@@ -92,5 +92,24 @@ extension Launch {
         remedy: "export the variable, or pass -v \(name)=VALUE")
     }
     variables.give(Array(value.utf8), as: name)
+  }
+}
+
+extension WarningsAsErrors {
+  /// Reads `all`, or any value of a Boolean flag.
+  fileprivate init(flagValue text: String) throws(ShellError) {
+    if text == Self.all.rawValue {
+      self = .all
+      return
+    }
+    let isOn = Flag.bool(GlobalFlags.warningsAsErrors.flag.name, "")
+    var values = FlagValues()
+    do {
+      try values.set(isOn.flag, to: Array(text.utf8), word: Word(text))
+    } catch var error {
+      error.remedy = "expected true, false or all"
+      throw error
+    }
+    self = values[isOn] ? .on : .off
   }
 }

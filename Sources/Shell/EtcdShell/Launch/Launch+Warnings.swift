@@ -44,7 +44,7 @@ extension Launch {
       command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
       [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
         || command.allEffects.contains(.backsUp)
-    else { return warning.asNote }
+    else { return warning.asPossibleMistake }
     return warning
   }
 
@@ -101,6 +101,19 @@ extension Launch {
         remedy: "to serve a temporary copy, use --from-snapshot instead of --data-dir"))
   }
 
+  /// In `etch health --nodes 3`, the flag reads like an option of the command, but replaces the user's cluster.
+  mutating func noteTrailingNodeFlag(_ flags: FlagValues, leadingFlags: FlagValues) {
+    guard let flag = GlobalFlags.embedded.first(where: flags.isGiven),
+      !GlobalFlags.embedded.contains(where: leadingFlags.isGiven), let command, !command.isOffline,
+      connection.namesNodes || command.effects.contains(.judgesHealth)
+    else { return }
+    warnings.append(
+      Warning(
+        "--\(flag.name) starts an embedded node, so \(command.command.name) does not use your cluster",
+        remedy: "omit --\(flag.name); if you mean the embedded node, put the flag before the command"
+      ).asPossibleMistake)
+  }
+
   /// After a command, the word may also be a key, so this is no error.
   mutating func noteDetachedLocalFile(in words: [Word]) {
     guard let flag = words.firstIndex(where: { $0.text == "--local" }), let file = words.dropFirst(flag + 1).first,
@@ -111,7 +124,7 @@ extension Launch {
       Warning(
         "\(file.shown) is an argument of the command",
         remedy: "if it is etcd's configuration, use `--local=\(file.shown)`"
-      ).asNote)
+      ).asPossibleMistake)
   }
 
   /// etch sets ETCH_ENDPOINTS for other programs, so users expect it to read such variables too.
@@ -120,7 +133,7 @@ extension Launch {
     for flag in Flag.list(GlobalFlags.endpoints, GlobalFlags.context) where environment[flag.variable] == nil {
       let variable = "ETCH_\(flag.name.uppercased())"
       if environment[variable] != nil {
-        warnings.append(Warning("etch ignores \(variable); set \(flag.variable)").asNote)
+        warnings.append(Warning("etch ignores \(variable); set \(flag.variable)").asPossibleMistake)
       }
     }
   }

@@ -103,6 +103,7 @@ struct Launch: Sendable {
       if program == .etch { known = GlobalFlags.launch + GlobalFlags.alsoForSingleCommands + known }
       rest = try Self.readLeadingFlags(words, known, table, into: &flags)
     }
+    let leadingFlags = flags
     if !rest.isEmpty, !isVersion2 { try Self.extractSessionFlags(&rest, self.table, &flags) }
 
     try Connection.rejectDetachedFile(rest.first, after: flags)
@@ -143,6 +144,7 @@ struct Launch: Sendable {
     try rejectSavingContext(flags)
     nodeWarning = warningAboutEmbeddedNode(flags, variables, environment)
     warnOfIgnoredFlags(flags)
+    noteTrailingNodeFlag(flags, leadingFlags: leadingFlags)
     noteUnreadVariables(in: environment)
     noteDetachedLocalFile(in: words)
     if let defaultContext { warnIfLeaving(defaultContext, flags) }

@@ -17,7 +17,7 @@ extension Shell {
     return Warning(
       "the embedded node ignores \(ignored.sorted().joined(separator: ", "))",
       remedy: "put the settings into a YAML file, and pass it with --config-file"
-    ).asNote
+    ).asPossibleMistake
   }
 
   /// Starts the session's embedded node or cluster.
@@ -27,8 +27,8 @@ extension Shell {
     let dataDirectory = requested.directory.map(DataDirectory.init)
     let start = dataDirectory?.isNew == true ? try launch.start(inNewDirectory: requested, console) : requested
     let local = try await localNodes.boot(start, launch.embedded)
-    if let directory = start.directory, dataDirectory?.isNew == true, console.isTerminal {
-      console.writeErrorLine("created a new data directory in \(directory)")
+    if let directory = start.directory, dataDirectory?.isNew == true, console.isTerminal || !start.isCopy {
+      console.writeErrorLine("note: created a new data directory in \(directory)")
     }
     if launch.nodeWarning == nil {
       launch.nodeWarning = launch.mistakenConfigFile(of: local)
@@ -61,13 +61,23 @@ extension Session.Node {
   }
 }
 
+extension LocalNodes.Start {
+  /// A copy always goes into a new directory, so that is no sign of a mistyped path.
+  fileprivate var isCopy: Bool { if case .copy = self { true } else { false } }
+}
+
 extension Launch {
   /// Avoids creating a data directory only to read it, since its path is probably mistyped.
   fileprivate func start(inNewDirectory requested: LocalNodes.Start, _ console: Console) throws(ShellError)
     -> LocalNodes.Start
   {
-    guard case .directory(let directory) = requested, onlyReads else { return requested }
-    let message = "there is no data directory at \(directory)"
+    if requested.isCopy { return requested }
+    let message = "there is no data directory at \(requested.directory ?? "")"
+    guard case .directory = requested, onlyReads else {
+      let remedy = "check the path; to create the directory, run etch once without `=all`"
+      try Warning(message, remedy: remedy).asPossibleMistake.enforce(settings)
+      return requested
+    }
     if opensPrompt || command?.allEffects.contains(.judgesHealth) == true {
       throw ShellError(
         message, remedy: "check the path; read-only commands and dry runs never create a data directory")

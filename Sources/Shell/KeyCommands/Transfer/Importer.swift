@@ -146,7 +146,7 @@ struct Importer {
         }
       }
     }
-    return invocation.checkingExclusions(of: changes)
+    return invocation.checkingExclusions(of: changes, expectsNewNames: true)
   }
 
   /// The same changes for a caller that keeps them all in memory.

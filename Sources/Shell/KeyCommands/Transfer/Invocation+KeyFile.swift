@@ -99,7 +99,10 @@ extension Invocation {
       message throws(ShellError) in
       if !isSilent { try warn(message) }
     }
-    if !isSilent { text.showNote = remark }
+    if !isSilent {
+      text.showNote = remark
+      text.showPossibleMistake = { message throws(ShellError) in try session.notePossibleMistake(Warning(message)) }
+    }
     var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)
     file.isForPruning = self[KeyFileFlags.prunes]
     file.warnsOfRelativeNames = !session.isAttended && !isGiven(KeyFileFlags.strip)

@@ -150,7 +150,7 @@ extension Invocation {
     } catch let retry as Retry {
       try await command.run(command.resolver.resolvingDirectories(in: retry.invocation))
     }
-    resolved.noteUnusedExclusions()
+    try resolved.noteUnusedExclusions()
   }
 
   /// True if the first key is the start of a range, and so need not exist.

@@ -40,21 +40,29 @@ final class Exclusions: Sendable {
     "--exclude \(Quoting.quoted(text)) matches none of the selected keys"
   }
 
-  /// True if the last name in the pattern, or in a list that was mistaken for one, resembles a segment of the key.
-  fileprivate static func nearlyMatches(_ text: [UInt8], _ key: Data) -> Bool {
+  /// True if the last name in the pattern, or in a list that was mistaken for one, is a segment of the key or a
+  /// misspelling of one.
+  fileprivate static func nearlyMatches(_ text: [UInt8], _ key: Data, allowingTypos allowsTypos: Bool) -> Bool {
     let segments = key.split(separator: DirectoryPath.separator).map { String(decoding: $0, as: UTF8.self) }
     return text.filter { !Word.isWildcard($0) }.split(separator: UInt8(ascii: ",")).contains { pattern in
       let name = String(decoding: pattern.split(separator: DirectoryPath.separator).last ?? [], as: UTF8.self)
-      // `release-42` is not a misspelling of `release-41`.
-      let candidates = segments.filter { segment in segment.filter { !$0.isNumber } != name.filter { !$0.isNumber } }
-      return segments.contains(name) || NearMiss.best(for: name, among: candidates) != nil
+      return segments.contains { $0 == name || (allowsTypos && isMisspelling(name, of: $0)) }
     }
+  }
+
+  /// `secret` is a misspelling of `secrets`, but `leader` is not one of `leader_election`, nor `v2` of `v1`.
+  private static func isMisspelling(_ name: String, of segment: String) -> Bool {
+    name.filter { !$0.isNumber } != segment.filter { !$0.isNumber }
+      && NearMiss.best(for: name, among: [segment]) != nil
+      && NearMiss.distance(Array(name.lowercased().utf8), Array(segment.lowercased().utf8)) <= 2
   }
 }
 
 extension Invocation {
   /// The same changes, with a warning if a mistyped exclusion fails to protect one of their keys.
-  package func checkingExclusions(of changes: ChangeSet) -> ChangeSet {
+  ///
+  /// - Parameter expectsNewNames: true for an import, whose file may well add a name that resembles an exclusion.
+  package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
     // If the warning would stop the command, no change may pass until every exclusion has matched.
     let holdsBack = session.isAttended || session.settings.isStrict || session.settings.treatsWarningsAsErrors
@@ -64,7 +72,10 @@ extension Invocation {
       try await changes.walk { step in
         let unused = exclusions.unused
         for text in unused where nearMatches[text] == nil {
-          nearMatches[text] = step.changes.last { Exclusions.nearlyMatches(text, $0.key) }?.key
+          nearMatches[text] =
+            step.changes.last { change in
+              Exclusions.nearlyMatches(text, change.key, allowingTypos: change.kind != .create || !expectsNewNames)
+            }?.key
         }
         held.append(step)
         if unused.isEmpty || !holdsBack { for step in exchange(&held, with: []) { try await take(step) } }
@@ -75,19 +86,19 @@ extension Invocation {
         try session.warn(
           Warning(
             Exclusions.message(for: text), cause: "it does not protect \(Quoting.quoted(key))",
-            remedy: "correct or omit the pattern", refusal: .strictOrTyped))
+            remedy: "correct the pattern; omit it only if no key needs its protection", refusal: .strictOrTyped))
       }
-      noteUnusedExclusions()
+      try noteUnusedExclusions()
       for step in held { try await take(step) }
     }
   }
 
   /// A watch may yet see a matching key.
-  func noteUnusedExclusions() {
+  func noteUnusedExclusions() throws(ShellError) {
     guard let exclusions, command.effects.isDisjoint(with: [.keepsRunning, .waits]) else { return }
     for text in exclusions.unused {
       exclusions.forget(text)
-      session.note(Warning(Exclusions.message(for: text)))
+      try session.notePossibleMistake(Warning(Exclusions.message(for: text)))
     }
   }
 }

@@ -32,7 +32,7 @@ extension Invocation {
     guard use != .literal, index < words.count, !words[index].bytes.isEmpty else { return self }
     guard session.expandsPatterns else {
       if words[index].hasActiveWildcard, !session.settings.isEtcdctlLine {
-        await noteLiteralWildcard(at: index, for: use)
+        try await noteLiteralWildcard(at: index, for: use)
       }
       return self
     }
@@ -81,7 +81,9 @@ extension Invocation {
         "\(command.name) does not expand the pattern \(word.shown)",
         remedy: "name \(names); to use this text as a name, quote it", at: word)
     }
-    if word.text.contains("**/") { session.note(Warning("** matches only one path segment, like *", at: word)) }
+    if word.text.contains("**/") {
+      try session.notePossibleMistake(Warning("** matches only one path segment, like *", at: word))
+    }
   }
 
   mutating func usePattern(at index: Int) {
@@ -119,14 +121,14 @@ extension Invocation {
   }
 
   /// A line that was tried at the prompt must not silently do nothing in a script.
-  private func noteLiteralWildcard(at index: Int, for use: Parameter.KeyUse) async {
+  private func noteLiteralWildcard(at index: Int, for use: Parameter.KeyUse) async throws(ShellError) {
     let word = words[index]
     let parameter = command.parameter(at: index)
     guard [.reads, .readsOne, .changes].contains(use), !parameter.isPattern,
       KeyPattern(wholeKey: word.patternText).hasWildcards,
       await exists(word.data, as: parameter, at: viewpoint.revision) == false
     else { return }
-    session.note(
+    try session.notePossibleMistake(
       Warning(
         "\(word.shown) selects no key, because a script takes wildcards literally",
         remedy: "add `:set patterns on` to expand them as the prompt does, or quote the name", at: word,

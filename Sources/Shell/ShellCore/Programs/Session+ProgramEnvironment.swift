@@ -73,7 +73,8 @@ extension Session {
       try warn(Warning(message, cause: other, remedy: remedy))
     } else {
       // Most programs don't use etcd.
-      note(Warning(message, cause: other, remedy: remedy, repetition: external.readsOutput ? .once : .always))
+      try notePossibleMistake(
+        Warning(message, cause: other, remedy: remedy, repetition: external.readsOutput ? .once : .always))
     }
   }
 

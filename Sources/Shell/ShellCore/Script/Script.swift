@@ -27,11 +27,14 @@ package struct Script: Sendable {
     session.script[\.isSeed] = followUp != nil
     session.holdWritesBack()
     let body: @Sendable () async -> Int32 = {
-      let statusOfLines = await run(inOrder: readers)
+      var statusOfLines = await run(inOrder: readers)
       if let reader = readers.first, followUp == nil, statusOfLines == ExitStatus.success,
         session.script[\.place] == nil
       {
-        session.note(Warning("\(reader.name) contains no commands, so nothing was done"))
+        statusOfLines = await run {
+          try session.notePossibleMistake(Warning("\(reader.name) contains no commands, so nothing was done"))
+          return ExitStatus.success
+        }
       }
       let statusOfJobs = await finish(after: statusOfLines, waitsForPrograms: followUp == nil)
       let status = await HeldWrites(session: session).settle(after: statusOfJobs, show)

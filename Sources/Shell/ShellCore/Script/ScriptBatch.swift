@@ -28,10 +28,11 @@ struct ScriptBatch {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
+    let examinesWildcards = settings.expandsPatterns || settings.warningsAsErrors == .all
     guard !settings.showsTiming, line.warnings.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout),
-      !parsed.words[0].hasEmptyVariableAsSegment, !(settings.expandsPatterns && parsed.words[0].hasActiveWildcard)
+      !parsed.words[0].hasEmptyVariableAsSegment, !(examinesWildcards && parsed.words[0].hasActiveWildcard)
     else { return nil }
     let invocation = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,

@@ -143,7 +143,7 @@ package struct Guards {
       let warning = Warning.emptyVariable(in: word, of: command)
       // In `$root/config`, the root may well be optional, and a read does no harm.
       let isOnlyRoot = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
-      if mayWrite, !isOnlyRoot { try session.warn(warning) } else { session.note(warning) }
+      if isOnlyRoot { session.note(warning) } else { try session.warn(mayWrite ? warning : warning.asPossibleMistake) }
     }
   }
 

@@ -31,7 +31,10 @@ package struct Setting: Sendable {
       \.isStrict),
     onOff("patterns", "in scripts, expand unquoted wildcards in key names, as at the prompt", \.expandsPatterns),
     onOff("frames", "in scripts, print a line of JSON with the status after each command", \.showsFrames),
-    onOff("warnings-as-errors", "fail at any warning, like --warnings-as-errors", \.treatsWarningsAsErrors),
+    Setting(
+      name: "warnings-as-errors", values: WarningsAsErrors.allCases.map(\.rawValue),
+      summary: "fail at any warning, like --warnings-as-errors",
+      read: { $0.warningsAsErrors.rawValue }, write: { $0.warningsAsErrors = WarningsAsErrors(rawValue: $1)! }),
   ]
 
   private static func onOff(

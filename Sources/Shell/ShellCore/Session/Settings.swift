@@ -18,6 +18,13 @@ package enum WriteMode: Sendable, Equatable {
   package var runsKeptPrograms: Bool { if case .dryRun(_, true) = self { true } else { false } }
 }
 
+/// The messages that `--warnings-as-errors` turns into errors. The raw values are those of `:set`.
+package enum WarningsAsErrors: String, CaseIterable, Sendable {
+  case on, off
+  /// Also the notes about a possible mistake.
+  case all
+}
+
 /// The settings that `:set` changes, and the names defined by `alias` and `context`.
 package struct Settings: Sendable {
   package var format = OutputFormat.simple
@@ -32,11 +39,13 @@ package struct Settings: Sendable {
   package var keepsGoing = false
   /// Refuses shell syntax that means something else here, and replaces variables everywhere.
   package var isStrict = false
-  package var treatsWarningsAsErrors = false
+  package var warningsAsErrors = WarningsAsErrors.off
   /// Gives wildcards, quotes and a final slash in a script's key names the meaning that they have at the prompt.
   package var expandsPatterns = false
   /// True while a line that was written for etcdctl runs.
   package var isEtcdctlLine = false
+  /// True if Bash runs pipes and redirections, instead of `sh`.
+  var pipesThroughBash = false
   /// Prints each line of a script before it runs.
   package var echoes = false
   /// Prints a line with the status after each command of a script.
@@ -56,6 +65,8 @@ package struct Settings: Sendable {
   package var contexts: [String: Connection] = [:]
 
   package init() {}
+
+  package var treatsWarningsAsErrors: Bool { warningsAsErrors != .off }
 
   /// True if a pipeline fails when any of its programs does.
   var checksPipelines: Bool { isStrict || treatsWarningsAsErrors || isPipelineStored }

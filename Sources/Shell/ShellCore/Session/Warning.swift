@@ -18,13 +18,21 @@ package struct Warning: Sendable {
     case once
   }
 
+  fileprivate enum Severity {
+    case warning
+    /// A note about a mistake that looks exactly like a correct job. Only `--warnings-as-errors=all` stops there.
+    case possibleMistake
+    /// A note that is never an error.
+    case information
+  }
+
   package static let label = "warning: "
+  package static let noteLabel = "note: "
 
   package let problem: ShellError
   let refusal: Refusal
   let repetition: Repetition
-  /// True for something that a correct job may also do. It is shown like a warning, but is never an error.
-  fileprivate var isNote = false
+  fileprivate var severity = Severity.warning
 
   package init(
     _ message: String, cause: String? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = [],
@@ -35,24 +43,39 @@ package struct Warning: Sendable {
     self.repetition = repetition
   }
 
-  package var asNote: Warning {
+  package var asNote: Warning { with(.information) }
+  package var asPossibleMistake: Warning { with(.possibleMistake) }
+
+  private func with(_ severity: Severity) -> Warning {
     var note = self
-    note.isNote = true
+    note.severity = severity
     return note
   }
 
-  fileprivate var label: String { isNote ? "note: " : Self.label }
+  fileprivate var label: String { severity == .warning ? Self.label : Self.noteLabel }
 
   /// The error that `--warnings-as-errors` makes of the warning.
   fileprivate var error: ShellError {
+    let flag = "--\(GlobalFlags.warningsAsErrors.flag.name)"
     var error = problem
-    error.footnote = "  note:   this warning is an error because of --\(GlobalFlags.warningsAsErrors.flag.name)"
+    error.footnote =
+      severity == .warning
+      ? "  note:   this warning is an error because of \(flag)"
+      : "  note:   this possible mistake is an error because of \(flag)=all"
     return error
+  }
+
+  /// Throws the warning if `--warnings-as-errors` applies to it.
+  package func enforce(_ settings: Settings) throws(ShellError) {
+    switch (severity, settings.warningsAsErrors) {
+    case (.warning, .on), (.warning, .all), (.possibleMistake, .all): throw error
+    default: break
+    }
   }
 
   /// Prints or throws the warning before a session has begun.
   package func issue(on console: Console, with settings: Settings) throws(ShellError) {
-    if settings.treatsWarningsAsErrors, !isNote { throw error }
+    try enforce(settings)
     console.writeErrorLine(label + problem.text(forPerson: false))
   }
 }
@@ -62,13 +85,15 @@ extension Session {
 
   /// Prints a warning, or throws it if this session treats it as an error.
   package func warn(_ warning: Warning) throws(ShellError) {
-    if warning.isNote { return show(warning) }
-    if refuses(warning) { throw warning.problem }
-    if settings.treatsWarningsAsErrors { throw warning.error }
+    if warning.severity == .warning, refuses(warning) { throw warning.problem }
+    try warning.enforce(settings)
     show(warning)
   }
 
-  /// Prints the same kind of message for something that a correct job may also do. It never changes the exit status.
+  /// Prints a note about something that a correct job may also do, or throws it under `--warnings-as-errors=all`.
+  package func notePossibleMistake(_ note: Warning) throws(ShellError) { try warn(note.asPossibleMistake) }
+
+  /// Prints a note that only informs. It never changes the exit status.
   package func note(_ note: Warning) { show(note.asNote) }
 
   /// The same for a command of etcdctl. Under that name, scripts expect only etcdctl's own output.
@@ -127,6 +152,6 @@ extension Invocation {
   /// Prints a warning, or throws it if the session treats warnings as errors.
   package func warn(_ message: String) throws(ShellError) { try session.warn(Warning(message)) }
 
-  /// Points out something that may well be intended.
+  /// Prints a note that only informs.
   package func remark(_ message: String) { session.note(Warning(message)) }
 }

@@ -11,6 +11,7 @@ package enum LaunchAdvice {
   static func remedy(forCommand word: Word, resemblesCommand: Bool) -> String? {
     guard word.isArgument else { return nil }
     if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
+    if word.text == "all" { return "a flag's optional value needs an equals sign, as in `--warnings-as-errors=all`" }
     let meansProgram =
       ["run", "exec", "make"].contains(word.text) || !resemblesCommand && ChildProcess.isInstalled(word.text)
     return meansProgram

@@ -82,6 +82,7 @@ extension CompletionScriptWriter {
       case .file: "-r -F "
       case _ where isContext(flag): "-x -a '(__\(name)_contexts)' "
       case .choice(let words): "-x -a \(fishQuoted(words.joined(separator: " "))) "
+      case _ where !flag.needsValue: ""
       default: "-x "
       }
     return "\(short)-l \(flag.name) \(value)-d \(fishQuoted(flag.summary))"

@@ -27,7 +27,7 @@ struct OverlayTests {
   func rewrites() async throws {
     let output = try await runInShell(
       """
-      etch --data-dir data -c 'put /a 1' -c 'put /b 2' >/dev/null
+      etch --data-dir data -c 'put /a 1' -c 'put /b 2' &>/dev/null
       printf 'del /a\\nput /a 1\\nput /b 2\\nput /c 3\\ndel /c\\n' > script
       for flag in --dry-run --atomic; do etch --data-dir data $flag -f script >/dev/null; done
       """)

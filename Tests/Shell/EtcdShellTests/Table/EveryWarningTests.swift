@@ -17,7 +17,7 @@ struct EveryWarningTests {
     arguments: [Session.Mode.script, .prompt, .oneShot])
   func unmeantNode(mode: Session.Mode) async throws {
     let stage = try Stage(on: EtcdNode.boot(), mode: mode)
-    stage.session.change { $0.treatsWarningsAsErrors = true }
+    stage.session.change { $0.warningsAsErrors = .on }
     for command in CommandTable.standard.commands where command.needsNode {
       // These are refused here anyway.
       if [.lab, .remote].contains(command.place) || command.place == .session && mode == .oneShot { continue }

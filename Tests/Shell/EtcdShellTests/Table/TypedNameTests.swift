@@ -131,7 +131,7 @@ struct TypedNameTests {
   func warnings(lines: String, status: Int32, text: String) async throws {
     let stage = try await stage(["/app/a", "/app/secrets/db"], .script)
     try stage.folder.write(#"{"a": "port"}"#, to: "backup.json")
-    stage.session.change { $0.treatsWarningsAsErrors = true }
+    stage.session.change { $0.warningsAsErrors = .on }
     let before = try await stage.contents()
     let outcome = await stage.run(lines)
     #expect(outcome.status == status && outcome.errors.contains(text), "\(outcome.errors)")
@@ -144,7 +144,7 @@ struct TypedNameTests {
     arguments: ["ndjson", "json", "yaml", "env", "folder"])
   func ownExport(format: String) async throws {
     let stage = try await stage(["/other"], .script)
-    stage.session.change { $0.treatsWarningsAsErrors = true }
+    stage.session.change { $0.warningsAsErrors = .on }
     let outcome = await stage.run(
       #"""
       put /a/LINE $'x\n'
