@@ -351,7 +351,7 @@ let package = Package(
           "BadInput.txt", "ClusterStories.txt", "ShellPrompt/Highlights.txt", "ShellPrompt/Hints.txt",
           "Launch/IsolationStories.txt",
           "Launch/LaunchStories.txt", "Scripts/ChildProgramStories.txt",
-          "Released.txt",
+          "Released.txt", "ShellCore/Secrets.tsv",
           "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt", "Table/Modes.txt",
         ])
     ),
@@ -377,7 +377,7 @@ let interopTests = Target.testTarget(
     "Guides/README.md",
     "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
     "Incidents/matrix.py", "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
-    "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm",
+    "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm", "BashScripts",
   ])
 switch Context.environment["ETCH_TEST_TIER"] ?? "" {
 case "", "everyday": break

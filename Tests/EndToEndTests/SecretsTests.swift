@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Passwords, tokens and values stay out of logs, errors and the list of processes, and files are private. For the history,
-/// see `SecretDetectorTests`; for the log of the data folder, `AdvisoryTests`.
+/// see `SecretFinderTests`; for the log of the data folder, `AdvisoryTests`.
 @Suite(.timeLimit(.minutes(1))) struct SecretsTests {
   private static let secret = "geheim"
 
@@ -80,6 +80,9 @@ import Testing
       ["-c", "ETCDCTL_PASSWORD=geheim etcdctl gett a"], ["-c", "ETCDCTL_USER=joe:geheim etcdctl get a"],
       ["-c", "let password = geheim"], ["-c", "login joe –password=geheim"], ["-password=geheim", "get", "a"],
       ["--command-timeout", "--password=geheim", "get", "a"], ["--user joe:geheim", "get", "a"],
+      ["--echo", "-c", "put /a '-----BEGIN PRIVATE KEY-----\ngeheim=='"],
+      ["--echo", "-c", "put /db/password --geheim"],
+      ["--check", "-c", "put /db/password << E\ngeheim\nE"],
       ["-c", "connect joe:geheim@127.0.0.1:1"], ["-c", "connect http://joe:geheim/x@127.0.0.1:1"],
       ["-c", "connect http://joe:geheim@127.0.0.1:1"], ["--endpoints", "http://joe:geheim@127.0.0.1:1", "get", "a"],
     ])

@@ -21,7 +21,7 @@ struct Document: Sendable, Equatable {
 
   init(_ value: Data, _ source: Source) {
     self.source = source
-    mayBeSecret = Secrets.mayBeSecret(value, named: source.key)
+    mayBeSecret = Secrets.isSecret(value, named: source.key)
     bytes = source.isHex ? value : nil
     text = (source.isHex ? [] : ColoredValue(value).lines).flatMap { pieces in
       var line = ScreenLine()

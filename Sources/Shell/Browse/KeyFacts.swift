@@ -38,7 +38,7 @@ struct KeyFacts: Sendable, Equatable {
     let measured = response.kvs.reduce(0) { $0 + $1.value.count }
     isEstimate = count > response.kvs.count
     size = isEstimate ? measured / max(1, response.kvs.count) * count : measured
-    secretKeys = Set(response.kvs.filter { Secrets.mayBeSecret($0.value, named: $0.key) }.map(\.key))
+    secretKeys = Set(response.kvs.filter { Secrets.isSecret($0.value, named: $0.key) }.map(\.key))
     first = response.kvs.map { kv in
       var kv = kv
       kv.value = Data(kv.value.prefix(Self.previewSize))

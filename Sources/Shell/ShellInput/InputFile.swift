@@ -17,7 +17,7 @@ package final class InputFile: Sendable {
     var hasStarted = false
   }
 
-  private let descriptor: Int32
+  let descriptor: Int32
   private let name: String
   private let isOwned: Bool
   private let state = Mutex(State())
@@ -81,6 +81,15 @@ package final class InputFile: Sendable {
       do { try await Task.sleep(for: .milliseconds(5)) } catch { throw ShellError(any: error) }
     }
     _ = fcntl(descriptor, F_SETFL, flags & ~O_NONBLOCK)
+  }
+
+  /// Reads a piece of a regular file without consuming it. Nil at the end, and after an error.
+  func piece(at offset: inout off_t) -> [UInt8]? {
+    let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceSize) { buffer, count in
+      count = max(0, pread(descriptor, buffer.baseAddress!, buffer.count, offset))
+    }
+    offset += off_t(piece.count)
+    return piece.isEmpty ? nil : piece
   }
 
   /// True if the next bytes have been read ahead.

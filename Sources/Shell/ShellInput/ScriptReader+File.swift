@@ -1,15 +1,25 @@
 import Platform
 import ShellLanguage
+import Synchronization
 
 extension ScriptReader {
   /// Opens a script file.
   package static func file(_ path: String) throws(ShellError) -> ScriptReader {
     let descriptor = try openForReading(path)
-    let file = InputFile(descriptor: descriptor, name: path, isOwned: true)
-    return ScriptReader(name: path, size: size(of: descriptor)) { _ in
-      try await file.next {}
+    return ScriptReader(name: path, file: InputFile(descriptor: descriptor, name: path, isOwned: true)) {}
+  }
+
+  /// - Parameter beforeWaiting: called before the script waits for more input.
+  package convenience init(name: String, file: InputFile, beforeWaiting: @escaping @Sendable () -> Void) {
+    let size = Self.size(of: file.descriptor)
+    self.init(name: name, size: size) { _ in
+      try await file.next(beforeWaiting: beforeWaiting)
     } hasArrived: {
       file.hasPiece
+    } makeCopy: {
+      guard let size else { return nil }
+      let offset = Mutex(lseek(file.descriptor, 0, SEEK_CUR))
+      return ScriptReader(name: name, size: size) { _ in offset.withLock { file.piece(at: &$0) } }
     }
   }
 

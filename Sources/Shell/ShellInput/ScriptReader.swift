@@ -21,6 +21,8 @@ package final class ScriptReader: LineInput {
   package let isTyped: Bool
   /// The number of bytes; nil if this isn't a regular file.
   package let size: Int?
+  /// Returns a second reader for the same lines; nil for a pipe, which can be read only once. Call it before reading.
+  package let makeCopy: @Sendable () -> ScriptReader?
   private let state: Mutex<State>
   private let more: @Sendable (_ prompt: String?) async throws -> [UInt8]?
   private let dropTypedAhead: @Sendable () -> Void
@@ -33,8 +35,10 @@ package final class ScriptReader: LineInput {
   package init(
     name: String, isTyped: Bool = false, size: Int? = nil,
     more: @escaping @Sendable (_ prompt: String?) async throws -> [UInt8]?,
-    dropTypedAhead: @escaping @Sendable () -> Void = {}, hasArrived: @escaping @Sendable () -> Bool = { false }
+    dropTypedAhead: @escaping @Sendable () -> Void = {}, hasArrived: @escaping @Sendable () -> Bool = { false },
+    makeCopy: @escaping @Sendable () -> ScriptReader? = { nil }
   ) {
+    self.makeCopy = makeCopy
     self.dropTypedAhead = dropTypedAhead
     self.hasArrived = hasArrived
     self.name = name
@@ -49,7 +53,11 @@ package final class ScriptReader: LineInput {
   /// - Parameter line: the number of its first line in error messages.
   package convenience init(name: String, text: [UInt8], line: Int = 1, isTyped: Bool = false) {
     let text = Mutex<[UInt8]?>(text)
-    self.init(name: name, isTyped: isTyped) { _ in text.withLock { $0.take() } }
+    self.init(name: name, isTyped: isTyped) { _ in
+      text.withLock { $0.take() }
+    } makeCopy: {
+      text.withLock { $0 }.map { ScriptReader(name: name, text: $0, line: line) }
+    }
     state.withLock { $0.tokenizer = Tokenizer(line: line, isTyped: isTyped) }
   }
 

@@ -28,7 +28,8 @@ public struct Tokenizer {
   enum Mode {
     case gap, bare, comment
     /// After a `{` or `[` at the start of a word, which may be JSON. The text so far is in `heldBack`.
-    case json(JSONExtent)
+    /// Boxed, because the mode is copied several times for each word.
+    indirect case json(JSONExtent)
     case single, double, ansi
     /// After a backslash: outside quotes, inside `"…"`, inside `$'…'`.
     case escape, doubleEscape, ansiEscape
@@ -96,7 +97,7 @@ public struct Tokenizer {
   public static let statementLimit = SizeLimit.standard.bytes
   /// A word takes about 80 bytes, however short it is. No request that etcd takes needs as many.
   static let wordLimit = 500_000
-  /// True after a statement that was too long. Its end is unknown, so the rest of the input may be its data.
+  /// True after a statement whose end is unknown, such as one that was too long. The rest of the input may be its data.
   public private(set) var isLost = false
 
   /// - Parameter isTyped: true at a prompt. There a row after an open bracket was meant to belong to it, while in a
@@ -478,6 +479,9 @@ public struct Tokenizer {
       endsBare: bareCount == nil || current.count > countAtQuoteEnd)
     variables.end(at: current.count)
     if bareCount != nil {
+      // The carriage return of a Windows line end has already been read.
+      if case .carriageReturn = mode, verbatim.last == UInt8(ascii: "\r") { verbatim.removeLast() }
+      word.quotedSource = verbatim
       endBareRange()
       word.markBareSymbols(in: bareRanges)
       bareRanges.removeAll(keepingCapacity: true)
@@ -486,7 +490,7 @@ public struct Tokenizer {
     variables = VariableParts()
     if let template = template.take(), template.count == current.count { word.template = template.kind }
     current = []
-    if losesCharacters { word.verbatim = verbatim }
+    if losesCharacters { word.markLostCharacters() }
     losesCharacters = false
     defer { bareCount = nil }
     let less = UInt8(ascii: "<")
@@ -495,6 +499,8 @@ public struct Tokenizer {
       let delimiter = Array(word.bytes.dropFirst(stripsTabs ? 3 : 2))
       if delimiter.isEmpty || delimiter[0] == less || delimiter.contains(UInt8(ascii: "\n")) {
         abandon()
+        // The value after `<< EOF` must not run as commands.
+        if delimiter.isEmpty, !isTyped { isLost = true }
         throw .badArguments(
           "\(word.shown) is not a valid start of a here-document",
           remedy: "write <<EOF, put the value on the following lines, and end with a line that contains only EOF",

@@ -17,7 +17,8 @@ public struct Word: Sendable, Equatable {
   private struct Marks: Sendable, Equatable {
     indirect enum Box: Equatable { case of(Marks) }
 
-    var verbatim: [UInt8]?
+    var quotedSource: [UInt8]?
+    var losesCharacters = false
     var variableParts: [Range<Int>] = []
     var valueParts: [Range<Int>] = []
     var bareSymbols: [Bool]?
@@ -28,11 +29,18 @@ public struct Word: Sendable, Equatable {
     set { marks = newValue == Marks() ? nil : .of(newValue) }
   }
 
+  /// The word as typed, if it has quotes or backslashes, or begins with JSON.
+  public var quotedSource: [UInt8]? {
+    get { if case .of(let marks)? = marks { marks.quotedSource } else { nil } }
+    set { allMarks.quotedSource = newValue }
+  }
+
   /// The word as typed, if reading it dropped quotes or backslashes that were probably meant to stay: `C:\temp`.
   public var verbatim: [UInt8]? {
-    get { if case .of(let marks)? = marks { marks.verbatim } else { nil } }
-    set { allMarks.verbatim = newValue }
+    if case .of(let marks)? = marks, marks.losesCharacters { marks.quotedSource } else { nil }
   }
+
+  mutating func markLostCharacters() { allMarks.losesCharacters = true }
 
   /// The parts in which `$NAME` can stand for a variable.
   public var variableParts: [Range<Int>] {
@@ -96,6 +104,9 @@ public struct Word: Sendable, Equatable {
 
   /// True for an argument of the program, whose quotes the calling shell has already read.
   public var isArgument: Bool { origin == .bare && !endsBare }
+
+  /// True if both come from the same typed word, even if one has been expanded since.
+  public func hasPosition(of other: Word) -> Bool { line == other.line && column == other.column }
 
   /// True if the word may be a flag.
   public var looksLikeFlag: Bool {

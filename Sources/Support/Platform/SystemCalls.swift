@@ -63,6 +63,14 @@ public enum SystemCalls {
   }
 
   public static func errorText(_ code: Int32 = errno) -> String { String(cString: strerror(code)) }
+
+  /// The files that match a shell pattern.
+  public static func paths(matching pattern: String) -> [String] {
+    var found = glob_t()
+    defer { globfree(&found) }
+    guard glob(pattern, 0, nil, &found) == 0 else { return [] }
+    return (0..<Int(found.gl_pathc)).compactMap { found.gl_pathv[$0] }.map { String(cString: $0) }
+  }
 }
 
 // Within the type, these names refer to its own functions.

@@ -24,7 +24,7 @@ struct FuzzTests {
   func mangled() throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let translator = Translator(table: .standard)
-    let detector = SecretDetector(table: .standard)
+    let finder = SecretFinder(table: .standard)
     let hinter = Hinter(translator: translator)
     let highlighter = Highlighter(translator: translator)
     for _ in 0..<TestTier.count(everyday: 50, merge: 500, release: 2000) {
@@ -43,7 +43,7 @@ struct FuzzTests {
       _ = hinter.hint(text)
       #expect(highlighter.highlights(text).allSatisfy { $0.range.upperBound <= text.utf8.count })
       _ = Tokenizer.isIncomplete(text)
-      _ = detector.holdsSecret(text)
+      _ = finder.holdsSecret(text)
       if let typed = TypedLine(text) {
         #expect((0...text.utf8.count).contains(typed.start))
         _ = translator.expectation(at: typed)

@@ -48,7 +48,8 @@ extension Command {
     // Expanded right away, so that no alias can refer to itself.
     let expansion = session.settings.expanded(Array(words.dropFirst()))
     guard session.table.firstWords.contains(expansion[0].text) || session.table[expansion[0].text] != nil else {
-      throw session.table.unknownCommand(expansion[0])
+      let place = invocation.words.prefix(2).last ?? name
+      throw session.table.unknownCommand(Word(expansion[0].bytes, line: place.line, column: place.column))
     }
     session.change { $0.aliases[name.text] = expansion }
   }

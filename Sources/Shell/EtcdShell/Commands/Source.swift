@@ -19,6 +19,8 @@ extension Command {
     let word = invocation.words[0]
     let session = invocation.session
     let reader = try session.reader(sourcing: word)
+    let verdict = await FileReviewer().preflight([reader], in: session)
+    if verdict != ExitStatus.success { throw ExitAfterReport(status: verdict, summary: session.script.lastFailure) }
     // The -w flag of `source` applies to the commands in the file.
     let before = session.settings.format
     let format = invocation.given(GlobalFlags.format)

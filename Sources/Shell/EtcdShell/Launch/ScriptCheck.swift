@@ -10,9 +10,6 @@ import ShellTerminal
 /// Each line is read. Its command then runs as far as its first request, because only the command knows which of its flags
 /// go together, and how it reads its files and further lines. A command that would write a file or run a program doesn't run.
 struct ScriptCheck {
-  /// Replaces the result of a `let`. It is valid as a number, a duration and a lease ID.
-  private static let placeholderValue = Array("1".utf8)
-
   private let session: Session
   private let etcd = CallRecorder(imitating: nil, limit: 1)
   private let console: Console
@@ -48,15 +45,24 @@ struct ScriptCheck {
 
   private func run(_ reader: ScriptReader) async -> Int32 {
     var status = ExitStatus.success
+    var runbook = Runbook(in: session)
+    runbook.connected = nil
+    runbook.looksLikeShellScript = await reader.hasClientLines(session.table)
     reader.use(session.systemLineRule)
     session.push(CheckInput(script: session.input(of: reader)))
     defer { session.pop() }
     while true {
       var line: Line?
       do {
-        line = try await reader.nextStatement().map { PastedCommandRunner.command(in: session.line($0), of: session) }
-        guard let line else { return status }
-        try await check(line)
+        guard let statement = try await reader.nextStatement() else { return status }
+        let (command, kind) = runbook.read(statement)
+        line = command
+        guard try await runbook.admit(command, of: kind) else { continue }
+        do {
+          try await check(command)
+        } catch let error as ShellError where kind.pasted == nil {
+          throw session.addingScriptSpelling(of: statement, to: error)
+        }
       } catch {
         let statement = line?.statement
         if status == ExitStatus.success {
@@ -75,18 +81,9 @@ struct ScriptCheck {
 
   /// Throws the line's first mistake.
   private func check(_ line: Line) async throws {
-    let variables = session.variables
-    let placeholderWords = session.settings.expanded(line.statement.words).filter { word in
-      var word = word
-      word.openTemplate()
-      return word.references.contains { variables.values[$0.name] != nil && !variables.parameters.contains($0.name) }
-    }
+    let placeholderWords = session.wordsWithResults(in: line.statement)
     // A mistake in a `let` is reported once, and not again for its variable.
-    defer {
-      if let name = line.assignedName {
-        session.changeVariables { $0.keep(Self.placeholderValue, revision: 1, as: name) }
-      }
-    }
+    defer { session.keepPlaceholder(for: line) }
     var mistakes: [any Error] = []
     do { _ = try session.review(line) } catch { mistakes.append(error) }
     // A refused command still reads its further lines, which must not be checked as commands.
@@ -150,12 +147,30 @@ struct ScriptCheck {
   }
 }
 
-/// Passes on the warnings about a script, and nothing that its commands print.
+extension Session {
+  /// Stands in for the result of a `let` that is not run. It is valid as a number, a duration and a lease ID.
+  func keepPlaceholder(for line: Line) {
+    if let name = line.assignedName { changeVariables { $0.keep(Array("1".utf8), revision: 1, as: name) } }
+  }
+
+  /// The words that use the result of a `let`.
+  func wordsWithResults(in statement: Statement) -> [Word] {
+    let variables = variables
+    return settings.expanded(statement.words).filter { word in
+      var word = word
+      word.openTemplate()
+      return word.references.contains { variables.values[$0.name] != nil && !variables.parameters.contains($0.name) }
+    }
+  }
+}
+
+/// Passes on the warnings and notes about a script, and nothing that its commands print.
 private struct NoOutput: Console.Sink {
   let errors: Console
 
   func write(_ bytes: [UInt8], toErrors: Bool) {
-    if toErrors, bytes.starts(with: Warning.label.utf8) { errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+    guard toErrors, bytes.starts(with: Warning.label.utf8) || bytes.starts(with: Warning.noteLabel.utf8) else { return }
+    errors.writeError(String(decoding: bytes, as: UTF8.self))
   }
 }
 

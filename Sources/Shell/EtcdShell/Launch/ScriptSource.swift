@@ -33,11 +33,7 @@ enum ScriptSource: Sendable, Equatable {
     case .lines(let lines): return ScriptReader(name: "-c", text: Array(lines.joined(separator: [UInt8(ascii: "\n")])))
     case .standardInput:
       let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
-      return ScriptReader(name: "stdin", size: ScriptReader.size(of: STDIN_FILENO)) { _ in
-        try await file.next { console.flush() }
-      } hasArrived: {
-        file.hasPiece
-      }
+      return ScriptReader(name: "stdin", file: file) { console.flush() }
     }
   }
 }

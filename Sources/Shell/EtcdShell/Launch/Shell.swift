@@ -47,7 +47,8 @@ public struct Shell: Sendable {
       for warning in launch.warnings { try warning.issue(on: console, with: launch.settings) }
       return try await run(launch, console, environment)
     } catch {
-      let masked = PasswordMask(arguments.dropFirst(), table: .standard).applied(to: namingServerSetting(in: error))
+      let masked = SecretMask(arguments.dropFirst().map { Word($0, endsBare: false) }, table: .standard).applied(
+        to: namingServerSetting(in: error))
       return CommandTable.standard.status(ofFailure: Self.report(masked, console, program), in: command)
     }
   }
@@ -186,8 +187,7 @@ public struct Shell: Sendable {
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
     session.script.nodeWarning = launch.nodeWarning
-    session.runForeignLines(
-      with: PastedCommandRunner(session: session, environment: ProcessInfo.processInfo.environment).runInScript)
+    session.script.reviewer = FileReviewer()
     return session
   }
 

@@ -74,11 +74,11 @@ final class Differences: Sendable {
   }
 
   private func holdsSecret(_ change: KeyChange) -> Bool {
-    if invocation.printsFields { return Secrets.isSecretName(change.key) }
-    return [change.old, change.new].compactMap { $0?.value }.contains { value in
-      Secrets.isSecret(value, named: change.key)
-        || invocation.showsExtras && Secrets.mayBeSecret(value, named: change.key)
-    }
+    let values = [change.old, change.new].compactMap { $0?.value }
+    if invocation.showsExtras { return values.contains { Secrets.isSecret($0, named: change.key) } }
+    // Here the values are a result that programs read, so it takes more than a suspicion to replace one.
+    let needed: Secrets.Evidence = invocation.printsFields ? .name : .content
+    return values.contains { Secrets.evidence(for: $0, named: change.key) >= needed }
   }
 
   private func write(_ sign: String, _ text: Data, _ style: String? = nil) {

@@ -30,7 +30,7 @@ extension Invocation {
   func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
     let head = head ?? change.kind.sign + Quoting.quoted(change.key)
     let values = [change.old, change.new].compactMap { $0?.value }
-    if values.contains(where: { Secrets.mayBeSecret($0, named: change.key) }) {
+    if values.contains(where: { Secrets.isSecret($0, named: change.key) }) {
       return secretLines(of: change, after: head)
     }
     guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
@@ -40,9 +40,9 @@ extension Invocation {
   /// Names the fields of a JSON value that have changed, and shows those that are not secret.
   private func secretLines(of change: KeyChange, after head: String) -> [String] {
     var masked = change
-    masked.old?.value = change.old.flatMap { Secrets.maskingFields(in: $0.value) } ?? Data()
-    masked.new?.value = change.new.flatMap { Secrets.maskingFields(in: $0.value) } ?? Data()
-    let shown = Secrets.isSecretName(change.key) ? [] : masked.fields.map(\.name)
+    masked.old?.value = change.old.flatMap { Secrets.maskingFields(in: $0.value, named: change.key) } ?? Data()
+    masked.new?.value = change.new.flatMap { Secrets.maskingFields(in: $0.value, named: change.key) } ?? Data()
+    let shown = masked.fields.map(\.name)
     // A name may itself be a token.
     let hidden = change.fields.map(\.name).filter { !shown.contains($0) && !Secrets.hasGeneratedToken($0[...]) }
     let tail = hidden.isEmpty ? "" : " \(hidden.joined(separator: ", ").escapingControls)"

@@ -77,7 +77,7 @@ struct TypedPut {
       var lines = ["OK, created \(name)"]
       // A comment or an operator may have cut the typed value short. A variable may hold a secret.
       if invocation.words.count > 1, invocation.words[1].valueParts.isEmpty,
-        !Secrets.mayBeSecret(new.value, named: new.key)
+        !Secrets.isSecret(new.value, named: new.key)
       {
         lines[0] += " = " + ValuePreview.text(of: new.value, named: new.key)
       }

@@ -29,7 +29,7 @@ package enum V2Error {
     case .revisionDiffers(let key, let expected, 0): "\(shown(key)) does not exist: expected \(expected), but found 0"
     case .revisionDiffers(let key, let expected, let actual):
       "\(shown(key)) was last modified at revision \(actual): expected \(expected), but found \(actual)"
-    case .valueDiffers(let key, _, let actual) where Secrets.mayBeSecret(actual, named: key):
+    case .valueDiffers(let key, _, let actual) where Secrets.isSecret(actual, named: key):
       "\(shown(key)) has another value than expected"
     case .valueDiffers(_, let expected, let actual):
       "expected \(Quoting.shown(Array(expected))), but found \(Quoting.shown(Array(actual)))"

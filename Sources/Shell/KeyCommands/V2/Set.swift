@@ -142,7 +142,7 @@ private struct V2Writer {
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
       try await invocation.show(.deleteRange(response)) {
-        if invocation.showsExtras, response.prevKvs.contains(where: { Secrets.mayBeSecret($0.value, named: key) }) {
+        if invocation.showsExtras, response.prevKvs.contains(where: { Secrets.isSecret($0.value, named: key) }) {
           return invocation.console.writeLine("deleted \(Quoting.quoted(key))")
         }
         invocation.console.write(

@@ -72,9 +72,9 @@ package struct Line: Sendable {
     isVariableMissing || warnings.contains { $0.problem == error }
   }
 
-  /// The error without the line's passwords.
+  /// The error without the line's secrets.
   package func masked(_ error: any Error, _ table: CommandTable) -> any Error {
-    PasswordMask(words.map(\.bytes), table: table).applied(to: error)
+    SecretMask(words, table: table).applied(to: error)
   }
 }
 

@@ -263,6 +263,7 @@ struct LineReader {
     switch command.syntax {
     case .literal:
       guard command.maximumWords == .max else { return nil }
+      if next?.isKeyword("put") == true { return "to store the text, use `put KEY VALUE`; \(keep)" }
       return "to pipe or redirect, use the system shell: `!\(command.name) …`; \(keep)"
     case .requests, .comparisons:
       let endsClause = isLast || [";", "and", "then", "else"].contains { next?.isKeyword($0) == true }

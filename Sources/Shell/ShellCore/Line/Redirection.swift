@@ -69,6 +69,7 @@ package final class Redirection: Sendable {
     _ invoke: @escaping @Sendable (Console?) async throws -> Void
   ) async throws {
     let variables = try session.programVariables(for: line)
+    let shell = session.settings.pipesThroughBash ? "bash" : "sh"
     let isStrict = session.settings.isStrict
     let check = session.settings.checksPipelines ? line.makePipelineCheck() : nil
     defer { check?.removeFiles() }
@@ -82,7 +83,7 @@ package final class Redirection: Sendable {
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
     let sink = ProgramOutput(errors: session.console) { onExit in
       Pager(
-        ["sh", "-c", check?.text ?? line.text], adding: variables, for: session.programOwner, output: output,
+        [shell, "-c", check?.text ?? line.text], adding: variables, for: session.programOwner, output: output,
         whenLeft: onExit)
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
@@ -96,7 +97,11 @@ package final class Redirection: Sendable {
     }
     let console = Console(
       sink: spool ?? sink, isRedirected: true, replacedFile: replacedFile, isPlain: output?.isPlain == true && isStrict)
-    let command = canceller.start { Task(executorPreference: session.node.executor) { try await invoke(console) } }
+    // `del --prev-kv > FILE` must not lose the only copy. The system shell still runs, and reports the file.
+    let isSkipped = effects.onlyChangesCluster && line.isFileUnwritable(with: session.variables)
+    let command = canceller.start {
+      Task(executorPreference: session.node.executor) { if !isSkipped { try await invoke(console) } }
+    }
     let result = await withTaskCancellationHandler {
       await command.result
     } onCancel: {
@@ -123,6 +128,7 @@ package final class Redirection: Sendable {
     }
     if case .failure(let error) = result, !hasProgramExited { throw error }
     let status = await sink.program.status
+    if isSkipped { session.note(Warning("the command was not run, because its output file cannot be written")) }
     guard status != ExitStatus.success else { return }
     // The program has printed its own error, or its status only means "not found", as grep does.
     if session.mode == .prompt, sink.program.startFailure == nil { throw ExitAfterReport(status: status) }
@@ -131,6 +137,11 @@ package final class Redirection: Sendable {
 }
 
 extension Effects {
+  /// True for a write or a transaction, but not for a program or a script, which may create its output's directory.
+  fileprivate var onlyChangesCluster: Bool {
+    (writes || contains([.runsLines, .readsKeys])) && !contains(.runsPrograms)
+  }
+
   /// True if the output is a copy of keys rather than a log or a verdict, and so is useless unless it is complete.
   fileprivate var onlyCopiesKeys: Bool {
     !isDisjoint(with: [.readsKeys, .backsUp]) && isSubset(of: [.readsKeys, .backsUp, .readsFiles, .writesFiles])

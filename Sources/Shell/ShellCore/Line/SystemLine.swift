@@ -1,3 +1,5 @@
+import DiskIO
+import Platform
 import ShellFlags
 import ShellLanguage
 
@@ -41,6 +43,19 @@ package struct SystemLine: Sendable {
     let words = text.split { !$0.isLetter && !$0.isNumber && !"_${".contains($0) }
     return outline.targets.flatMap(\.name.references).map(\.name).first {
       variables.values[$0] == nil && environmentVariable($0) == nil && !words.contains($0[...])
+    }
+  }
+
+  /// True if the line begins with a redirection that is certain to fail.
+  func isFileUnwritable(with variables: Variables) -> Bool {
+    guard isOnlyFile, unknownName(in: variables) == nil else { return false }
+    let first = SystemLine(String(text.prefix { !"|;&".contains($0) }))
+    // Only the system shell knows the result of an expansion.
+    if first.text.contains(where: "`(".contains) { return false }
+    return first.files(with: variables).contains { path in
+      if path.contains(where: "$~*?[{".contains) { return false }
+      let isDirectory = access(path + "/", F_OK) == 0
+      return isDirectory || access(access(path, F_OK) == 0 ? path : PosixDisk.folder(of: path), W_OK) != 0
     }
   }
 

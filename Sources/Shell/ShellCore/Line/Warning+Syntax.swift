@@ -48,7 +48,9 @@ extension LineReader {
 
   private func shellSyntaxWarning(forWordAt index: Int, of command: Command?) -> Warning? {
     let word = words[index]
-    var isSecret: Bool { SecretDetector(table: table).holdsSecret(words.map(\.text)) }
+    var isSecret: Bool {
+      SecretFinder(table: table).secrets(in: words.map { Word($0.bytes) }).contains { $0.index == index }
+    }
     let isComparison = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")
     let takesNodeGroups = command?.parameters.contains { $0.kind == .nodeGroups } == true
     if !isComparison, !takesNodeGroups, let warning = Warning(attachedOperatorIn: word, isSecret: isSecret) {
@@ -64,7 +66,7 @@ extension LineReader {
     guard let first = words.first, let last = words.last, !first.isArgument else { return }
     // In a transaction a semicolon ends a request.
     if last.endsInSemicolon, parsed.command.readsFlags, parsed.command.syntax != .requests {
-      let word = PasswordMask(words.map(\.bytes), table: table).applied(to: last.shown)
+      let word = SecretMask(Array(words), table: table).applied(to: last.shown)
       warnings.append(
         .syntax(
           "the semicolon in \(word) is treated as part of the argument; commands do not need a trailing semicolon",

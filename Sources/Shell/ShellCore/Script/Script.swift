@@ -79,7 +79,7 @@ package struct Script: Sendable {
   }
 
   private func run(inOrder readers: [ScriptReader]) async -> Int32 {
-    var status = ExitStatus.success
+    var status = await session.script.reviewer?.preflight(readers, in: session) ?? ExitStatus.success
     for reader in readers where status == ExitStatus.success || session.continuesAfterError {
       do throws(ExitRequest) {
         let own = try await ScriptRunner(session: session, reader: reader).run()
@@ -124,7 +124,7 @@ extension Session {
   /// The input for the commands in a file.
   package func input(of reader: ScriptReader) -> any LineInput {
     ScriptInput(reader: reader, piped: script[\.piped]) { [self] in
-      table.beginsCommand($0) || settings.aliases[$0] != nil
+      table.beginsCommand($0) || settings.aliases[$0] != nil || ProgramName(rawValue: $0) != nil
     }
   }
 

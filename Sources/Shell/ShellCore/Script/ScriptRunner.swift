@@ -22,6 +22,7 @@ package struct ScriptRunner {
   /// Runs the statements of a prompt without a line editor, which accepts more spellings than a script.
   package var interpreter: (@Sendable (Statement) async throws -> Void)?
   private let echoes: Bool
+  private let isBatched: Bool
 
   package init(
     session: Session, reader: ScriptReader, interrupts: InterruptSource? = nil, isStartupFile: Bool = false,
@@ -34,6 +35,7 @@ package struct ScriptRunner {
     self.output = output
     self.isSourced = isSourced
     echoes = session.settings.echoes
+    isBatched = session.settings.writes == .batched
   }
 
   private struct Outcome {
@@ -47,8 +49,8 @@ package struct ScriptRunner {
   package func run() async throws(ExitRequest) -> Int32 {
     var outcome = Outcome()
     var batch = ScriptBatch(in: session)
+    var runbook = Runbook(in: session)
     var isWarned = false
-    let isBatched = session.settings.writes == .batched
     reader.use(session.systemLineRule)
     session.push(session.input(of: reader))
     defer { session.pop() }
@@ -64,16 +66,44 @@ package struct ScriptRunner {
         warnOfEncoding(onLine: number, in: statement, &outcome)
         if outcome.isOver { continue }
       }
-      let line = session.line(statement)
-      if isBatched, let write = await batch.write(of: line, on: output) {
-        if !batch.hasRoom(for: write) { await send(&batch, &outcome) }
-        batch.add(write)
+      if let line = session.plainLine(statement) {
+        if isBatched, await add(line, to: &batch, &outcome) { continue }
+        guard !outcome.isOver, begin(statement, &outcome) else { continue }
+        echo(statement)
+        try await run(line, pasted: nil, &outcome)
       } else {
-        if !batch.isEmpty { await send(&batch, &outcome) }
-        if !outcome.isOver, begin(statement, &outcome) { try await run(line, &outcome) }
+        try await classifyAndRun(statement, &runbook, &batch, &outcome)
       }
     }
     return outcome.status
+  }
+
+  private func classifyAndRun(
+    _ statement: Statement, _ runbook: inout Runbook, _ batch: inout ScriptBatch, _ outcome: inout Outcome
+  ) async throws(ExitRequest) {
+    // A prompt classifies each command of a list itself.
+    let (line, kind) = interpreter == nil ? runbook.read(statement) : (session.line(statement), .own)
+    if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { return }
+    if !batch.isEmpty { await send(&batch, &outcome) }
+    guard !outcome.isOver, begin(statement, &outcome) else { return }
+    echo(statement)
+    do {
+      if interpreter == nil, try await !runbook.admit(line, of: kind) { return end(statement, with: nil, &outcome) }
+    } catch {
+      return end(statement, with: explained(error), &outcome)
+    }
+    try await run(line, pasted: kind.pasted, &outcome)
+  }
+
+  /// Returns false, after sending the batch, if the line has to run on its own.
+  private func add(_ line: Line, to batch: inout ScriptBatch, _ outcome: inout Outcome) async -> Bool {
+    guard let write = await batch.write(of: line, on: output) else {
+      await send(&batch, &outcome)
+      return false
+    }
+    if !batch.hasRoom(for: write) { await send(&batch, &outcome) }
+    batch.add(write)
+    return true
   }
 
   /// As an error, this ends even a script that keeps going, because only the first such line is known.
@@ -111,7 +141,7 @@ package struct ScriptRunner {
     while !outcome.isOver, let next = batch.next, begin(next, &outcome) {
       await batch.sendNext { line, conclude in
         let statement = line.statement
-        echo(line)
+        echo(statement)
         do {
           try await conclude()
           end(statement, with: nil, &outcome)
@@ -141,15 +171,12 @@ package struct ScriptRunner {
     return true
   }
 
-  private func echo(_ line: Line) {
-    if echoes {
-      session.console.writeErrorLine(line.echo(session.table, session.settings, in: session.viewpoint.directory))
-    }
+  private func echo(_ statement: Statement) {
+    if echoes { session.console.writeErrorLine("+ " + session.maskedText(of: statement)) }
   }
 
-  private func run(_ line: Line, _ outcome: inout Outcome) async throws(ExitRequest) {
+  private func run(_ line: Line, pasted: PastedCommand?, _ outcome: inout Outcome) async throws(ExitRequest) {
     let statement = line.statement
-    echo(line)
     if keepsCluster, let parsed = try? line.command.get(), parsed.effects.contains(.connects),
       parsed.command.group != .auth || outcome.status != ExitStatus.success
     {
@@ -161,10 +188,12 @@ package struct ScriptRunner {
     do {
       if isStartupFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
         try await WriteBan.imposing(ShellError("this line was skipped because an earlier line failed")) {
-          try await run(line)
+          try await run(line, pasted: pasted)
         }
+      } else if pasted == nil, interrupts == nil {
+        try await session.run(line, on: output)
       } else {
-        try await run(line)
+        try await run(line, pasted: pasted)
       }
       end(statement, with: nil, &outcome)
     } catch let request as ExitRequest {
@@ -174,6 +203,10 @@ package struct ScriptRunner {
       if session.mode == .script, let parsed = try? line.command.get(), parsed.effects.contains(.connects) {
         session.script.nodeWarning = Warning(
           "the script still uses \(session.node.name), because `\(parsed.command.name)` failed")
+      }
+      var error = error
+      if let own = error as? ShellError, interpreter == nil, pasted == nil, let reviewer = session.script.reviewer {
+        error = reviewer.advising(own, about: statement, in: session)
       }
       end(statement, with: explained(error), &outcome)
     }
@@ -223,7 +256,7 @@ package struct ScriptRunner {
 
   /// Marks the end of a command's output for a program that drives the script. A file that is sourced is one command.
   private func showFrame(of statement: Statement, _ error: ShellError?) {
-    guard session.settings.showsFrames, session.mode == .script, !isSourced else { return }
+    guard session.showsFrames, session.mode == .script, !isSourced else { return }
     func text(_ text: String?) -> Records.Field { text.map { .text(String($0.drop { $0 == " " })) } ?? .nothing }
     let frame: Record = [
       "line": .count(statement.line), "status": .count(error?.status ?? ExitStatus.success),
@@ -234,12 +267,9 @@ package struct ScriptRunner {
 
   private var continuesAfterError: Bool { isStartupFile || session.continuesAfterError }
 
-  private func run(_ line: Line) async throws {
-    let isInvalid = if case .failure = line.command { true } else { false }
-    if interpreter == nil, isInvalid || !line.warnings.isEmpty,
-      try await session.script[\.runForeignLine]?(line.statement, output) == true
-    {
-      return
+  private func run(_ line: Line, pasted: PastedCommand?) async throws {
+    if let pasted {
+      return try await Runbook(in: session).run(asEtcdctl: pasted.isForEtcdctl) { try await run(line, pasted: nil) }
     }
     guard let interrupts else { return try await session.run(line, on: output) }
     let session = session
@@ -266,13 +296,6 @@ package struct ScriptRunner {
     let column = error.column ?? statement.words.first?.column ?? 1
     return "\(reader.name):\(line):\(column): "
   }
-}
-
-extension Session {
-  /// Sees each line of a script that has an error or a warning, and returns true if it has run the line.
-  package typealias ForeignLineRunner = @Sendable (Statement, Console?) async throws -> Bool
-
-  package func runForeignLines(with runner: @escaping ForeignLineRunner) { script[\.runForeignLine] = runner }
 }
 
 /// Thrown by `exit` to end the session.

@@ -8,7 +8,8 @@ package final class ScriptState: Sendable {
   struct State {
     /// The data that is piped to the program; nil if standard input is a terminal, or the script itself.
     var piped: OneShotInput?
-    var runForeignLine: Session.ForeignLineRunner?
+    var reviewer: (any ScriptReviewer)?
+    var exported: [String: Word] = [:]
     /// The file and line that run.
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
@@ -48,6 +49,17 @@ package final class ScriptState: Sendable {
   /// - Returns: true for the first write.
   func noteWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
 
+  package var reviewer: (any ScriptReviewer)? {
+    get { self[\.reviewer] }
+    set { self[\.reviewer] = newValue }
+  }
+
+  /// The variables from `export ETCDCTL_…` lines, which name the cluster for the etcdctl lines that follow.
+  package var exported: [String: Word] {
+    get { state.withLock { $0.exported } }
+    set { self[\.exported] = newValue }
+  }
+
   package var leftOut: SkippedSteps {
     get { self[\.leftOut] }
     set { self[\.leftOut] = newValue }
@@ -73,7 +85,10 @@ package final class ScriptState: Sendable {
   package var haltReason: ShellError? { state.withLock { $0.haltReason } }
 
   /// The last error that was reported.
-  package var lastFailure: ShellError? { self[\.lastFailure] }
+  package var lastFailure: ShellError? {
+    get { self[\.lastFailure] }
+    set { self[\.lastFailure] = newValue }
+  }
 
   /// Cancels the line that runs, and ends the script.
   package func halt(because reason: ShellError) {

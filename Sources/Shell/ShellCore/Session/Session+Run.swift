@@ -9,12 +9,15 @@ extension Session {
 
   /// Reads a statement with the session's aliases and variables.
   package func line(_ statement: Statement) -> Line {
-    if !hasAliases, let line = Line(plain: statement, table) { return line }
+    if let line = plainLine(statement) { return line }
     var variables = variables
     // A person who types a `$` means a variable.
     if conventions.asksQuestions, isAttended { variables.areInUse = true }
     return Line(statement, table, settings, variables)
   }
+
+  /// Reads a `put` or `del` without variables or operators. Nil for any other statement.
+  package func plainLine(_ statement: Statement) -> Line? { hasAliases ? nil : Line(plain: statement, table) }
 
   /// Prints the warnings about a line, and returns its command unless it has an error.
   package func review(_ line: Line) throws(ShellError) -> CommandTable.Parsed {

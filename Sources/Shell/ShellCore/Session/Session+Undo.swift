@@ -18,13 +18,7 @@ extension Session {
   /// Starts a typed line, whose writes `undo` reverses together.
   func beginUndoGroup(for line: Line) {
     let name = (try? line.command.get().command.name) ?? ""
-    var text = String(line.echo(table, settings, in: viewpoint.directory).trimmingPrefix("+ "))
-    let detector = SecretDetector(table: table)
-    if detector.holdsSecret(text, settings: settings)
-      || !detector.secretValues(in: line, directory: viewpoint.directory, includesDoubtful: true).isEmpty
-    {
-      text = "\(name) \(Secrets.mask)"
-    }
+    let text = maskedText(of: line.statement)
     withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
   }
 

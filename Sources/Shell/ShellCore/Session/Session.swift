@@ -170,6 +170,7 @@ package final class Session: Sendable {
   // Each line asks for these, and a copy of all settings would cost more than the answer.
   var format: OutputFormat { state.withLock { $0.settings.format } }
   var isHex: Bool { state.withLock { $0.settings.isHex } }
+  var showsFrames: Bool { state.withLock { $0.settings.showsFrames } }
   var hasAliases: Bool { state.withLock { !$0.settings.aliases.isEmpty } }
 
   package func withWriteLog<Value: Sendable>(_ body: (inout WriteLog) -> Value) -> Value {

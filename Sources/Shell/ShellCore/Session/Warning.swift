@@ -150,7 +150,10 @@ extension Session {
 
 extension Invocation {
   /// Prints a warning, or throws it if the session treats warnings as errors.
-  package func warn(_ message: String) throws(ShellError) { try session.warn(Warning(message)) }
+  package func warn(_ message: String) throws(ShellError) {
+    let mask = SecretMask(command.name.split(separator: " ").map { Word(String($0)) } + words, table: session.table)
+    try session.warn(Warning(mask.applied(to: message)))
+  }
 
   /// Prints a note that only informs.
   package func remark(_ message: String) { session.note(Warning(message)) }

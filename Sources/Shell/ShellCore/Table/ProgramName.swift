@@ -1,6 +1,6 @@
 /// The name under which the program was started. As `etcdctl` or `etcdutl` it replaces etcd's own programs in existing
 /// scripts, and follows their behaviour where it differs from etch's.
-package enum ProgramName: String, Sendable {
+package enum ProgramName: String, CaseIterable, Sendable {
   case etch, etcdctl, etcdutl
 
   /// - Parameter path: the first of the program's arguments.

@@ -1,131 +1,134 @@
 import Documents
 import Essentials
+import ShellLanguage
 import StoredValues
 
-/// Decides which stored values to hide from a user who has not asked to see them, and who may be sharing the screen.
+/// Decides which values to hide from a user who has not asked to see them, from logs and from the history.
 ///
 /// Anything doubtful is hidden, since `get` always shows the value.
 package enum Secrets {
+  /// The reasons to hide a value, from the weakest to the strongest.
+  package enum Evidence: Comparable {
+    case none
+    /// The value looks generated, or mentions a credential.
+    case appearance
+    /// The value assigns or contains a credential.
+    case content
+    case name
+  }
+
   package static let mask = "***"
   /// Larger values would take too long to check.
   static let sizeLimit = 32 * 1024
-
-  /// These count anywhere in a name, also at the end of a word such as `dbpassword`.
-  private static let strongWords = [
-    "authorization", "bearer", "credential", "credentials", "creds", "dbpass", "passcode", "passphrase", "passwd",
-    "password",
-    "passwords", "pwd", "secret", "secrets", "token", "webhook",
-  ]
-
-  /// These count only as a name's last word: `db_pass` is a secret, but `pass_host` is not.
-  private static let finalWords: Set = [
-    "auth", "cookie", "cred", "dsn", "hmac", "jwt", "otp", "pass", "pem", "pin", "private", "psk", "pw", "salt", "totp",
-  ]
-
-  /// As whole segments, these make a secret of everything below them.
-  private static let directories: Set = ["private", "tokens", "webhooks"]
-
-  /// In etcd, the word `key` alone says nothing.
-  private static let kindsOfKey = [
-    "access", "account", "api", "auth", "client", "encryption", "license", "master", "priv", "private", "secret",
-    "session",
-    "signing", "ssh", "ssl", "tls",
-  ]
   /// More characters than a preview shows, so that a token is recognised even if only its start would be visible.
   private static let headLength = 256
+  private static let switches: Set = ["", "0", "1", "true", "false", "yes", "no", "on", "off", "null"]
 
-  /// True if the name of a key or variable suggests a secret.
-  package static func isSecretName(_ name: some Collection<UInt8>) -> Bool {
-    let segments = Array(name).split(separator: UInt8(ascii: "/")).map { Array($0) }
-    if namesKey(words(in: Array(name))) { return true }
-    return segments.enumerated().contains { index, segment in
-      let words = words(in: segment)
-      if words.count == 1, directories.contains(words[0]) { return true }
-      if words.contains(where: { word in strongWords.contains(where: word.hasSuffix) }) {
-        return true
-      }
-      guard index == segments.count - 1, let last = words.last else { return false }
-      return finalWords.contains(last)
-        || [".key", "_key", "_KEY"].contains { segment.suffix(4).elementsEqual($0.utf8) }
-    }
-  }
-
-  /// Splits at punctuation and digits, and before a capital letter that follows a small one.
-  private static func words(in name: [UInt8]) -> [String] {
-    let small = UInt8(ascii: "a")...UInt8(ascii: "z")
-    let capital = UInt8(ascii: "A")...UInt8(ascii: "Z")
-    var words: [[UInt8]] = [[]]
-    for (previous, byte) in zip([0] + name, name) {
-      let isLetter = small.contains(byte) || capital.contains(byte)
-      if !isLetter || (capital.contains(byte) && small.contains(previous)) { words.append([]) }
-      if isLetter { words[words.count - 1].append(byte) }
-    }
-    return words.filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self).lowercased() }
-  }
-
-  private static func namesKey(_ words: [String]) -> Bool {
-    zip([""] + words, words).contains { previous, word in
-      guard let ending = ["key", "keys"].first(where: word.hasSuffix) else { return false }
-      return kindsOfKey.contains(where: (previous + word).dropLast(ending.count).hasSuffix)
-    }
-  }
-
-  /// A JSON map or list in which the fields that may be secret are masked; nil for any other value.
-  package static func maskingFields(in value: Data) -> Data? {
-    guard value.count <= sizeLimit, KubernetesObject(value) == nil, let document = try? Document(json: Array(value)),
-      document.string == nil
-    else { return nil }
-    return (try? masked(document).json()).map { Data($0.utf8) }
-  }
-
-  private static func masked(_ document: Document) -> Document {
-    let hidden = Document.text(mask.utf8)
-    // In `["--password", "x"]` and `{"name": "DB_PASSWORD", "value": "x"}`, one text labels another.
-    func isLabel(_ label: Document?) -> Bool { label?.string.map(mentionsCredential) == true }
-    if let items = document.items { return items.contains(where: isLabel) ? hidden : .list(items.map(masked)) }
-    guard let members = document.members else { return mayBeSecret(document.string ?? "") ? hidden : document }
-    if members.contains(where: {
-      hasGeneratedToken($0.name[...]) || (["name", "key", "type", "kind"].contains($0.name) && isLabel($0.value))
-    }) {
-      return hidden
-    }
-    return .map(members.map { Document.Member($0.key, isSecretName($0.key) ? hidden : masked($0.value)) })
-  }
-
-  /// True if the name or the value says that it holds a credential. A script's log hides only these values, since its
-  /// reader cannot ask for the others.
   package static func isSecret(_ value: Data, named name: some Collection<UInt8>) -> Bool {
-    if isSecretName(name) || EncryptedValue(value) != nil { return true }
-    if let object = KubernetesObject(value) { return object.kind == "Secret" }
-    let text = String(decoding: value, as: UTF8.self)
-    return assignsSecretField(Array(value)) || text.contains("PRIVATE KEY")
-      || text.split { $0.isWhitespace || $0 == "\"" }.contains(where: hasAccount)
+    (value.count > sizeLimit && KubernetesObject(value) == nil) || evidence(for: value, named: name) != .none
   }
 
-  package static func mayBeSecret(_ value: Data, named name: some Collection<UInt8>) -> Bool {
-    if isSecretName(name) || EncryptedValue(value) != nil { return true }
-    // Every object has a generated ID, and most mention tokens.
-    if let object = KubernetesObject(value) { return object.kind == "Secret" }
-    return value.count > sizeLimit || mayBeSecret(String(decoding: value, as: UTF8.self))
-  }
+  /// For a value that is not known.
+  package static func isSecretName(_ name: some Collection<UInt8>) -> Bool { SecretName(name).suggestsSecret }
 
-  /// `password=x`, `token: x`, `{"secret":"x"}`, `<password>x`
-  package static func assignsSecretField(_ text: [UInt8]) -> Bool {
-    let pieces = text.split(omittingEmptySubsequences: false) { ":=>".utf8.contains($0) }
-    return pieces.dropLast().contains { piece in
-      let name = piece.reversed().drop { " \t\"'\\".utf8.contains($0) }.prefix { !" \t\n\"'/,{<".utf8.contains($0) }
-      return isSecretName(name.reversed())
+  package static func evidence(for value: Data, named name: some Collection<UInt8>) -> Evidence {
+    let kind = SecretName(name)
+    if let object = KubernetesObject(value) {
+      // Every object has a generated ID, and most mention tokens.
+      if kind == .credential { return .name }
+      return object.kind == "Secret" ? .content : .none
     }
+    var found: Evidence = EncryptedValue(value) == nil ? .none : .content
+    guard let document = document(in: value, named: name) else {
+      return max(found, evidence(inText: Array(value), kind))
+    }
+    _ = masked(document, named: rootName(forKey: name), &found)
+    return min(found, .content)
   }
 
-  private static func mayBeSecret(_ value: String) -> Bool {
-    let pieces = value.split { $0.isWhitespace || $0 == "\"" }
-    return mentionsCredential(value) || pieces.contains(where: hasAccount)
-      || hasGeneratedToken(pieces.joined(separator: " ").prefix(headLength))
+  /// A JSON map or list in which the secret fields are masked; nil if the value can only be hidden as a whole.
+  package static func maskingFields(in value: Data, named name: some Collection<UInt8>) -> Data? {
+    guard KubernetesObject(value) == nil, let document = document(in: value, named: name) else { return nil }
+    var found = Evidence.none
+    return (try? masked(document, named: rootName(forKey: name), &found).json()).map { Data($0.utf8) }
   }
 
-  private static func mentionsCredential(_ text: String) -> Bool {
-    text.utf8.split { " \t\r\n\"'=:,;&?<>{}[]()".utf8.contains($0) }.contains { isSecretName($0) }
+  private static func document(in value: Data, named name: some Collection<UInt8>) -> Document? {
+    guard value.count <= sizeLimit, "{[".utf8.contains(value.trimmed.first ?? 0), !isSecretName(name) else {
+      return nil
+    }
+    return try? Document(json: Array(value))
+  }
+
+  /// The fields of a webhook include its secret address. Other topics, such as `auth`, are mostly just services.
+  private static func rootName(forKey name: some Collection<UInt8>) -> [UInt8] {
+    name.contains("webhook".utf8) ? Array("webhook".utf8) : []
+  }
+
+  /// A field's name is its path, as if the document were split into keys.
+  private static func masked(_ document: Document, named name: [UInt8], _ found: inout Evidence) -> Document {
+    // In `["--password", "x"]` and `{"name": "DB_PASSWORD", "value": "x"}`, one text labels another.
+    func path(labelledBy labels: [Document]) -> [UInt8] {
+      labels.compactMap(\.bytes).first(where: isSecretName).map { name + "/".utf8 + $0 } ?? name
+    }
+    var own = Evidence.none
+    if let bytes = document.bytes {
+      own = evidence(inText: bytes, SecretName(name))
+    } else if SecretName(name) == .credential {
+      own = .name
+    } else if let items = document.items {
+      return .list(zip([.null] + items, items).map { masked($1, named: path(labelledBy: [$0]), &found) })
+    } else if let members = document.members {
+      let parent = path(labelledBy: ["name", "key", "type", "kind"].compactMap { document[$0] }) + "/".utf8
+      let shown = members.map { Document.Member($0.key, masked($0.value, named: parent + $0.key, &found)) }
+      guard members.contains(where: { hasGeneratedToken($0.name[...]) }) else { return .map(shown) }
+      own = .appearance
+    }
+    found = max(found, own)
+    return own == .none ? document : .text(mask.utf8)
+  }
+
+  private static func evidence(inText bytes: [UInt8], _ name: SecretName) -> Evidence {
+    let isNamed = isCredential(bytes[...], name)
+    if isNamed, name.suggestsSecret { return .name }
+    let text = String(decoding: bytes, as: UTF8.self)
+    let pieces = text.split { $0.isWhitespace || $0 == "\"" }
+    if text.contains("PRIVATE KEY") || text.contains("kind: Secret") || pieces.contains(where: hasAccount) {
+      return .content
+    }
+    let looksGenerated = name != .identifier && hasGeneratedToken(pieces.joined(separator: " ").prefix(headLength))
+    return max(evidence(inAssignmentsOf: bytes), isNamed || looksGenerated ? .appearance : .none)
+  }
+
+  /// True if the name suggests a credential, and the value doesn't rule that out. A password may well be `1234`.
+  private static func isCredential(_ value: ArraySlice<UInt8>, _ name: SecretName) -> Bool {
+    guard name.suggestsSecret || name == .withinTopic else { return false }
+    let text = String(decoding: value.trimmed, as: UTF8.self)
+    if switches.contains(text.lowercased()) || text.wholeMatch(of: /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/) != nil {
+      return false
+    }
+    if name == .credential { return true }
+    if text.wholeMatch(of: /\w+:\/\/[\w.:-]+(?:\/v?\d?)?|[\w.-]+\.[\w-]+:\d{2,5}|\d+(?:\.\d+){3}/) != nil {
+      return false
+    }
+    return name == .topic || text.wholeMatch(of: /[\d.]{1,5}[a-z]{0,2}|[\w-]+:\d{2,5}/) == nil
+  }
+
+  /// `password=x`, `token: x`, `<secret>x`, and less certainly `--password x`.
+  private static func evidence(inAssignmentsOf text: [UInt8]) -> Evidence {
+    let tokens = text.split(whereSeparator: " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains)
+    var found = Evidence.none
+    for (token, next) in zip(tokens, tokens.dropFirst()) where !token.starts(with: "//".utf8) {
+      let name = SecretName(token)
+      guard name.suggestsSecret else { continue }
+      let gap = text[token.endIndex..<next.startIndex]
+      let value = text[next.startIndex...].prefix(headLength).prefix { !"\n\"',;&<}".utf8.contains($0) }
+      // In `auth:8080`, the name is that of a host.
+      guard isCredential(value, name == .topic && gap.elementsEqual(":".utf8) ? .withinTopic : name) else { continue }
+      if gap.contains(where: ":=>".utf8.contains) { return .content }
+      found = .appearance
+    }
+    return found
   }
 
   /// `postgres://joe:x@host`, `joe:x@tcp(host)/db`
@@ -136,7 +139,11 @@ package enum Secrets {
       text.split { !$0.isASCII || !isPart($0) }.filter { $0.count >= length && $0.contains(where: \.isLetter) }
     }
     let hexadecimal = runs(ofAtLeast: 32) { $0.isHexDigit || $0 == "-" }
-    let alphanumeric = runs(ofAtLeast: 20) { $0.isLetter || $0.isNumber }.filter { Set($0).count >= 8 }
+    let alphanumeric = runs(ofAtLeast: 20) { $0.isLetter || $0.isNumber }.filter { run in
+      // Half of all random letters are capitals, unlike those of `maxIdleConnectionsPerHost`.
+      let isCamelCase = run.allSatisfy(\.isLetter) && (1...run.count / 4).contains(run.count(where: \.isUppercase))
+      return Set(run).count >= 8 && !isCamelCase
+    }
     let mixed = runs(ofAtLeast: 12) { $0.isLetter || $0.isNumber || "+/_-!#$%&*@".contains($0) }.filter { run in
       run.contains(where: \.isNumber) && run.contains(where: \.isUppercase) && run.contains(where: \.isLowercase)
     }

@@ -9,17 +9,17 @@ package enum ValuePreview {
 
   /// - Parameter name: the full key, or the name of a variable.
   package static func text(of value: Data, named name: some Collection<UInt8>) -> String {
-    if Secrets.isSecretName(name) || EncryptedValue(value) != nil { return hidden }
+    let isSecret = Secrets.isSecret(value, named: name)
+    if isSecret, Secrets.isSecretName(name) || EncryptedValue(value) != nil { return hidden }
     if value.isEmpty { return "(empty)" }
     let size = sizeText(Int64(value.count))
     if value.count > Secrets.sizeLimit { return "(\(size))" }
     if let object = KubernetesObject(value) {
-      return Secrets.mayBeSecret(value, named: name)
-        ? hidden : "(Kubernetes \(Quoting.shown(Array(object.kind.utf8))), \(size))"
+      return isSecret ? hidden : "(Kubernetes \(Quoting.shown(Array(object.kind.utf8))), \(size))"
     }
     guard !value.contains(0), var text = String(validating: value, as: UTF8.self) else { return "(binary, \(size))" }
-    if Secrets.mayBeSecret(value, named: name) {
-      guard let masked = Secrets.maskingFields(in: value) else { return hidden }
+    if isSecret {
+      guard let masked = Secrets.maskingFields(in: value, named: name) else { return hidden }
       text = String(decoding: masked, as: UTF8.self)
     }
     return Quoting.shown(Array(text.split(whereSeparator: \.isWhitespace).joined(separator: " ").utf8))

@@ -22,11 +22,11 @@ struct PromptInterpreter: Sendable {
   }
 
   private let session: Session
-  private let runbook: PastedCommandRunner
+  private let runbook: Runbook
 
-  init(session: Session, environment: [String: String]) {
+  init(session: Session) {
     self.session = session
-    runbook = PastedCommandRunner(session: session, environment: environment)
+    runbook = Runbook(in: session)
   }
 
   func run(_ line: Statement) async throws {
@@ -64,14 +64,14 @@ struct PromptInterpreter: Sendable {
   }
 
   private func run(_ typed: Translation) async throws {
-    if try await runbook.updateEnvironment(typed.typed) { return }
+    if try await updateEnvironment(typed) { return }
     var command = typed
     if let words = await KubectlSpelling.translateCustomResource(typed.original.commandWords, in: session.etcd) {
       command.meaning = .command
       command.line = session.translator.translate(command: typed.original.replacingCommand(with: words)).line
     }
     try checkSystemText(of: command)
-    if let pasted = command.pasted { try await runbook.verify(pasted, as: command.statement) }
+    if command.pasted != nil || !command.isChanged { try await runbook.check(command.line, of: command.kind) }
     switch command.meaning {
     case .advice(let advice): throw ShellError("etch has no equivalent of this command", remedy: advice)
     case .identity: return session.console.writeLine(identity.escapingControls)
@@ -98,6 +98,22 @@ struct PromptInterpreter: Sendable {
       showTranslation(listing)
       try await session.run(listing)
     }
+  }
+
+  /// Handles `export`, and the prompt's own `ETCDCTL_NAME=VALUE` and `unset ETCDCTL_NAME`. Returns false otherwise.
+  private func updateEnvironment(_ command: Translation) async throws -> Bool {
+    let words = command.typed.words.drop { $0.text == "$" }
+    guard words.contains(where: \.namesClientVariable) else { return false }
+    if case .export = command.kind {
+      try await runbook.check(command.line, of: command.kind)
+    } else if words.allSatisfy({ $0.assignment != nil }) {
+      try await runbook.check(command.line, of: .export(Array(words)))
+    } else if words.first?.text == "unset" {
+      for word in words.dropFirst() { session.script.exported[word.text] = nil }
+    } else {
+      return false
+    }
+    return true
   }
 
   private func execute(_ command: Translation) async throws {

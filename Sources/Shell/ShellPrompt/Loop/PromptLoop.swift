@@ -30,6 +30,9 @@ struct PromptLoop {
         start = recall(number: text.dropFirst())
       case .line(let text):
         if !text.allSatisfy(\.isWhitespace) { previousEntry = text }
+        if session.historyFile != nil, session.translator.holdsSecret(text, in: session.viewpoint.directory) {
+          session.note(Warning("this line may contain a secret, so it is not saved in the history"))
+        }
         do throws(ExitRequest) {
           start = try await run(text)
         } catch {

@@ -89,7 +89,7 @@ package struct PromptRunner {
     await runStartupFile(session, interrupts)
     let prompt = PromptLoop(
       session: session, input: input, interrupts: interrupts, completer: completer, suggestions: suggestions,
-      interpreter: PromptInterpreter(session: session, environment: environment))
+      interpreter: PromptInterpreter(session: session))
     let status = await prompt.run()
     monitoring.cancel()
     await editor.close()
@@ -141,7 +141,7 @@ package struct PromptRunner {
     do throws(ExitRequest) {
       // The user has seen every error, so leaving with Ctrl-D is a success.
       var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
-      runner.interpreter = PromptInterpreter(session: session, environment: environment).runWithoutEditor
+      runner.interpreter = PromptInterpreter(session: session).runWithoutEditor
       // While no command runs, Ctrl-C drops the line being typed. The terminal does that by itself.
       _ = try await interrupts.handling {
         reader.dropUnfinished()

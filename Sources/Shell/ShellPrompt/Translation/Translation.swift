@@ -12,8 +12,7 @@ struct Translation {
   }
 
   let typed: Statement
-  /// Set if the command was written for a system shell.
-  let pasted: PastedCommand?
+  let kind: LineKind
   var meaning = Meaning.command
   /// What to run. It may still be invalid, in which case its error is more helpful than "unknown command".
   var line: Line
@@ -38,6 +37,7 @@ struct Translation {
     return (source, Statement(words: put))
   }
 
+  var pasted: PastedCommand? { kind.pasted }
   var statement: Statement { line.statement }
   /// The typed command without a pasted program name and connection flags.
   var original: Statement { pasted?.statement ?? typed }

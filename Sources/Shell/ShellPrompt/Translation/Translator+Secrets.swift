@@ -1,29 +1,22 @@
-import Essentials
 import ShellCore
 import ShellLanguage
-import ShellOutput
 
 extension Translator {
-  /// True if a line has a secret as it was typed, or in any of the commands that the prompt makes of it.
-  func holdsSecret(_ typed: String, in currentDirectory: [UInt8]) -> Bool {
+  /// True if any of the commands that the prompt makes of a line has a secret.
+  func holdsSecret(_ typed: String, in directory: [UInt8]) -> Bool {
     let line = PastedCommand.withoutRootPrompts(typed)
-    let detector = SecretDetector(table: table)
-    var directory = currentDirectory
-    func isSecret(_ text: String) -> Bool {
-      detector.holdsSecret(text, settings: settings)
-        || detector.holdsSecretValue(text, settings: settings, variables: variables, in: directory)
-    }
-    if isSecret(line) { return true }
-    for command in ((try? Tokenizer.statements(in: line)) ?? []).flatMap(translate) {
-      if isSecret(command.typed.text) || isSecret(command.statement.text) { return true }
-      // The value is somewhere in the arguments of a program.
-      let runsPut = command.statement.text.contains(/(etcdctl|etch)\s(.*\s)?(put|set|txn)\b/)
-      if command.pipedPut != nil || runsPut, Secrets.mayBeSecret(Data(command.statement.text.utf8), named: directory) {
-        return true
-      }
+    var finder = SecretFinder(table: table, settings: settings, variables: variables, directory: directory)
+    let commands = (try? Tokenizer.statements(in: line, rule: table.systemLineRule(settings)))?.flatMap(translate) ?? []
+    // The typed words may have connection flags, but `cat user:1` is no mistyped login.
+    finder.suspectsTypos = commands.isEmpty || commands.contains { !$0.isValid || $0.makesChanges }
+    if finder.holdsSecret(line) { return true }
+    for command in commands {
+      if !finder.secrets(in: command.statement.words).isEmpty { return true }
+      // The new value is somewhere in the arguments of a program.
+      if command.pipedPut != nil, finder.holdsSecret("!" + command.statement.text) { return true }
       // In `cd /secrets && put db x`, the directory makes the value a secret.
       if command.typed.words[0].text == "cd" {
-        directory += command.typed.words.dropFirst().flatMap { $0.bytes + "/".utf8 }
+        finder.directory += command.typed.words.dropFirst().flatMap { $0.bytes + "/".utf8 }
       }
     }
     return false

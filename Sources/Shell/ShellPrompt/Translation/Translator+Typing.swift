@@ -1,3 +1,4 @@
+import ShellCore
 import ShellLanguage
 import Vocabulary
 
@@ -27,7 +28,7 @@ extension Translator {
     guard case .unknown = table.role(of: [], after: words[...], settings) else { return words }
     let next = Word("next", line: 0)
     let statement = Statement(words: words + [next])
-    for candidate in candidates(for: Translation(typed: statement, pasted: nil, line: parse(statement)))
+    for candidate in candidates(for: Translation(typed: statement, kind: .own, line: parse(statement)))
     where candidate.meaning == .command {
       let translated = candidate.statement.words
       if let index = translated.firstIndex(of: next) { return Array(translated[..<index]) }

@@ -11,6 +11,7 @@ struct Translator: Sendable {
   let table: CommandTable
   var settings = Settings()
   var variables = Variables()
+  var exported: [String: Word] = [:]
 
   /// Commands don't begin later in a line than this, and the limit keeps each keystroke fast.
   private static let leadingWordLimit = 8
@@ -34,10 +35,9 @@ struct Translator: Sendable {
   }
 
   func translate(command typed: Statement) -> Translation {
-    let pasted = PastedCommand(typed, table, settings)
-    let original = pasted?.statement ?? typed
-    var translation = Translation(typed: typed, pasted: pasted, line: parse(original))
-    if let separated = original.separatingOperators {
+    let kind = LineKind(typed, table, settings, exported: exported)
+    var translation = Translation(typed: typed, kind: kind, line: parse(kind.pasted?.statement ?? typed))
+    if let separated = translation.original.separatingOperators {
       translation.line = parse(separated)
       translation.reasons.append("an operator needs spaces around it")
     }
@@ -124,5 +124,7 @@ struct Translator: Sendable {
 }
 
 extension Session {
-  var translator: Translator { Translator(table: table, settings: settings, variables: variables) }
+  var translator: Translator {
+    Translator(table: table, settings: settings, variables: variables, exported: script.exported)
+  }
 }

@@ -29,7 +29,7 @@ struct ErrorAdviceTests {
     let harmless: SuggestedCommand = "user get joe"
     let error = ShellError("failed", run: [login, "etch -c \(login.text)", harmless])
     for line in [["login", account], ["login", "joe", password], ["get", "a", "--password", password]] {
-      let mask = PasswordMask(line.map { Array($0.utf8) }, table: .standard)
+      let mask = SecretMask(line.map { Word($0) }, table: .standard)
       #expect(ShellError(any: mask.applied(to: error)).commands == [harmless], "\(line)")
     }
   }

@@ -91,7 +91,7 @@ struct GuardTests {
     for command in wrappers {
       let words = command.parameters.dropLast().map { $0.kind == .choice(["="]) ? "=" : $0.kind == .text ? "x" : "1" }
       let wrapped = ([command.name] + words + [line]).joined(separator: " ")
-      #expect(SecretDetector(table: table).holdsSecret(wrapped), "\(wrapped)")
+      #expect(SecretFinder(table: table).holdsSecret(wrapped), "\(wrapped)")
     }
   }
 

@@ -66,6 +66,6 @@ struct WrapperTests {
 
   @Test("A password in a wrapped program's line stays out of the history", arguments: ["time", "let x ="])
   func history(wrapper: String) {
-    #expect(SecretDetector(table: .standard).holdsSecret("\(wrapper) !etcdctl --password x get a"))
+    #expect(SecretFinder(table: .standard).holdsSecret("\(wrapper) !etcdctl --password x get a"))
   }
 }

@@ -126,5 +126,5 @@ struct FamiliarSpellingTests {
     "$ sudo etcdctl user add joe x", "etcdctl -ujoe:x ls", "$ ETCDCTL_AUTH_JWT_TOKEN=x etcdctl get a",
     "export ETCDCTL_USERNAME=joe:x", "etcdctl get a \\\n --user=joe:x",
   ])
-  func pastedPasswordIsSecret(_ line: String) { #expect(SecretDetector(table: .standard).holdsSecret(line)) }
+  func pastedPasswordIsSecret(_ line: String) { #expect(SecretFinder(table: .standard).holdsSecret(line)) }
 }

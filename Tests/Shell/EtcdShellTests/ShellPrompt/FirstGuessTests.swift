@@ -16,7 +16,7 @@ struct FirstGuessTests {
   /// - Returns: the output, followed by the corrected line or the error.
   @discardableResult
   private func enter(_ line: String, at prompt: Prompt) async throws -> String {
-    let interpreter = PromptInterpreter(session: prompt.captured.session, environment: [:])
+    let interpreter = PromptInterpreter(session: prompt.captured.session)
     let start = prompt.captured.sink.output.count
     var ending = ""
     do {

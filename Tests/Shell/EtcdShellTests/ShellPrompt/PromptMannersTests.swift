@@ -23,14 +23,14 @@ struct PromptMannersTests {
     "put /c <<E\ndb:\n  secret_key: x\nE", "put /s/password=x", #"put /c "{\"secret\":\"x\"}""#,
     "put /c <password>x</password>", "put /db/password -x1",
   ])
-  func secretValue(_ line: String) { #expect(SecretDetector(table: .standard).holdsSecretValue(line)) }
+  func secretValue(_ line: String) { #expect(SecretFinder(table: .standard).holdsSecret(line)) }
 
   @Test(arguments: [
     "get /db/password", "get /db/password --rev 3", "put /db/password < file", "put /db/password $x", "put /a word",
     "cp /secrets/a /b", "user passwd joe", "edit /db/password", "get /db/password | wc -c",
     "get session:token:1", #"put /c {"user":"u","kind":"admin"}"#, "put /c a=b",
   ])
-  func noSecretValue(_ line: String) { #expect(!SecretDetector(table: .standard).holdsSecretValue(line)) }
+  func noSecretValue(_ line: String) { #expect(!SecretFinder(table: .standard).holdsSecret(line)) }
 
   @Test("A secret value is not saved in the history, and exit asks before it loses keys")
   func historyAndExit() throws {

@@ -74,7 +74,7 @@ final class Stage: Sendable {
       table: program == .etch ? .standard : .etcdctl, program: program,
       localNodes: .forTests, connection: Connection()
     ) { _ in throw CancellationError() }
-    interpreter = PromptInterpreter(session: session, environment: [:])
+    interpreter = PromptInterpreter(session: session)
     try folder.write("put /app/port 8080\n", to: "setup.etch")
   }
 

@@ -18,7 +18,7 @@ struct EveryClusterTests {
     let statement = try #require(try Tokenizer.statements(in: line, rule: stage.session.systemLineRule).first)
     var message: String?
     do {
-      try await PromptInterpreter(session: stage.session, environment: [:]).run(statement)
+      try await PromptInterpreter(session: stage.session).run(statement)
     } catch {
       message = ShellError(any: error).message
     }

@@ -179,7 +179,7 @@ struct TypedNameTests {
       let line = "put \(words) hunter"
       #expect(await stage.run(line).errors.contains("hunter") != secret.contains(words), "\(line)")
       #expect(
-        SecretDetector(table: .standard).holdsSecretValue(line, variables: stage.session.variables)
+        SecretFinder(table: .standard, variables: stage.session.variables).holdsSecret(line)
           == secret.contains(words))
     }
     await stage.session.end()

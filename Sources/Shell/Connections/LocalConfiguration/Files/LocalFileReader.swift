@@ -16,12 +16,7 @@ struct LocalFileReader: HostFileReader {
   }
 
   func paths(matching patterns: [String]) -> [String] {
-    patterns.flatMap { pattern -> [String] in
-      var found = glob_t()
-      defer { globfree(&found) }
-      guard glob(pattern, 0, nil, &found) == 0 else { return [] }
-      return (0..<Int(found.gl_pathc)).compactMap { found.gl_pathv[$0] }.map { String(cString: $0) }
-    }
+    patterns.flatMap(SystemCalls.paths(matching:))
   }
 
   /// True if the file exists, or if a directory on its path exists and is closed to this user.

@@ -2,12 +2,12 @@ import ShellLanguage
 
 extension Statement {
   /// The words before the first pipe or redirection.
-  var commandWords: [Word] { Array(words.prefix(tail?.index ?? words.count)) }
+  package var commandWords: [Word] { Array(words.prefix(tail?.index ?? words.count)) }
 
   /// The statement with another command before its pipe or redirection.
   ///
   /// - Parameter program: a system shell command to insert at the start of the pipeline.
-  func replacingCommand(with command: [Word], pipedTo program: String? = nil) -> Statement {
+  package func replacingCommand(with command: [Word], pipedTo program: String? = nil) -> Statement {
     var statement = self
     let pipe = program.map { [Word("|"), Word($0)] } ?? []
     statement.words = command + pipe + words.dropFirst(commandWords.count)
@@ -20,7 +20,7 @@ extension Statement {
   }
 
   /// The statement with the error's missing slash; nil if the error is not about one of the command's words.
-  func corrected(for error: ShellError) -> Statement? {
+  package func corrected(for error: ShellError) -> Statement? {
     guard let offset = error.missingSlashOffset,
       let index = commandWords.lastIndex(where: { $0.line == error.line && $0.column == error.column }), index > 0
     else { return nil }
@@ -29,13 +29,13 @@ extension Statement {
     return statement
   }
 
-  var withoutTrailingSemicolon: Statement {
+  package var withoutTrailingSemicolon: Statement {
     guard tail == nil, let last = words.last, last.endsInSemicolon else { return self }
     var statement = self
     statement.words.removeLast()
     if last.isKeyword(";") { return statement }
     var shortened = last.part(last.bytes.indices.dropLast())
-    shortened.verbatim?.removeLast()
+    shortened.quotedSource?.removeLast()
     // In `'a;';`, the remaining semicolon is quoted.
     shortened.endsBare = last.origin == .bare
     statement.words.append(shortened)
@@ -43,7 +43,9 @@ extension Statement {
   }
 
   /// The statement as a user would type it.
-  var text: String { commandWords.map(\.sourceText).joined(separator: " ") + tailText + (isBackground ? " &" : "") }
+  package var text: String {
+    commandWords.map(\.sourceText).joined(separator: " ") + tailText + (isBackground ? " &" : "")
+  }
 
   private var tailText: String {
     guard let tail else { return "" }
@@ -53,7 +55,7 @@ extension Statement {
 
 extension Word {
   /// The words as one, with spaces between them. Nil if that would lose some of what was typed.
-  init?(joining words: ArraySlice<Word>) {
+  package init?(joining words: ArraySlice<Word>) {
     guard words.allSatisfy({ $0.verbatim == nil && $0.origin != .hereDocument }) else { return nil }
     if words.count == 1 {
       self = words[words.startIndex]
@@ -77,7 +79,7 @@ extension Word {
   }
 
   /// A range of the word's bytes, with the variables that it contains.
-  func part(_ range: Range<Int>) -> Word {
+  package func part(_ range: Range<Int>) -> Word {
     var word = self
     word.bytes = Array(bytes[range])
     word.variableParts = variableParts.filter(range.overlaps).map { part in
@@ -88,7 +90,7 @@ extension Word {
   }
 
   /// Quoted words stay quoted, so that they don't become operators or patterns.
-  var sourceText: String {
+  package var sourceText: String {
     if template == .json || template == .jsonWithGaps { return text }
     guard variableParts.isEmpty else { return Quoting.quoted(self) }
     if origin == .bare || activeSymbols.isEmpty { return Quoting.quoted(bytes, always: origin != .bare) }

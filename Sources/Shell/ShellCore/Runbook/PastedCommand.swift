@@ -1,48 +1,56 @@
-import ShellCore
 import ShellFlags
 import ShellLanguage
 
 /// An etcdctl or etch command line that was written for a system shell, split into its command and its connection.
 ///
 ///     $ sudo ETCDCTL_API=3 etcdctl get /a --endpoints=10.0.0.1:2379
-struct PastedCommand {
+package struct PastedCommand: Sendable {
   /// The command without the program name and the connection flags.
-  private(set) var statement: Statement
-  /// The environment variables before the program name.
-  private(set) var environment: [String: Word] = [:]
+  package private(set) var statement: Statement
+  /// The exported environment variables, and those before the program name.
+  private(set) var environment: [String: Word]
   private(set) var connectionFlags: [(flag: Flag, value: Word)] = []
   /// A flag such as --data-dir or -f, which only a new etch process can apply.
   private(set) var launchFlag: Flag?
-  private(set) var isForEtcdctl = false
+  package private(set) var isForEtcdctl = false
+  /// The words that ``statement`` leaves out.
+  private(set) var removedWords: [Word] = []
 
   /// Shell prompts, and the programs and flags that only pass a command on.
-  private static let prefixes: Set = ["$", "%", ">", "❯", "sudo", "env", "-E", "-H", "-i"]
+  static let prefixes: Set = ["$", "%", ">", "❯", "sudo", "env", "-E", "-H", "-i"]
 
   /// Nil if the statement doesn't run one of etcd's programs or etch.
-  init?(_ typed: Statement, _ table: CommandTable, _ settings: Settings) {
+  package init?(_ typed: Statement, _ table: CommandTable, _ settings: Settings, exported: [String: Word] = [:]) {
     guard let first = typed.words.first, settings.aliases[first.text] == nil else { return nil }
     statement = typed
+    environment = exported
     var words = typed.commandWords[...]
     guard let program = readProgram(&words) else { return nil }
+    removedWords = typed.words[..<words.startIndex].filter { !Self.prefixes.contains($0.text) }
     var command = removingConnectionFlags(from: words, of: program, table)
     isForEtcdctl = program == .etcdctl
     if isForEtcdctl { command = Self.translatedFromEtcdctl(command, table) }
-    if let format = environment[GlobalFlags.format.flag.variable] { command = [Word("-w"), format] + command }
+    for flag in Flag.list(GlobalFlags.format, GlobalFlags.hex) {
+      guard let value = environment[flag.variable], !value.bytes.isEmpty else { continue }
+      command = (flag.needsValue ? [Word("--\(flag.name)"), value] : [Word("--\(flag.name)=\(value.text)")]) + command
+    }
     statement = typed.replacingCommand(with: command)
 
-    // A system shell also passes on the arguments after `> FILE`.
-    let afterCommand = typed.words.dropFirst(typed.commandWords.count).prefix { $0.sign != .pipe }
-    _ = removingConnectionFlags(from: afterCommand, of: .etcdctl, table)
+    // After `< FILE`, the line for the system shell is put together from these words, so they must keep their quotes.
+    guard typed.tail?.kind == .read else { return }
+    for (index, word) in statement.words.enumerated().dropFirst(command.count + 2) where word.origin == .quoted {
+      statement.words[index] = Word(word.quotedSource ?? word.bytes, line: word.line, column: word.column)
+    }
   }
 
   /// Removes BusyBox's prompt from `/ # etcdctl get a`, in which etch would see only a key and a comment.
-  static func withoutRootPrompts(_ text: String) -> String {
+  package static func withoutRootPrompts(_ text: String) -> String {
     guard text.contains(" # ") else { return text }
     return text.replacing(/^[\/~]\S* # (?=(\S+=\S* )*\S*(etcdctl|etcdutl|etch) )/.anchorsMatchLineEndings(), with: "")
   }
 
   /// The `#` may be root's prompt, but the line may also have been disabled on purpose.
-  static func isCommentedOut(_ text: String) -> Bool {
+  package static func isCommentedOut(_ text: String) -> Bool {
     text.split(separator: "\n").contains { $0.hasPrefix("# etcdctl ") }
   }
 
@@ -93,6 +101,7 @@ struct PastedCommand {
       } else if flag.name == "output" {
         kept += [Word("-w"), value]
       } else {
+        removedWords += [word, nextWord].compactMap(\.self)
         connectionFlags.append((V2GlobalFlags.successor(of: flag.name) ?? flag, value))
       }
     }
@@ -107,15 +116,12 @@ struct PastedCommand {
     let name = parsed.command.name
     if !typed[0].looksLikeFlag {
       let first = etcdctl.fullFirst(typed[0].text)
-      words[0] = Word(first)
+      words[0].bytes = Array(first.utf8)
       if name.contains(" "), !table.family(first).isEmpty, !typed[1].looksLikeFlag {
-        words[1] = Word(etcdctl.fullSecond(typed[1].text, first))
+        words[1].bytes = Array(etcdctl.fullSecond(typed[1].text, first).utf8)
       }
     }
-    let endsInOperator =
-      parsed.words.last.map { $0.origin == .bare && $0.text.contains(where: "|&;<>".contains) } == true
-    if name == "del", parsed.words.count == 2, !endsInOperator, let index = words.firstIndex(where: { $0.text == name })
-    {
+    if name == "del", parsed.words.count == 2, let index = words.firstIndex(where: { $0.text == name }) {
       words.insert(Word("--range"), at: index + 1)
     }
     return words

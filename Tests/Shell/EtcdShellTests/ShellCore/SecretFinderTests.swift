@@ -5,7 +5,7 @@ import Testing
 @testable import ShellLanguage
 
 @Suite("Lines with a password are not kept in the history")
-struct SecretDetectorTests {
+struct SecretFinderTests {
   @Test(arguments: [
     "user add alice:secret", "user add alice --new-user-password secret", "user add alice --new-user-password=secret",
     "user add --no-password=false alice:secret", "--user alice:secret get a", "--user=alice:secret get a",
@@ -30,7 +30,7 @@ struct SecretDetectorTests {
   func held(_ line: String) throws {
     var settings = Settings()
     settings.aliases["ua"] = try Tokenizer.statements(in: "user add").flatMap(\.words)
-    #expect(SecretDetector(table: .standard).holdsSecret(line, settings: settings))
+    #expect(SecretFinder(table: .standard, settings: settings).holdsSecret(line))
   }
 
   @Test(arguments: [
@@ -43,7 +43,7 @@ struct SecretDetectorTests {
     "put a -- --password b", "! ls -passwd", "! echo user add new person", "make-mirror --dest 1", "user add --new 1",
     "let password", "let user = get /user", "let port = echo 8080", "port=8080",
   ])
-  func notHeld(_ line: String) { #expect(!SecretDetector(table: .standard).holdsSecret(line)) }
+  func notHeld(_ line: String) { #expect(!SecretFinder(table: .standard).holdsSecret(line)) }
 
   @Test(
     "On the program's command line, passwords are found after any other flags",

@@ -1,6 +1,5 @@
 import Connections
 import EtcdAPI
-import ShellCore
 import ShellFlags
 import ShellLanguage
 
@@ -15,13 +14,16 @@ struct PastedConnection {
   private var sshValue: String?
   /// The variables may have been exported by an earlier line, so errors name them.
   private var variableNames: [String] = []
+  /// True if an `export` line has set one of them.
+  private let hasExportedVariables: Bool
 
   /// - Parameter expand: replaces the variables in a value.
   init(
     environment: [String: Word], flags: [(flag: Flag, value: Word)], in session: Session,
-    expand: (Word) -> Word?
+    exported: [String: Word], expand: (Word) -> Word?
   ) throws(ShellError) {
     self.session = session
+    hasExportedVariables = exported.keys.contains { Self.flag(forVariable: $0) != nil }
     let fromEnvironment = environment.sorted { $0.key < $1.key }.compactMap { name, value in
       Self.flag(forVariable: name).map { (flag: $0, value: value) }
     }
@@ -35,7 +37,9 @@ struct PastedConnection {
         guard let expanded = expand(value) else {
           throw ShellError(
             "the command was not run, because --\(flag.name) uses a variable that is not set",
-            remedy: "set the variable with `NAME=VALUE`, or remove the flag to use \(session.node.name)")
+            remedy: session.mode == .prompt
+              ? "set the variable with `NAME=VALUE`, or remove the flag to use \(session.node.name)"
+              : "set the variable with `-v NAME=VALUE`, or remove the flag")
         }
         try values.set(flag, to: expanded.bytes, word: expanded)
       }
@@ -108,10 +112,18 @@ struct PastedConnection {
     if !variableNames.isEmpty {
       cause += ", and the command's environment sets \(variableNames.joined(separator: ", "))"
     }
-    let error = ShellError(
+    var error = ShellError(
       "the command was not run, because it specifies \(subject)", cause: cause,
       remedy: "connect first, and then repeat the command",
       run: commands)
-    return PasswordMask((["connect"] + named.endpoints).map { Array($0.utf8) }, table: session.table).applied(to: error)
+    if session.script[\.isSeed] {
+      error.remedy = "remove the line's connection settings, or give the embedded node that address with --listen"
+      error.commands = []
+    } else if session.mode == .script, hasExportedVariables {
+      // The values of exported variables don't belong in a log.
+      error.remedy = "set these variables before you start etch, or pass the corresponding flags to etch"
+      error.commands = []
+    }
+    return SecretMask((["connect"] + named.endpoints).map { Word($0) }, table: session.table).applied(to: error)
   }
 }

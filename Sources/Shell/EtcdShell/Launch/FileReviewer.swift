@@ -1,0 +1,47 @@
+import Platform
+import ShellCore
+import ShellInput
+import ShellLanguage
+import ShellPrompt
+
+/// Reads a script ahead if it has lines for a system shell, and explains lines that work only at the prompt.
+struct FileReviewer: ScriptReviewer {
+  func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32 {
+    for reader in readers where await reader.hasClientLines(session.table) {
+      var preflight = ScriptPreflight(for: session)
+      return await preflight.run(readers)
+    }
+    return ExitStatus.success
+  }
+
+  func advising(_ error: ShellError, about statement: Statement, in session: Session) -> ShellError {
+    session.addingScriptSpelling(of: statement, to: error)
+  }
+}
+
+extension ScriptReader {
+  /// True if a line seems to run etcdctl or etch. That is much quicker than reading the statements. False for a pipe.
+  func hasClientLines(_ table: CommandTable) async -> Bool {
+    guard let copy = makeCopy() else { return false }
+    while !Task.isCancelled {
+      copy.takeLinesAtHand { !Self.mayNameClient($0) }
+      guard let line = try? await copy.nextLine(prompt: "") else { break }
+      guard line.withUnsafeBytes(Self.mayNameClient), !"#!".utf8.contains(line.trimmed.first ?? 0) else { continue }
+      if LineKind.callsClient(line, table) { return true }
+    }
+    return false
+  }
+
+  /// Looks for `etch` and `etcd`.
+  private static func mayNameClient(_ line: UnsafeRawBufferPointer) -> Bool {
+    guard let base = line.baseAddress else { return false }
+    var position = 0
+    while let found = memchr(base + position, Int32(UInt8(ascii: "c")), line.count - position) {
+      position = UnsafeRawPointer(found) - base + 1
+      guard position >= 3, line[position - 2] == UInt8(ascii: "t") else { continue }
+      let rest = line[(position - 3)...]
+      if rest.starts(with: "etch".utf8) || rest.starts(with: "etcd".utf8) { return true }
+    }
+    return false
+  }
+}

@@ -1,0 +1,155 @@
+import Platform
+import ShellLanguage
+
+/// Accepts the shell syntax that etch reads exactly as Bash does, and nothing else.
+struct BashAgreement {
+  struct Difference: Error {
+    /// Names the syntax without quoting the line, which may contain a password.
+    let syntax: String
+    let word: Word
+    /// True for backticks, and for a variable that contains flags.
+    var mayHideFlags = false
+    /// Set if Bash would not do what the author meant either.
+    var remedy: String?
+
+    fileprivate static func unquotedJSON(_ word: Word) -> Difference {
+      Difference(syntax: "JSON outside quotes", word: word, remedy: "put the JSON in single quotes")
+    }
+  }
+
+  let variables: Variables
+  let isStrict: Bool
+
+  /// - Parameter line: the command without the name of its program.
+  func check(_ line: Line) throws(Difference) {
+    let parsed = try? line.command.get().layers.last
+    let words = line.statement.commandWords
+    for word in words {
+      if word.origin == .hereDocument { try check(hereDocument: word, of: parsed) } else { try check(word, of: parsed) }
+    }
+    if line.statement.tail?.kind == .read, let file = line.statement.words.dropFirst(words.count + 1).first {
+      try check(file, of: nil)
+    }
+    if let tail = PastedTail(of: line.statement), let syntax = tail.unsupportedSyntax {
+      throw Difference(syntax: "\(syntax) after a pipe or redirection", word: tail.sign)
+    }
+  }
+
+  /// Checks only that Bash would see one word. That is enough for a value that etch ignores or merely compares.
+  static func checkIsOneWord(_ word: Word) throws(Difference) {
+    let text = BashText([word])
+    if let expansion = text.expansions.last, !text.isComplete { throw difference(for: expansion, in: word) }
+    guard let start = text.unquoted.firstIndex(where: { !isWordCharacter($0) }) else { return }
+    let sign = String(decoding: text.unquoted[start...].prefix { !isWordCharacter($0) }.prefix(3), as: UTF8.self)
+    if sign.contains(where: \.isWhitespace) { throw .unquotedJSON(word) }
+    throw Difference(syntax: "an unquoted `\(sign)` in this place", word: word)
+  }
+
+  /// False for the metacharacters, which Bash's manual defines as those that separate words.
+  private static func isWordCharacter(_ byte: UInt8) -> Bool { !" \t\n|&;()<>".utf8.contains(byte) }
+
+  private static func difference(for expansion: String, in word: Word) -> Difference {
+    let isCommand = expansion.hasPrefix("`") || expansion.hasPrefix("$(")
+    return Difference(
+      syntax: isCommand ? "command substitution" : "this kind of $ expansion", word: word,
+      mayHideFlags: expansion.hasPrefix("`"))
+  }
+
+  /// - Parameter parsed: nil if the word is not an argument of a valid command.
+  private func check(_ word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
+    func refuse(_ syntax: String) -> Difference { Difference(syntax: syntax, word: word) }
+    try Self.checkIsOneWord(word)
+    let text = BashText([word])
+    if let other = text.expansions.first(where: { !$0.hasPrefix("$'") }) { throw Self.difference(for: other, in: word) }
+    if word.bytes.contains(0) { throw refuse("a NUL byte in an argument") }
+    if word.beginsWithQuotedJSON { throw .unquotedJSON(word) }
+    if text.hasBraceExpansion { throw refuse("brace expansion") }
+
+    let argument = parsed?.words.firstIndex { $0.hasPosition(of: word) }
+    // etch expands `~/` only in the name of a file.
+    if let parsed, text.hasTildeExpansion, !parsed.namesFileInHome(word) { throw refuse("`~` in this place") }
+
+    let value = try expanded(word)
+    let unquotedValues = text.variables.filter { !$0.isQuoted }.flatMap { variables.values[$0.name] ?? [] }
+    let isBeforeDashes = argument.map { $0 < parsed?.leadingWordCount ?? 0 } ?? (parsed == nil)
+    let becomesFlag = value.origin == .variable && Word(value.bytes).looksLikeFlag && isBeforeDashes
+    if becomesFlag || unquotedValues.contains(" --".utf8) {
+      throw Difference(syntax: "a flag in a variable", word: word, mayHideFlags: true)
+    }
+    if unquotedValues.contains(where: " \t\n".utf8.contains) || (value.bytes.isEmpty && word.origin == .bare) {
+      throw refuse("an unquoted variable that is empty or contains spaces")
+    }
+    // Bash leaves a pattern as it is if no file matches.
+    guard (text.unquoted + unquotedValues).contains(where: Word.isWildcard) else { return }
+    if SystemCalls.paths(matching: value.text).contains(where: { $0 != value.text }) {
+      throw refuse("an unquoted wildcard that matches local files")
+    }
+  }
+
+  private func check(hereDocument word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
+    // For etch it is an argument, which could become the end of a range.
+    if var withoutIt = parsed {
+      let isLast = withoutIt.words.popLast()?.hasPosition(of: word) == true
+      guard isLast, withoutIt.words.count >= withoutIt.command.minimumWords, withoutIt.effects.contains(.readsInput),
+        withoutIt.redirection?.input == nil, !word.bytes.isEmpty
+      else { throw Difference(syntax: "a here-document that gives the command no input", word: word) }
+    }
+    if word.quotedSource != nil { return }
+    let text = BashText(word.bytes, isHereDocument: true)
+    if let expansion = text.expansions.first { throw Self.difference(for: expansion, in: word) }
+    guard text.escaped.isDisjoint(with: "`\\\n".utf8) else {
+      throw Difference(syntax: "this backslash in a here-document", word: word)
+    }
+    guard isStrict || (text.variables.isEmpty && !text.escaped.contains(UInt8(ascii: "$"))) else {
+      throw Difference(syntax: "`$` in a here-document without --strict", word: word)
+    }
+    let value = try expanded(word)
+    guard parsed?.command.syntax == .requests else { return }
+    // etch splits the requests into words before it expands their variables, and Bash does that afterwards.
+    func words(in text: [UInt8]) -> [Word] {
+      text.split(separator: UInt8(ascii: "\n")).flatMap { (try? RequestLine(Array($0)).words()) ?? [] }
+    }
+    guard words(in: word.bytes).map({ try? expanded($0).bytes }) == words(in: value.bytes).map(\.bytes) else {
+      throw Difference(syntax: "a variable that changes the words of a transaction", word: word)
+    }
+  }
+
+  /// The word with the values of its variables. One that is not set is left to the parser, which reports it.
+  private func expanded(_ word: Word) throws(Difference) -> Word {
+    var plain = word
+    plain.openTemplate()
+    var escaped = plain
+    guard (try? variables.replace(in: &plain, keepingJSON: false)) != nil else { return word }
+    try? variables.replace(in: &escaped, keepingJSON: isStrict)
+    if escaped.bytes != plain.bytes { throw Difference(syntax: "a variable that needs escapes in JSON", word: word) }
+    return plain
+  }
+}
+
+extension Word {
+  /// True for `{"a":1}`, of which Bash would remove the quotes.
+  fileprivate var beginsWithQuotedJSON: Bool {
+    guard let source = quotedSource, let quote = source.firstIndex(where: "\"'".utf8.contains) else { return false }
+    return "{[".utf8.contains(source[0]) && bytes.starts(with: source[...quote])
+  }
+}
+
+extension BashText {
+  /// True for `~`, `~/a` and `~USER`, also within a word that looks like an assignment.
+  fileprivate var hasTildeExpansion: Bool {
+    guard unquoted.contains(UInt8(ascii: "~")) else { return false }
+    let paths = Word(unquoted).assignment?.value.bytes.split(separator: UInt8(ascii: ":")) ?? [unquoted[...]]
+    return paths.contains { path in
+      let name = String(decoding: path.dropFirst().prefix { !"/:".utf8.contains($0) }, as: UTF8.self)
+      return path.first == UInt8(ascii: "~") && (name.allSatisfy("+-0".contains) || getpwnam(name) != nil)
+    }
+  }
+}
+
+extension CommandTable.Parsed {
+  fileprivate func namesFileInHome(_ word: Word) -> Bool {
+    let arguments = words.indices.filter { command.parameter(at: $0).kind == .file }.map { words[$0] }
+    let files = arguments + command.flags.filter { $0.kind == .file }.compactMap(flags.word)
+    return (word.text + "/").hasPrefix("~/") && files.contains { $0.hasPosition(of: word) }
+  }
+}

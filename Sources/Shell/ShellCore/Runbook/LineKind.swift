@@ -1,0 +1,66 @@
+import ShellLanguage
+
+/// Says whether a statement was written for etch or for a system shell. The prompt, scripts and `--check` decide this
+/// here, before they parse the statement.
+package indirect enum LineKind: Sendable {
+  case own
+  /// `etcdctl put /a 1`
+  case client(PastedCommand)
+  /// `export ETCDCTL_API=3`, with the words after `export`.
+  case export([Word])
+  /// `echo 1 | etcdctl put /a`, in which the client is only a part of the system shell's command.
+  case compound
+
+  /// - Parameter exported: the variables from earlier `export` lines.
+  package init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, exported: [String: Word] = [:]) {
+    self = .own
+    let words = statement.words.drop { $0.isKeyword("$") }
+    guard let name = words.first?.text, settings.aliases[name] == nil else { return }
+    if name == "export", words.contains(where: \.namesClientVariable) {
+      self = .export(Array(words.dropFirst()))
+      return
+    }
+    guard words.contains(where: { Self.isClientName($0.bytes[...]) }) else { return }
+    if let pasted = PastedCommand(statement, table, settings, exported: exported) {
+      self = .client(pasted)
+      return
+    }
+    // etch's commands really pass their pipeline to the system shell, except for `echo`.
+    let hasPipeline = table.beginsCommand(name) && table[name]?.syntax != .literal
+    if Self.callsClient(BashText(hasPipeline ? statement.commandWords : statement.words).unquoted, table) {
+      self = .compound
+    }
+  }
+
+  package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }
+
+  private static let clientNames = ProgramName.allCases.map { Array($0.rawValue.utf8) }
+  /// The words of a system shell that a command can follow.
+  private static let leadingWords: Set = ["if", "elif", "then", "else", "while", "until", "do", "{", "time", "exec"]
+
+  /// True for `etcdctl`, `./etch` and `$(etcdctl`, but not for `fetch`.
+  static func isClientName(_ bytes: ArraySlice<UInt8>) -> Bool {
+    clientNames.contains { name in
+      bytes.suffix(name.count).elementsEqual(name) && !Word.isNameCharacter(bytes.dropLast(name.count).last ?? 0)
+    }
+  }
+
+  /// True if one of the commands in a system shell's line runs etch, etcdctl or etcdutl.
+  package static func callsClient(_ text: [UInt8], _ table: CommandTable) -> Bool {
+    text.split(whereSeparator: ";&|(`".utf8.contains).contains { command in
+      let texts = command.split(whereSeparator: RequestLine.isBlank)
+      guard texts.dropLast().contains(where: isClientName) else { return false }
+      let words = texts.map { Word(Array($0)) }.drop { leadingWords.contains($0.text) }
+      guard let pasted = PastedCommand(Statement(words: Array(words)), table, Settings()) else { return false }
+      // `echo done; etch has finished` is only text.
+      return pasted.isForEtcdctl || pasted.statement.words.contains { table.beginsCommand($0.text) }
+    }
+  }
+}
+
+extension Word {
+  /// True for `ETCDCTL_NAME` and `ETCDCTL_NAME=VALUE`.
+  package var namesClientVariable: Bool {
+    bytes.starts(with: "ETCDCTL_".utf8) && Word.isVariableName(bytes.prefix { $0 != UInt8(ascii: "=") })
+  }
+}

@@ -1,0 +1,102 @@
+import ShellLanguage
+import ShellTerminal
+import Vocabulary
+
+// A script may mix etch's own lines with those for a system shell.
+extension Runbook {
+  /// etch's commands that Bash has too, as a builtin or a standard program, but with another meaning.
+  private static let differentCommands: Set = [
+    "alias", "at", "cd", "cp", "diff", "du", "export", "find", "grep", "jobs", "kill", "ls", "mkdir", "mv", "pwd", "rm",
+    "rmdir", "set", "source", "tree", "unalias", "watch",
+  ]
+  /// These have the same meaning, as far as their syntax agrees.
+  private static let sharedCommands: Set = ["echo", "exit", "sleep"]
+  /// A failing line that begins with one of these can only be from a shell script.
+  private static let shellKeywords: Set = ["if", "for", "while", "until", "case", "function", "trap", "[", "[["]
+
+  /// Classifies a script's statement, and parses the command that it stands for.
+  package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
+    let kind = LineKind(statement, session.table, session.settings, exported: session.script.exported)
+    return (session.line(kind.pasted?.statement ?? statement), kind)
+  }
+
+  /// Like ``check(_:of:)``, but also points out etch's own lines if they may have been meant for Bash.
+  ///
+  /// - Returns: false if nothing is left to run.
+  package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
+    defer { if opensBlock(line) { mayBeInBlock = true } }
+    try await check(line, of: kind)
+    switch kind {
+    case .own, .compound:
+      if case .failure(let error) = line.command, isForBash(line) {
+        let isPlainAssignment = !error.commands.isEmpty && (try? agreement.check(line)) != nil
+        let hasEquivalent = isPlainAssignment || CommandSpelling.first(matching: line.statement.words) != nil
+        throw line.masked(hasEquivalent ? alsoAdvisingBash(error) : advisingBash(error), session.table)
+      }
+      if pendingNote == nil { pendingNote = noteOnMeaning(of: line) }
+    case .client(let pasted):
+      hasClientLines = true
+      // Bash would not take `$NAME` as text.
+      if let warning = line.warnings.first { throw line.masked(alsoAdvisingBash(warning.problem), session.table) }
+      if let tail = PastedTail(of: line.statement), let message = doubt(about: tail, of: pasted, line) {
+        try session.notePossibleMistake(Warning(message, remedy: bashRemedy, at: tail.sign, repetition: .once))
+      }
+    case .export(let words):
+      if let other = words.first(where: { !$0.namesClientVariable }) {
+        try session.notePossibleMistake(Warning("`export` sets only ETCDCTL_ variables in etch", at: other))
+      }
+      return false
+    }
+    if hasClientLines, let note = pendingNote.take() { try session.notePossibleMistake(note) }
+    return true
+  }
+
+  /// What an accepted pipe or redirection may still do differently in Bash.
+  private func doubt(about tail: PastedTail, of pasted: PastedCommand, _ line: Line) -> String? {
+    if tail.changesShell {
+      return "a separate shell runs the rest of this line, so it has no effect on the following lines"
+    }
+    if tail.handlesFailure { return "`||` does not apply to this command, so the script stops if the command fails" }
+    guard !pasted.isForEtcdctl, let parsed = try? line.command.get(), parsed.command.name == "get", parsed.flags.isEmpty
+    else { return nil }
+    return "in a script, `etch get` passes on only the value, without the key"
+  }
+
+  /// True for a refused line on which it depends whether Bash runs the following ones.
+  private func opensBlock(_ line: Line) -> Bool {
+    guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return false }
+    return ["then", "do", "in", "&&", "||"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
+      || line.statement.words.contains { $0.isKeyword("exit") }
+  }
+
+  /// Tells a line of a shell script from a mistyped command.
+  private func isForBash(_ invalid: Line) -> Bool {
+    let words = invalid.statement.words
+    let name = words[0].text
+    let setsOption = name == "set" && words.dropFirst().first?.text.wholeMatch(of: /-[a-zE]+;?/) != nil
+    if setsOption || Self.shellKeywords.contains(name) { return true }
+    guard hasClientLines || looksLikeShellScript else { return false }
+    if session.table.beginsCommand(name) { return Self.differentCommands.union(Self.sharedCommands).contains(name) }
+    return !name.allSatisfy(\.isLetter) || PastedTail.shellBuiltins.contains(name[...])
+      || ChildProcess.isInstalled(name)
+  }
+
+  private func noteOnMeaning(of line: Line) -> Warning? {
+    guard let parsed = try? line.command.get(), let first = line.statement.words.first(where: { $0.text != "time" })
+    else { return nil }
+    let name = first.text
+    if Self.sharedCommands.contains(name) {
+      let hasOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
+      if !hasOption, line.warnings.isEmpty, (try? agreement.check(line)) != nil { return nil }
+    } else if parsed.command.runsSystemLine {
+      // In Bash, `! COMMAND` negates the exit status.
+      guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }
+    } else if !Self.differentCommands.contains(name) {
+      return nil
+    }
+    return Warning(
+      "this is etch's own `\(name)`, which does not do what the line would do in Bash",
+      remedy: "if this is a shell script, \(bashRemedy); if not, remove `etcdctl` and `etch` from its lines", at: first,
+      repetition: .once)
+  }
+}

@@ -1,0 +1,184 @@
+import ShellLanguage
+import ShellTerminal
+
+/// Checks the lines that were written for a system shell. Such a line means what it means in Bash, or doesn't run.
+package struct Runbook: Sendable {
+  let session: Session
+  /// The session whose connection the lines must name; nil if it is not known yet.
+  package var connected: Session?
+  /// True if a later line seems to be for etcdctl or etch.
+  package var looksLikeShellScript = false
+  /// True once such a line has been read.
+  var hasClientLines = false
+  /// The note for a line before the first of those.
+  var pendingNote: Warning?
+  /// True after a line such as `if …; then`, beyond which only `--keep-going` gets.
+  var mayBeInBlock = false
+
+  private static let isBashInstalled = ChildProcess.isInstalled("bash")
+  /// These act on the members that --endpoints names, unless they have --cluster.
+  private static let memberCommands = [
+    "defrag", "snapshot save", "endpoint health", "endpoint status", "endpoint hashkv",
+  ]
+
+  package init(in session: Session) {
+    self.session = session
+    connected = session
+  }
+
+  /// Throws unless a line may run. An `export` takes effect here.
+  ///
+  /// - Parameter line: the command that would run, after any translation.
+  package func check(_ line: Line, of kind: LineKind) async throws {
+    do {
+      switch kind {
+      case .own: break
+      case .client(let pasted): try await check(pasted, as: line)
+      case .export(let words): try await export(words)
+      case .compound:
+        throw BashAgreement.Difference(syntax: "etcdctl or etch after another command", word: line.statement.words[0])
+      }
+    } catch let difference as BashAgreement.Difference {
+      throw line.masked(refusal(of: line, kind, for: difference), session.table)
+    }
+  }
+
+  private func check(_ pasted: PastedCommand, as line: Line) async throws {
+    let layers = (try? line.command.get().layers) ?? []
+    try refuseSecondClient(in: layers)
+    if let flag = pasted.launchFlag {
+      throw ShellError(
+        "the command was not run, because --\(flag.name) applies only when etch starts",
+        remedy: "run the command outside etch, or put ! before it")
+    }
+    if mayBeInBlock, let first = line.statement.words.first {
+      throw BashAgreement.Difference(syntax: "the condition, loop or function above this line", word: first)
+    }
+    for word in pasted.removedWords { try BashAgreement.checkIsOneWord(word) }
+    try agreement.check(line)
+    let needsSameEndpoints =
+      layers.contains { Self.memberCommands.contains($0.command.name) }
+      && !line.statement.words.contains { $0.text == "--cluster" }
+    let named = try PastedConnection(
+      environment: pasted.environment, flags: pasted.connectionFlags, in: connected ?? session,
+      exported: session.script.exported, expand: expanded)
+    if connected != nil { try await named.verify(needsSameEndpoints: needsSameEndpoints) }
+  }
+
+  /// The variables don't change the session's connection, but later lines must not ignore the cluster that they name.
+  private func export(_ words: [Word]) async throws {
+    // Even a refused line counts, since the script may keep going.
+    for (name, value) in words.compactMap(\.assignment) { session.script.exported[name] = expanded(value) ?? value }
+    for word in words {
+      try BashAgreement.checkIsOneWord(word)
+      if word.assignment == nil, !Word.isVariableName(word.bytes) {
+        throw BashAgreement.Difference(syntax: "this argument of `export`", word: word)
+      }
+    }
+    guard let connected else { return }
+    do {
+      try await PastedConnection(
+        environment: session.script.exported, flags: [], in: connected, exported: session.script.exported,
+        expand: expanded
+      )
+      .verify(needsSameEndpoints: false)
+    } catch  where !session.isAttended {
+      try session.warn(
+        .syntax(
+          "`export` does not change the connection, so etch still uses \(connected.node.name)",
+          remedy: "set the variables before you start etch, or use `connect ENDPOINTS`", at: words[0]))
+    }
+  }
+
+  /// The session would run the pasted command, and the system the other client, which chooses its own cluster.
+  package func refuseSecondClient(in layers: [CommandTable.Parsed]) throws(ShellError) {
+    guard layers.flatMap(\.externalPrograms).contains(where: \.runsEtcdClient) else { return }
+    throw ShellError(
+      "the line was not run, because it runs etcdctl or etch more than once",
+      cause: "only the first would use \(session.node.name); the others may connect to a different cluster",
+      remedy: """
+        use a single command, such as `del --prefix PREFIX` or `edit KEY`; or put ! before the line to run all of it \
+        in the system shell, without this session's connection
+        """)
+  }
+
+  /// A runbook's keys are not relative to the session's directory, and its pipes expect Bash and etcdctl's output.
+  package func run(asEtcdctl: Bool, _ body: () async throws -> Void) async throws {
+    let before = session.settings
+    session.change { settings in
+      settings.isEtcdctlLine = asEtcdctl
+      settings.pipesThroughBash = Self.isBashInstalled
+    }
+    defer {
+      session.change { settings in
+        settings.isEtcdctlLine = before.isEtcdctlLine
+        settings.pipesThroughBash = before.pipesThroughBash
+      }
+    }
+    let directory = session.viewpoint.directory
+    session.viewpoint.directory = []
+    defer { if session.viewpoint.directory.isEmpty { session.viewpoint.directory = directory } }
+    try await body()
+  }
+
+  var agreement: BashAgreement { BashAgreement(variables: session.variables, isStrict: session.settings.isStrict) }
+
+  /// A line that etch's own grammar rejects as well keeps that message, which scripts may match.
+  private func refusal(of line: Line, _ kind: LineKind, for difference: BashAgreement.Difference) -> ShellError {
+    var error = ShellError.badArguments("etch cannot run this line as Bash would", at: difference.word)
+    switch (kind, line.warnings.first, line.command) {
+    case (.client, let warning?, _): error = warning.problem
+    case (.client, nil, _) where difference.mayHideFlags:
+      error = ShellError(
+        "the command was not run, because it uses backticks or takes flags from a variable", at: difference.word)
+    case (.client, _, .failure(let own)), (.compound, _, .failure(let own)): error = own
+    default: break
+    }
+    error.cause = "in a line for Bash, etch does not support \(difference.syntax)"
+    if let remedy = difference.remedy {
+      error.remedy = remedy
+      return error
+    }
+    return kind.pasted == nil || line.warnings.isEmpty ? advisingBash(error) : alsoAdvisingBash(error)
+  }
+
+  /// The error with the remedy for all of the shell syntax that etch lacks.
+  func advisingBash(_ original: ShellError) -> ShellError {
+    var error = original
+    error.usage = nil
+    error.commands = []
+    error.remedy = bashRemedy
+    return error
+  }
+
+  /// The same for an error whose own remedy works too.
+  package func alsoAdvisingBash(_ original: ShellError) -> ShellError {
+    var error = original
+    error.remedy = [bashRemedy, error.remedy].compactMap(\.self).joined(separator: "; otherwise, ")
+    return error
+  }
+
+  var bashRemedy: String {
+    guard session.input.scriptName != nil else {
+      return """
+        put literal text in single quotes; or put ! before the line to run it in the system shell, without this \
+        session's connection
+        """
+    }
+    // A plain `bash FILE` could write to another cluster, but etcdctl rejects the variable together with its flag.
+    let command = session.node.isEmbedded ? "etch -- bash" : "ETCDCTL_ENDPOINTS=HOST:PORT bash"
+    return "run the file with Bash: `\(command) FILE`, or `bash FILE` if it has --endpoints"
+  }
+
+  /// Nil if a variable is set neither in the session nor in etch's environment.
+  private func expanded(_ word: Word) -> Word? {
+    func value(of name: String) -> [UInt8]? {
+      session.script.exported[name]?.bytes ?? session.variables.values[name]
+        ?? environmentVariable(name).map { Array($0.utf8) }
+    }
+    guard word.references.allSatisfy({ value(of: $0.name) != nil }) else { return nil }
+    var word = word
+    try? word.replaceVariables { name, _ in value(of: name) ?? [] }
+    return word
+  }
+}

@@ -1,0 +1,156 @@
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+// The secrets among the words of one command.
+extension SecretFinder {
+  // MARK: Flags, environment variables and addresses
+
+  func secrets(inSettings items: ArraySlice<Item>, onlyFlags: Bool = false) -> [Secret] {
+    items.indices.flatMap { index -> [Secret] in
+      let item = items[index]
+      let next = items[(index + 1)...].first
+      if item.isFlag { return password(inAddress: item) + secrets(inFlag: item, next: next) }
+      if onlyFlags, items[..<index].last?.text != "--\(GlobalFlags.endpoints.flag.name)" { return [] }
+      return password(inAddress: item) + secrets(inVariable: item)
+    }
+  }
+
+  /// `--password x`, `-password=x`, `"--user joe:x"`, `-ujoe:x`, `-c 'login joe:x'`, `-vtoken=x`
+  private func secrets(inFlag item: Item, next: Item?) -> [Secret] {
+    let head = item.text.prefix { $0 != "=" && $0 != " " }
+    var name = String(head.unicodeScalars.drop { $0.properties.isDash })
+    var start = head.utf8.count < item.word.bytes.count ? head.utf8.count + 1 : nil
+    if ["-c", "-u", "-v"].contains(where: head.hasPrefix), name.count > 1, !Self.isNear(name, "user") {
+      name = String(name.prefix(1))
+      start = 2
+    }
+    guard let holder = start == nil ? next : item else { return [] }
+    // `date -u +%H:%M`
+    if name == "u", holder.text.hasPrefix("+") { return [] }
+    let offset = start ?? 0
+    let noun = String(name.split(separator: "-").last ?? "")
+    if name == "u" || noun == "username" || Self.isNear(noun, "user") {
+      return password(inAccount: holder, from: offset)
+    }
+    if name == "v" || name == GlobalFlags.variable.flag.name { return secrets(inVariable: holder, from: offset) }
+    if name == "c" || name == GlobalFlags.line.flag.name {
+      let line = String(decoding: holder.word.bytes[offset...], as: UTF8.self)
+      return nested.holdsSecret(line) ? holder.secret(from: offset) : []
+    }
+    // `--key` takes a file, and `--initial-cluster-token` a name.
+    let takesPassword = Self.isNear(noun, "password") || (Secrets.isSecretName(name.utf8) && noun != "auth")
+    let isExempt = name.hasPrefix("no-") || name.hasSuffix("cluster-token")
+    return takesPassword && !isExempt ? holder.secret(from: offset) : []
+  }
+
+  /// `ETCDCTL_USER=joe:x`, `DB_PASS=x`
+  private func secrets(inVariable item: Item, from start: Int = 0) -> [Secret] {
+    guard let (name, value) = item.word.part(start..<item.word.bytes.count).assignment else { return [] }
+    let offset = item.word.bytes.count - value.bytes.count
+    if name.hasPrefix(GlobalFlags.user.flag.variable) { return password(inAccount: item, from: offset) }
+    if name == GlobalFlags.keyFile.flag.variable { return [] }
+    let isSecret = name == GlobalFlags.password.flag.variable || Secrets.isSecret(value.data, named: name.utf8)
+    return isSecret ? item.secret(from: offset) : []
+  }
+
+  /// `http://joe:x@host`
+  private func password(inAddress item: Item) -> [Secret] {
+    guard item.word.bytes.contains(UInt8(ascii: "@")) else { return [] }
+    return item.word.bytes.split(separator: "://".utf8).dropFirst().flatMap { address -> [Secret] in
+      guard let colon = address.firstIndex(of: UInt8(ascii: ":")),
+        let at = address[colon...].lastIndex(of: UInt8(ascii: "@"))
+      else { return [] }
+      return item.secret(in: colon + 1..<at)
+    }
+  }
+
+  // MARK: Accounts
+
+  /// `joe:x`, and `joe x`, which is invalid.
+  func secrets(inAccount names: ArraySlice<Item>) -> [Secret] {
+    names.prefix(1).flatMap { password(inAccount: $0) } + names.dropFirst().flatMap { $0.secret() }
+  }
+
+  /// `logn joe x`, `user ad joe x`, `useradd joe:x`, and redis-cli's `auth joe x`.
+  func secrets(inUnknownCommand names: [Item]) -> [Secret] {
+    let name = names[0].text.lowercased()
+    // A single word may be a mistyped subcommand.
+    if name == "auth" {
+      let meant = NearMiss.best(for: names.last?.text ?? "", among: ["enable", "disable", "status"])
+      return meant == nil ? names.dropFirst().flatMap { $0.secret() } : []
+    }
+    let accounts = names.filter { item in
+      let user = item.text.prefix { $0 != ":" }
+      return !user.isEmpty && !user.contains("/") && !item.text.contains("://")
+    }
+    let found = accounts.flatMap { password(inAccount: $0) }
+    if Self.isNear(name, "login") { return found + secrets(inAccount: names.dropFirst()) }
+    return Self.isNear(name, "user") ? found + secrets(inAccount: names.dropFirst(2)) : found
+  }
+
+  private func password(inAccount item: Item, from start: Int = 0) -> [Secret] {
+    item.word.bytes[start...].firstIndex(of: UInt8(ascii: ":")).map { item.secret(from: $0 + 1) } ?? []
+  }
+
+  /// True if the name was probably meant. Unlike in ``NearMiss/best(for:among:)``, a prefix isn't enough.
+  private static func isNear(_ typed: String, _ name: String) -> Bool {
+    let allowed = max(1, min(typed.utf8.count, name.utf8.count) / 3)
+    return abs(typed.utf8.count - name.utf8.count) <= allowed
+      && NearMiss.distance(Array(typed.utf8), Array(name.utf8)) <= allowed
+  }
+
+  // MARK: Values
+
+  /// The values that a command writes to its key, or compares with it.
+  func values(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
+    let documents = items.filter { $0.word.origin == .hereDocument }.flatMap(assignment(in:))
+    let takesValue = command.parameters.last?.kind == .value
+    // After a mistake such as `put --tll 60 KEY VALUE`, the positions say nothing.
+    let misplaced = takesValue && names.count != 2 ? values(among: items.filter { !$0.text.hasPrefix("--") }) : []
+    guard let key = names.first, command.parameters.first?.isKey == true else { return documents + misplaced }
+    var candidates = takesValue ? Array(names.dropFirst()) : []
+    for flag in command.flags where flag.needsValue && flag.name.hasSuffix("value") {
+      candidates += items.filter { $0.text.hasPrefix("--\(flag.name)=") }
+      candidates += items.drop { $0.text != "--\(flag.name)" }.dropFirst().prefix(1)
+    }
+    return misplaced + candidates.flatMap { value($0, named: fullKey(key)) }
+  }
+
+  /// In a transaction or a mistyped line, any word may be a key, and the next one its value.
+  func values(among items: [Item]) -> [Secret] {
+    var key: Item?
+    return items.filter { !["=", "!=", "==", "<", ">"].contains($0.text) }.flatMap { item -> [Secret] in
+      if ["if", "and", "then", "else", ";"].contains(item.text) || (key == nil && table.beginsCommand(item.text)) {
+        key = nil
+        return []
+      }
+      var found = assignment(in: item)
+      if key != nil || item.word.origin == .hereDocument { found = value(item, named: key.map(fullKey) ?? []) }
+      // A flag's value may stand between a secret's name and the secret.
+      if found.isEmpty, !Secrets.isSecretName(key?.word.bytes ?? []) { key = item }
+      if item.word.endsInSemicolon { key = nil }
+      return found
+    }
+  }
+
+  func value(_ item: Item, named name: [UInt8]) -> [Secret] {
+    !item.word.isVariable && Secrets.isSecret(item.word.data, named: name) ? item.secret() : []
+  }
+
+  /// A word that has both a credential's name and its value.
+  func assignment(in item: Item) -> [Secret] {
+    Secrets.evidence(for: item.word.data, named: []) >= .content ? item.secret() : []
+  }
+
+  private func fullKey(_ item: Item) -> [UInt8] {
+    var word = item.word
+    try? variables.replace(in: &word, keepingJSON: false)
+    return Viewpoint(directory: directory).key(word.bytes)
+  }
+}
+
+extension Word {
+  /// True if the whole word is `$NAME`.
+  var isVariable: Bool { references.first?.place == bytes.indices }
+}

@@ -1,0 +1,225 @@
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+import Vocabulary
+
+/// Finds the secrets in a command line, for `--echo`, errors, the history and the list of processes. A mistyped
+/// command fails, but still contains its secret, so this doesn't depend on the parser.
+///
+///     --password x   --user joe:x   DB_PASS=x   http://joe:x@host       in any line
+///     login joe:x    user add joe x                                     an account
+///     put /db/password x    let token = echo x                          a value, which ``Secrets`` judges
+package struct SecretFinder {
+  package struct Secret {
+    /// The index of the word, and the bytes in it to mask.
+    package let index: Int
+    package let range: Range<Int>
+  }
+
+  /// A word with its index in the line. The words of an alias have none.
+  struct Item {
+    let word: Word
+    let text: String
+    let index: Int?
+
+    init(_ word: Word, at index: Int?) {
+      self.word = word
+      self.index = index
+      text = word.text
+    }
+
+    func secret(in range: Range<Int>) -> [Secret] {
+      guard let index, !range.isEmpty else { return [] }
+      return [Secret(index: index, range: range)]
+    }
+
+    func secret(from start: Int = 0) -> [Secret] { secret(in: start..<word.bytes.count) }
+  }
+
+  let table: CommandTable
+  let settings: Settings
+  let variables: Variables
+  /// The directory of relative keys.
+  package var directory: [UInt8]
+  /// False if an unknown command is known to be no mistyped `login` or `put`.
+  package var suspectsTypos = true
+  private var depth = 0
+
+  /// Commands that are nested more deeply count as secret, since following them could exhaust the stack.
+  private static let depthLimit = 16
+
+  package init(
+    table: CommandTable, settings: Settings = Settings(), variables: Variables = Variables(), directory: [UInt8] = []
+  ) {
+    self.table = table
+    self.settings = settings
+    self.variables = variables
+    self.directory = directory
+  }
+
+  package func holdsSecret(_ text: String) -> Bool {
+    // The password is on the next line.
+    if text.contains("--interactive=false") { return true }
+    let statements = try? Tokenizer.statements(in: text, rule: table.systemLineRule(settings))
+    return (statements?.map(\.words) ?? text.split(separator: "\n").map(Self.roughWords)).contains {
+      !secrets(in: $0).isEmpty
+    }
+  }
+
+  package func secrets(in words: [Word]) -> [Secret] {
+    let items = words.enumerated().map { Item($1, at: $0) }
+    var finder = self
+    var found: [Secret] = []
+    var start = 0
+    // A transaction has operators of its own.
+    let isOneCommand = items.contains { [.requests, .comparisons].contains(table[$0.text]?.syntax) }
+    for (index, word) in words.enumerated() where !isOneCommand {
+      let isOperator = word.sign != nil || word.isKeyword("&&") || word.isKeyword("||")
+      guard isOperator || word.endsInSemicolon else { continue }
+      // In `put /db/password a; b`, the separator may be a part of the value.
+      let takesValue = table[items[start].text]?.parameters.last?.kind == .value
+      let next = items[(index + 1)...].first
+      if word.sign == nil, takesValue, let next, !table.beginsCommand(next.text), !next.namesClient { continue }
+      found += finder.secrets(inCommand: items[start..<(isOperator ? index : index + 1)], before: items[index...])
+      start = index + 1
+      // Files and the system's programs follow.
+      if word.sign != nil { finder.suspectsTypos = false }
+    }
+    return found + finder.secrets(inCommand: items[start...], before: [])
+  }
+
+  /// Splits a text with a syntax error, or one for another shell.
+  private static func roughWords(_ text: Substring) -> [Word] {
+    text.split { " \t\"'".contains($0) }.map { Word(String($0)) }
+  }
+
+  var nested: SecretFinder {
+    var finder = self
+    finder.depth += 1
+    return finder
+  }
+
+  /// - Parameter rest: the words from the next operator on.
+  private func secrets(inCommand typed: ArraySlice<Item>, before rest: ArraySlice<Item>) -> [Secret] {
+    guard depth < Self.depthLimit else { return typed.flatMap { $0.secret() } }
+    let names = arguments(in: typed, of: nil).drop { item in
+      item.word.assignment != nil || item.word.looksLikeEndpoint || PastedCommand.prefixes.contains(item.text)
+    }
+    guard let first = names.first, let start = typed.firstIndex(where: { $0.text == first.text }) else {
+      return secrets(inSettings: typed)
+    }
+    let leading = secrets(inSettings: typed[..<start])
+    var items = typed[(start + 1)...]
+    if let alias = settings.aliases[first.text] {
+      var finder = SecretFinder(table: table, variables: variables, directory: directory)
+      finder.depth = depth
+      return leading + finder.secrets(inCommand: (alias.map { Item($0, at: nil) } + items)[...], before: rest)
+    }
+    let name = first.text.lowercased()
+    let second = names.dropFirst().first
+    if let second, let command = table["\(name) \(second.text.lowercased())"] {
+      if let position = items.firstIndex(where: { $0.text == second.text }) { items.remove(at: position) }
+      return leading + secrets(in: items, of: command, before: rest)
+    }
+    if let command = table[name == "printf" ? "echo" : name] {
+      return leading + secrets(in: items, of: command, before: rest)
+    }
+    if !suspectsTypos || typed.contains(where: \.namesClient) { return secrets(inProgram: typed) }
+    return secrets(inSettings: typed) + secrets(inUnknownCommand: Array(names))
+      + values(among: arguments(in: typed[start...], of: table["put"]))
+  }
+
+  private func secrets(in items: ArraySlice<Item>, of command: Command, before rest: ArraySlice<Item>) -> [Secret] {
+    let names = arguments(in: items, of: command)
+    if command.runsSystemLine { return items.filter { holdsSecret(inSystemLine: $0) }.flatMap { $0.secret() } }
+    if command.syntax == .literal {
+      // `echo x > /db/password`, `echo x | etcdctl user add joe --interactive=false`
+      let isPassword = rest.contains { Secrets.isSecretName($0.word.bytes) || $0.text == "--interactive=false" }
+      return isPassword ? items.flatMap { $0.secret() } : values(among: Array(items)) + secrets(inProgram: items)
+    }
+    if command.syntax == .assignment, let name = items.first {
+      let inner = items.dropFirst().drop { $0.text == "=" }
+      let source = inner.first.flatMap { table[$0.text] }
+      let literals = source.map { $0.syntax == .literal ? inner.dropFirst() : [] } ?? inner
+      return secrets(inSettings: [name]) + literals.flatMap { value($0, named: name.word.bytes) }
+        + nested.secrets(inCommand: inner, before: rest)
+    }
+    // `alias NAME='COMMAND'`
+    if command.syntax == .definition, items.count == 1, let item = items.first, let (name, line) = item.word.assignment
+    {
+      return nested.holdsSecret(line.text) ? item.secret(from: name.utf8.count + 1) : []
+    }
+    let innerName = names.first { table.beginsCommand($0.text) || settings.aliases[$0.text] != nil }
+    let inner = items.firstIndex { $0.word == innerName?.word }
+    if command.parameters.contains(where: { $0.kind == .command }) || (command.syntax == .comparisons && inner != nil) {
+      let start = inner ?? items.startIndex
+      return secrets(inSettings: items[..<start]) + values(among: Array(items[..<start]))
+        + nested.secrets(inCommand: items[start...], before: rest)
+    }
+    if command.effects.contains(.runsPrograms) { return secrets(inProgram: items) }
+    // The arguments of a read are names and patterns, and so is anything after `--`.
+    let flags = items.prefix { $0.text != "--" }
+    let found = secrets(inSettings: flags, onlyFlags: command.effects == .readsKeys)
+    // `user delete joe:x` is an easy mistake after `user add joe:x`.
+    let namesUser = command.name.hasPrefix("user ") && command.parameters.count == 1
+    if namesUser || command.parameters.contains(where: \.isAccount) { return found + secrets(inAccount: names[...]) }
+    // `export ETCDCTL_PASSWORD = x`
+    if command.effects.contains(.backsUp), names.contains(where: \.word.namesClientVariable) {
+      return found + names.filter { $0.word.assignment == nil && !$0.word.namesClientVariable }.flatMap { $0.secret() }
+    }
+    if command.syntax == .requests || command.syntax == .comparisons { return found + values(among: names) }
+    return found + values(in: items, names: names, of: command)
+  }
+
+  /// Another program has flags of its own, and may run etcdctl: `sudo -u etcd etcdctl user add joe x`.
+  private func secrets(inProgram items: ArraySlice<Item>) -> [Secret] {
+    guard let client = items.firstIndex(where: \.namesClient) else { return secrets(inSettings: items) }
+    var finder = nested
+    finder.suspectsTypos = true
+    finder.directory = []
+    return secrets(inSettings: items[..<client]) + finder.secrets(inCommand: items[(client + 1)...], before: [])
+  }
+
+  private func holdsSecret(inSystemLine item: Item) -> Bool {
+    var finder = nested
+    finder.suspectsTypos = false
+    return Secrets.isSecret(item.word.data, named: []) || !finder.secrets(in: Self.roughWords(item.text[...])).isEmpty
+  }
+
+  /// The words that are neither flags nor their values. For a command with a value, an unknown flag may be that value.
+  private func arguments(in items: ArraySlice<Item>, of command: Command?) -> [Item] {
+    var rest = items
+    var arguments: [Item] = []
+    while let item = rest.popFirst() {
+      if item.text == "--" { return arguments + rest }
+      guard item.isFlag else {
+        arguments.append(item)
+        continue
+      }
+      let flags = (command?.flags ?? []) + GlobalFlags.all + GlobalFlags.program
+      if let (flag, inlineValue) = FlagReader(flags: flags, commandName: nil).lastFlag(in: item.word) {
+        if flag.needsValue, inlineValue == nil { rest = rest.dropFirst() }
+      } else if command?.parameters.last?.kind == .value, arguments.count == 1,
+        rest.isEmpty || !item.text.hasPrefix("--")
+      {
+        arguments.append(item)
+      }
+    }
+    return arguments
+  }
+}
+
+extension SecretFinder.Item {
+  /// Also true for a flag that was pasted with a typographic dash, but not for `-----BEGIN PRIVATE KEY-----`.
+  var isFlag: Bool {
+    word.bytes.count > 1 && (1...2).contains(text.unicodeScalars.prefix(while: \.properties.isDash).count)
+  }
+
+  fileprivate var namesClient: Bool { LineKind.isClientName(word.bytes[...]) }
+}
+
+extension Session {
+  package var secretFinder: SecretFinder {
+    SecretFinder(table: table, settings: settings, variables: variables, directory: viewpoint.directory)
+  }
+}

@@ -1,0 +1,80 @@
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// Hides the secrets of a line in the messages that quote it. Those of a script often end up in a log.
+///
+///     unknown command "user joe:***"     login does not take "***"     'http://joe:***@host' is not a valid endpoint
+package struct SecretMask {
+  /// No error quotes a large value in full, and searching for all of it would be slow.
+  private static let searchedLength = 4096
+
+  private var replacements: [(secret: String, shown: String)] = []
+  private var secrets: Set<String> = []
+
+  package init(_ words: [Word], table: CommandTable) {
+    for secret in SecretFinder(table: table).secrets(in: words) {
+      let word = words[secret.index]
+      let bytes = Array(word.bytes[secret.range])
+      let text = String(decoding: bytes.prefix(Self.searchedLength), as: UTF8.self)
+      secrets.insert(text)
+      if secret.range != word.bytes.indices { replace(word.bytes, with: word.masking([secret.range])) }
+      if let verbatim = word.verbatim { replace(verbatim, with: word.masking([secret.range])) }
+      // The error for an unknown flag ends at the first `=`.
+      if word.looksLikeFlag, bytes == word.bytes {
+        replace(Array(bytes.prefix { $0 != UInt8(ascii: "=") }), with: Secrets.mask)
+      }
+      // An ordinary word may also be one of the error's own, and hiding it there would give it away.
+      let isOrdinary = text.count < 4 || text.allSatisfy { $0.isLetter || $0.isNumber }
+      let contexts = [("\"", "\""), (" ", "\""), ("=", ""), ("= ", ""), (":", "@"), ("echo ", ""), ("-password ", "")]
+      for (before, after) in isOrdinary ? contexts : [("", "")] {
+        replace(bytes, with: Secrets.mask, between: before, after)
+      }
+    }
+  }
+
+  private mutating func replace(_ bytes: [UInt8], with shown: String, between before: String = "", _ after: String = "")
+  {
+    let head = bytes.prefix(Self.searchedLength)
+    // Errors may shorten, escape or quote the word.
+    for form in [String(decoding: head, as: UTF8.self), Quoting.shown(bytes), Quoting.quoted(head)] {
+      replacements.append((before + form + after, before + shown + after))
+    }
+  }
+
+  package func applied(to text: String) -> String {
+    replacements.reduce(text) { $0.replacing($1.secret, with: $1.shown) }
+  }
+
+  /// True if a command line, or an argument in it, contains a password.
+  ///
+  /// Quoting changes the spelling of a password such as `it's`, so the arguments are unquoted. That is repeated,
+  /// because an argument may itself be a command line, as with `-c`.
+  private func revealsPassword(_ word: Word) -> Bool {
+    let text = word.text
+    if secrets.contains(text) || applied(to: text) != text { return true }
+    if secrets.contains(where: { text.hasSuffix(":\($0)") }) { return true }
+    let arguments = (try? Tokenizer.statements(in: text))?.flatMap(\.words) ?? []
+    return arguments.contains { $0.bytes.count < word.bytes.count && revealsPassword($0) }
+  }
+
+  /// Returns the error itself if it has no password.
+  package func applied(to error: any Error) -> any Error {
+    let original = ShellError(any: error)
+    var masked = original.rewording(applied)
+    for part in [\ShellError.cause, \.remedy] {
+      masked[keyPath: part] = original[keyPath: part].map(applied)
+    }
+    // A command with a masked password would set or send the mask.
+    masked.commands.removeAll { revealsPassword(Word($0.text)) }
+    return masked == original ? error : masked
+  }
+}
+
+extension Word {
+  /// The word's text with one mask that covers all of the ranges.
+  func masking(_ ranges: [Range<Int>]) -> String {
+    guard let start = ranges.map(\.lowerBound).min(), let end = ranges.map(\.upperBound).max() else { return text }
+    return String(decoding: bytes[..<start] + Secrets.mask.utf8 + bytes[end...], as: UTF8.self)
+  }
+}

@@ -1,0 +1,23 @@
+import ShellLanguage
+import ShellOutput
+
+extension Session {
+  /// The statement as `--echo` and `undo` show it. Variables keep their names, and secrets are masked.
+  func maskedText(of statement: Statement) -> String {
+    let words = statement.words
+    let secrets = Dictionary(grouping: secretFinder.secrets(in: words), by: \.index)
+    var shown = words.enumerated().map { index, word in
+      if word.isVariable { return word.text }
+      if words[0].text == "export", word.namesClientVariable, let name = word.assignment?.name {
+        return "\(name)=\(Secrets.mask)"
+      }
+      if let found = secrets[index] { return word.masking(found.map(\.range)) }
+      if word.origin == .hereDocument { return "<<… (\(word.bytes.count) bytes)" }
+      return word.template == nil ? Quoting.quoted(word) : word.text
+    }
+    if let line = words.last, words.dropLast().last?.isKeyword("!") == true {
+      shown = shown.dropLast(2) + ["!" + (secrets[words.count - 1] == nil ? line.text : Secrets.mask)]
+    }
+    return shown.joined(separator: " ") + (statement.isBackground ? " &" : "")
+  }
+}

@@ -1,0 +1,108 @@
+/// The parts of a text to which Bash may give a meaning. Nothing is evaluated.
+///
+///     2>"$dir"/'a;b'        unquoted  2>"""/"        variables  dir
+public struct BashText {
+  /// The text with a `"` in the place of each quotation, escape and expansion.
+  public private(set) var unquoted: [UInt8] = []
+  /// Each `$NAME` and `${NAME}`.
+  public private(set) var variables: [(name: String, isQuoted: Bool)] = []
+  /// The text of all other expansions, such as `$(date)`, `$1` and `$'\n'`.
+  public private(set) var expansions: [String] = []
+  /// The characters that follow a backslash.
+  public private(set) var escaped: Set<UInt8> = []
+  /// False if the text ends within an expansion.
+  public private(set) var isComplete = true
+
+  private var rest: ArraySlice<UInt8>
+  private var isQuoted: Bool
+
+  /// Reads the words as they were typed.
+  public init(_ words: some Sequence<Word>) {
+    let sources = words.map { $0.origin == .hereDocument ? Array("<<EOF".utf8) : $0.source }
+    self.init(Array(sources.joined(separator: " ".utf8)), isHereDocument: false)
+  }
+
+  public init(_ text: [UInt8], isHereDocument: Bool) {
+    rest = text[...]
+    isQuoted = isHereDocument
+    while let byte = rest.popFirst() {
+      let start = rest.startIndex - 1
+      var isExpansion = false
+      switch byte {
+      case UInt8(ascii: "\\"):
+        if rest.starts(with: "\r\n".utf8) { rest.removeFirst() }
+        guard let next = rest.popFirst() else { continue }
+        escaped.insert(next)
+        if next == UInt8(ascii: "\n") { continue }
+      case UInt8(ascii: "'") where !isQuoted: rest = rest.drop { $0 != byte }.dropFirst()
+      case UInt8(ascii: "\"") where !isHereDocument: isQuoted.toggle()
+      case UInt8(ascii: "`"):
+        skip(past: "`")
+        isExpansion = true
+      case UInt8(ascii: "$") where !isDollarLiteral:
+        isExpansion = !readVariable()
+        if isExpansion { skipExpansion() }
+      default:
+        if !isQuoted { unquoted.append(byte) }
+        continue
+      }
+      if isExpansion { expansions.append(String(decoding: text[start..<rest.startIndex], as: UTF8.self)) }
+      unquoted.append(UInt8(ascii: "\""))
+    }
+  }
+
+  private var isDollarLiteral: Bool {
+    guard let next = rest.first else { return true }
+    if "'\"".utf8.contains(next) { return isQuoted }
+    if rest.starts(with: "\\\n".utf8) { return false }
+    return next >= 0x80 || " \t\r\n/.,:;=+%^~)]}|&<>\\".utf8.contains(next)
+  }
+
+  private mutating func readVariable() -> Bool {
+    guard let (name, end) = Word.variableName(in: rest) else { return false }
+    // Bash joins continued lines before it looks for the end of a name.
+    let isContinued = rest.first != UInt8(ascii: "{") && rest[end...].starts(with: "\\\n".utf8)
+    if isContinued, rest[end...].dropFirst(2).first.map(Word.isNameCharacter) == true { return false }
+    variables.append((name, isQuoted))
+    rest = rest[end...]
+    return true
+  }
+
+  private mutating func skipExpansion() {
+    switch rest.popFirst() {
+    case UInt8(ascii: "("): skip(past: ")", nesting: "(")
+    case UInt8(ascii: "{"): skip(past: "}", nesting: "{")
+    case UInt8(ascii: "'"): skip(past: "'")
+    case UInt8(ascii: "\""): skip(past: "\"")
+    default: break
+    }
+  }
+
+  private mutating func skip(past closing: Unicode.Scalar, nesting opening: Unicode.Scalar? = nil) {
+    var depth = 1
+    while depth > 0, let character = rest.popFirst().map({ Unicode.Scalar($0) }) {
+      if character == "\\" { rest = rest.dropFirst() }
+      if character == opening { depth += 1 }
+      if character == closing { depth -= 1 }
+    }
+    if depth > 0 { isComplete = false }
+  }
+
+  /// True if the text has `{a,b}` or `{1..3}`. Other braces are ordinary characters.
+  public var hasBraceExpansion: Bool {
+    var isListByDepth: [Bool] = []
+    for (index, byte) in unquoted.enumerated() {
+      if byte == UInt8(ascii: "{") { isListByDepth.append(false) }
+      if byte == UInt8(ascii: "}"), isListByDepth.popLast() == true { return true }
+      if !isListByDepth.isEmpty, byte == UInt8(ascii: ",") || unquoted[index...].starts(with: "..".utf8) {
+        isListByDepth[isListByDepth.count - 1] = true
+      }
+    }
+    return false
+  }
+}
+
+extension Word {
+  /// The word as it was typed. A word that etch has made counts as properly quoted.
+  fileprivate var source: [UInt8] { quotedSource ?? (origin == .bare ? bytes : Array("''".utf8)) }
+}

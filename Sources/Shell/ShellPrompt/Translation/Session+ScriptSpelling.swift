@@ -1,0 +1,52 @@
+import EtcdAPI
+import ShellCore
+import ShellLanguage
+
+extension Session {
+  /// If a script has failed at a statement that works at the prompt, makes the error name the lines to write instead.
+  package func addingScriptSpelling(of statement: Statement, to error: ShellError) -> ShellError {
+    let line = line(statement)
+    var advised = error
+    if let lines = scriptLines(for: line, failedWith: error), !lines.contains(where: secretFinder.holdsSecret) {
+      advised.remedy = "only the prompt accepts this spelling; in a script, write it like this"
+      advised.usage = nil
+      advised.commands = lines.map { "\(syntax: $0)" }
+    } else if error.status == ExitStatus.conditionFailed, !settings.expandsPatterns, error.remedy == nil,
+      error.commands.isEmpty, let parsed = try? line.command.get(), parsed.effects == .readsKeys,
+      let key = parsed.words.first, key.isBare, key.text.contains(/(\/|@-?\d+)$/),
+      parsed.command.parameters[0].kind == .key
+    {
+      advised.remedy = "a script takes `DIR/` and `KEY@REVISION` literally, unless it has `:set patterns on`"
+    }
+    return advised
+  }
+
+  private func scriptLines(for line: Line, failedWith error: ShellError) -> [String]? {
+    let commands = translator.translate(line.statement)
+    guard commands.allSatisfy(\.isValid) else { return nil }
+    if commands.count == 1, let (source, put) = commands[0].pipedPut {
+      return ["let value = \(source.text)", "\(put.text) $value"]
+    }
+    let lines = commands.flatMap(\.onePerName)
+    // Otherwise the error is not about the spelling.
+    let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments
+    let isAccepted = lines.allSatisfy { statement in
+      (try? Guards(of: self).checkAllowed(self.line(statement).command.get())) != nil
+    }
+    return isMisspelled && isAccepted && lines != [line.statement] ? lines.map(\.text) : nil
+  }
+}
+
+extension Translation {
+  /// `rm a` and `rm b` for `rm a b`.
+  fileprivate var onePerName: [Statement] {
+    guard let parsed = layers.first, parsed.command.maximumWords == 1, parsed.words.count > 1 else {
+      return [statement]
+    }
+    return parsed.words.map { name in
+      let others = parsed.words.filter { $0 != name }
+      return statement.replacingCommand(
+        with: statement.commandWords.filter { word in !others.contains { $0.hasPosition(of: word) } })
+    }
+  }
+}

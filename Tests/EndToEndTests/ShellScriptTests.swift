@@ -1,0 +1,161 @@
+import TestSupport
+import Testing
+
+/// `BashScriptTests` compares generated scripts with Bash itself.
+@Suite("A command file does what it says, or doesn't run", .timeLimit(.minutes(5)))
+struct ShellScriptTests {
+  private let folder = TemporaryFolder()
+
+  private func run(_ script: String, as command: String = "job -f seed.sh") async throws -> Program.Output {
+    try folder.write(script + "\n", to: "seed.sh")
+    return try await folder.bash("job() { etch --nodes 1 -v LOG=log -v 'TWO=a b' \"$@\"; }; \(command)")
+  }
+
+  private static let foreignLines = [
+    #"etcdctl del /a >>"$LOG""#, #"etcdctl del /a 2>"err.log""#, "etcdctl del /a; date", "etcdctl del /a <<E\nz\nE",
+    #"etcdctl put /k "`cat f`""#, #"etcdctl put /k "$1""#, #"etcdctl put /k "$(cat f)""#, "etch put /k {a,b}",
+    "etcdctl put /k ~/a", "etcdctl del $TWO", "etcdctl put /k /bi*",
+    "etcdctl del /a > /dev/null --prefix", "echo v | etcdctl put /k", "etcdctl put /k <<E\n`date`\nE",
+  ]
+
+  @Test(
+    "Other shell syntax stops a file before its first line, and a pipe at that line",
+    arguments: foreignLines + [
+      "echo seeding && etcdctl put /k v", "set -e", "for i in 1; do", "P=/app", "etcdctl get /a | grep a && exit 0",
+      "export ETCDCTL_API=3; date", "etcdctl get /a | grep a && exit $?",
+    ])
+  func refused(line: String) async throws {
+    for command in [
+      "job -f seed.sh", "job < seed.sh", "job -c 'source seed.sh'", "job --check -f seed.sh", "cat seed.sh | job",
+    ] {
+      let output = try await run("etcdctl put /a 1\n\(line)\nput /b 1", as: command)
+      #expect(output.status != 0 && output.errorText.contains("run the file with Bash"), "\(command): \(output)")
+      #expect(output.text == (command.hasPrefix("cat") ? "OK\n" : ""), "\(command): \(output)")
+    }
+  }
+
+  @Test("The prompt refuses the same syntax")
+  func prompt() throws {
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["-v", "LOG=log", "-v", "TWO=a b"], columns: 200)
+    for line in Self.foreignLines where !line.contains("\n") {
+      #expect(try terminal.run(line).contains("etch does not support"), "\(line)")
+    }
+  }
+
+  @Test(
+    "An accepted word has the value that Bash gives it",
+    arguments: [
+      #"'a;b'"c|d"\>"#, #""$TWO"${LOG}"#, "^a$", "{id}", "[1,2]", "*.none", "~1.2", "a#b # `c`", #"$'a\tb'"#,
+      #""{\"a\": \"\$1\"}""#, "a\\\nb", "'`date` $(date)'",
+    ])
+  func accepted(word: String) async throws {
+    let bash = try await folder.bash("LOG=log TWO='a b'; printf '%s\\n' OK \(word)")
+    let output = try await run("etcdctl put /k \(word)\netcdctl get /k --print-value-only")
+    #expect(output.text == bash.text && output.errorText.isEmpty, "\(output)")
+  }
+
+  @Test(
+    "Reading ahead refuses no script that would succeed",
+    arguments: [
+      "exit\netcdctl del /a; date", "put /s <<'E'\netcdctl del /a; date\nE", "alias p put\np /k v",
+      "txn\nmod(\"/a\") > \"0\"\n\nput /k v\n\n\netcdctl get /k", "import - --format env --into /e\nA=1\nB=2",
+      "user add joe --interactive=false\nhunter2", "let f = echo json\netcdctl get /a -w $f",
+      "!echo 'let v = echo 1' > more\nsource more\netcdctl put /k $v", ":set strict on\netcdctl put /k <<E\n$LOG\nE",
+      "etcdctl put /k 'v'\r", "etcdctl get /a > out-$(echo 1) 2>&1 || exit 1", #"etcdctl --password "$(cat f)" get /a"#,
+    ])
+  func readingAhead(lines: String) async throws {
+    let output = try await run("etcdctl put /a 1\n\(lines)")
+    #expect(output.status == 0 && output.text.hasPrefix("OK\n"), "\(output)")
+  }
+
+  @Test(
+    "--keep-going skips a refused line, but doesn't run the body of a condition",
+    arguments: ["if false; then", "[ -d / ] && exit 0", "cat > later << fi"])
+  func keepGoing(line: String) async throws {
+    let script = "etcdctl del /a; date\netcdctl put /a 1\n\(line)\n  etcdctl del /a\nfi"
+    #expect(try await run(script, as: "job --keep-going -f seed.sh").text == "OK\n")
+  }
+
+  @Test("Bash reads the text after a pipe, as it was typed")
+  func pipeline() async throws {
+    #expect(try await run(#"etcdctl put /a < seed.sh | echo {1..2} "`echo 3`" '*'"#).text == "1 2 3 *\n")
+  }
+
+  @Test(
+    "A write doesn't run if its output would be lost", arguments: ["", "etcdctl "],
+    ["> missing/f", ">> .", "> $LOG/f 2>&1"])
+  func unwritableOutput(program: String, redirection: String) async throws {
+    let output = try await run(
+      "put /a 1\n\(program)del /a --prev-kv \(redirection)\nkeys", as: "job --keep-going -f seed.sh")
+    #expect(output.status != 0 && output.text == "OK\n/a\n", "\(output)")
+  }
+
+  @Test(
+    "A redirection that may differ from Bash's gets a note",
+    arguments: ["etcdctl get /a > f || true", "etcdctl get /a > f && cd /", "etch get /a > f"])
+  func doubtfulRedirection(line: String) async throws {
+    let output = try await run("put /a 1\n\(line)", as: "job --warnings-as-errors -f seed.sh")
+    #expect(output.status == 0 && output.errorText.hasPrefix("note: seed.sh:2:"), "\(output)")
+  }
+
+  @Test("A file without etcdctl lines runs up to its first error")
+  func ownLines() async throws { #expect(try await run("# etcdctl get a\nput /fetch 1\nbogus").text == "OK\n") }
+
+  @Test(
+    "An exported variable is no key export, and its value is not printed",
+    arguments: [
+      ("ETCDCTL_PASSWORD=hunter2", true), ("ETCDCTL_USER=root:hunter2", false),
+      ("ETCDCTL_API=3 ETCDCTL_ENDPOINTS=hunter2:2379", false),
+    ])
+  func export(assignments: String, runs: Bool) async throws {
+    for command in ["job --echo -f seed.sh; ls", "cat seed.sh | job --echo; ls"] {
+      let output = try await run("export \(assignments)\netcdctl put /a 1", as: command)
+      #expect(output.text == (runs ? "OK\n" : "") + "seed.sh\n" && !output.errorText.contains("hunter2"), "\(output)")
+    }
+  }
+
+  @Test("A command that Bash has too gets a note only beside etcdctl lines", arguments: ["cd /", "rm /a", "echo a;b"])
+  func ownMeaning(line: String) async throws {
+    for (script, isNoted) in [("etcdctl get /a\n\(line)", true), ("\(line)\netcdctl get /a", true), (line, false)] {
+      let output = try await run("put /a 1\n\(script)", as: "cat seed.sh | job --warnings-as-errors")
+      #expect(output.status == 0 && output.errorText.contains("etch's own") == isNoted, "\(output)")
+    }
+  }
+
+  @Test(
+    "The error for a line of the prompt names lines that work in a script",
+    arguments: [
+      ("ls -la /d", "a b"), ("cat /d/a", "a b"), ("rm -rf /d", ""), ("rm /d/a /d/b", ""),
+      ("del /d/a; put /d/c 1", "b c"),
+      ("NAME=value", "a b"), ("get /d/a | tr 1 2 | put /d/c", "a b c"),
+    ])
+  func promptSpelling(line: String, names: String) async throws {
+    let seed = "put /d/a 1\nput /d/b 1\n"
+    let failure = try await run(seed + line)
+    let lines = failure.errorText.matches(of: /run: (.*)/).map(\.1)
+    try #require(failure.status != 0 && !lines.isEmpty, "\(failure)")
+    let output = try await run(seed + lines.joined(separator: "\n") + "\nget --prefix /d/ --keys-only > keys")
+    #expect(output.status == 0, "\(output)")
+    #expect(try folder.read("keys").matches(of: /\/d\/(.)/).map(\.1).joined(separator: " ") == names)
+  }
+
+  @Test(arguments: [
+    ("get /d/", "job -f seed.sh", ":set patterns on"), ("get /d/a@2", "job -f seed.sh", ":set patterns on"),
+    (#"etcdctl put /k {"a":1}"#, "job -f seed.sh", "single quotes"),
+    ("etcdctl put /k << E\nv\nE", "job -f seed.sh", "no line of seed.sh was run"),
+    ("", "etch --check seed.etch", "-f"),
+    ("etcdctl --endpoints=127.0.0.1:1 get a", "job -f seed.sh -- true", "--listen"),
+  ])
+  func remedy(line: String, command: String, expected: String) async throws {
+    let output = try await run("put /d/a 1\n\(line)", as: command)
+    #expect(output.status != 0 && output.errorText.contains(expected), "\(output)")
+  }
+
+  @Test(
+    "A comparison may be one argument",
+    arguments: [("cluster(health) = healthy", 0), ("mod(/a) > 1", 0), ("value(/a) = x y", 0), ("value(/a) != x y", 4)])
+  func quotedComparison(text: String, status: Int32) async throws {
+    let output = try await run("put /a 'x y'\nassert '\(text)'")
+    #expect(output.status == status, "\(output)")
+  }
+}

@@ -1,0 +1,52 @@
+import EtcdServer
+import Foundation
+import ShellLanguage
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellOutput
+@testable import ShellPrompt
+
+/// A fix for one side of the rule must not break the other, so rows are added to Secrets.tsv and never removed.
+@Suite("Every outlet hides the secrets of a table, and shows its other settings", .timeLimit(.minutes(5)))
+struct SecretTableTests {
+  /// The rows that the rule is known to get wrong.
+  private static let misjudgedKeys: Set = [
+    "/alertmanager/global/slack_api_url", "/service/pg/env/PATRONI_RESTAPI_SERVER_TOKENS",
+    "traefik/http/middlewares/m1/forwardAuth/authResponseHeaders/0",
+  ]
+
+  @Test func table() async throws {
+    let path = Repository.file("Tests/Shell/EtcdShellTests/ShellCore/Secrets.tsv")
+    let rows = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").filter { !$0.hasPrefix("#") }
+    #expect(rows.count >= 215)
+    let session = try Stage(on: EtcdNode.boot()).session
+    for row in rows.map({ $0.components(separatedBy: "\t") }) {
+      let isHidden = (row[0] == "secret") != Self.misjudgedKeys.contains(row[1])
+      let isCommand = row[1] == "-"
+      let put = "put \(row[1]) '\(row[2])'"
+      for line in isCommand ? [row[2]] : [put, "sudo etcdctl \(put)"] {
+        #expect(session.translator.holdsSecret(line, in: []) == isHidden, "history: \(line)")
+        let statement = try #require(try Tokenizer.firstStatement(in: line))
+        let echo = session.maskedText(of: statement)
+        if isHidden { #expect(!echo.contains(row[3]), "\(echo)") }
+        if !isCommand { #expect(echo.contains(Secrets.mask) == isHidden, "\(echo)") }
+      }
+      if isCommand { continue }
+      let preview = ValuePreview.text(of: Data(row[2].utf8), named: row[1].utf8)
+      #expect(preview.contains(row[3].prefix(4)) != isHidden, "preview of \(row[1]): \(preview)")
+    }
+    await session.end()
+  }
+
+  @Test("The prompt says when it leaves a line out of the history")
+  func notice() throws {
+    let home = TemporaryFolder()
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: [], environment: ["HOME": home.path])
+    #expect(try terminal.run("put /redis/requirepass hunter2").contains("not saved in the history"))
+    #expect(try !terminal.run("grep password /redis").contains("not saved"))
+    let history = try home.read(".etch_history")
+    #expect(history.contains("grep") && !history.contains("hunter2"))
+  }
+}
