@@ -1,0 +1,147 @@
+#!/usr/bin/env python3
+"""Runs generated scripts with Bash and etcdctl, and as command files. The etcd at --port loses all of its data.
+
+Fails if etch leaves other keys, roles, users, files or another status than `bash -e`, without saying so.
+"""
+
+import argparse
+import base64
+import collections
+import http.client
+import json
+import os
+import pathlib
+import random
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from grammar import FILES, KEYS, VARIABLES, Grammar
+
+EVERYTHING = {"key": "AA==", "range_end": "AA=="}
+NOTES = ["this is etch's own", "`export` sets only", "a separate shell", "`||` does not apply"]
+Result = collections.namedtuple("Result", "status state errors output")
+
+
+def encoded(text):
+    return base64.b64encode(text.encode()).decode()
+
+
+class Stage:
+    def __init__(self, port, etcdctl, folder):
+        self.connection = http.client.HTTPConnection("127.0.0.1", port)
+        self.home, self.script = folder / "home", folder / "script.sh"
+        self.environment = {"PATH": f"{os.path.dirname(etcdctl)}:/usr/bin:/bin", "HOME": str(self.home), "LANG": "C.UTF-8",
+                            "ETCDCTL_ENDPOINTS": f"127.0.0.1:{port}", "ETCDCTL_COMMAND_TIMEOUT": "60s", **VARIABLES}
+        self.reset_accounts()
+        self.reset_keys_and_files()
+        self.initial = self.state()
+
+    def call(self, path, **request):
+        self.connection.request("POST", "/v3/" + path, json.dumps(request))
+        return json.load(self.connection.getresponse())
+
+    def names(self, kind):
+        return self.call(f"auth/{kind}/list").get(kind + "s", [])
+
+    def reset_accounts(self):
+        for user in self.names("user"):
+            self.call("auth/user/delete", name=user)
+        for role in self.names("role"):
+            self.call("auth/role/delete", role=role)
+        for role, user in ("web", "ann"), ("spare", "bob"):
+            self.call("auth/role/add", name=role)
+            self.call("auth/user/add", name=user, options={"no_password": True})
+        self.call("auth/role/grant", name="web", perm={"key": encoded("/old")})
+        self.call("auth/user/grant", user="bob", role="web")
+
+    def reset_keys_and_files(self):
+        self.call("kv/deleterange", **EVERYTHING)
+        self.call("lease/grant", ID=7, TTL=100_000)
+        puts = [{"key": encoded(key), "value": encoded("old"), "lease": 7 if key == "zz" else 0} for key in KEYS]
+        self.call("kv/txn", success=[{"request_put": put} for put in puts])
+        shutil.rmtree(self.home, ignore_errors=True)
+        (self.home / "prod").mkdir(parents=True)
+        for name, text in FILES.items():
+            (self.home / name).write_text(text)
+
+    def state(self):
+        keys = self.call("kv/range", **EVERYTHING).get("kvs", [])
+        return {
+            "keys": {base64.b64decode(kv["key"]): (base64.b64decode(kv.get("value", "")), kv.get("lease")) for kv in keys},
+            "roles": {role: self.call("auth/role/get", role=role).get("perm") for role in self.names("role")},
+            "users": {user: self.call("auth/user/get", name=user).get("roles") for user in self.names("user")},
+            "files": {str(path): path.is_file() and path.read_bytes() for path in self.home.rglob("*")},
+        }
+
+    def run(self, command, piped=b""):
+        done = subprocess.run(command, cwd=self.home, env=self.environment, input=piped, capture_output=True, timeout=120)
+        state = self.state()
+        if any(state[kind] != self.initial[kind] for kind in ("roles", "users")):
+            self.reset_accounts()
+        if state != self.initial:
+            self.reset_keys_and_files()
+        return Result(done.returncode, state, done.stderr.decode(errors="replace"), done.stdout)
+
+    def verdict(self, result, bash):
+        if result[:2] == bash[:2]:
+            return "same" if bash.status == 0 else "same failure"
+        if result.status != 0 and result.state == self.initial:
+            return "refused"
+        if any(note in result.errors for note in NOTES):
+            return "noted"
+        return "silent" if result.status == 0 else "stopped"
+
+
+def judge(stage, options, flags, counts):
+    """Yields what is wrong with the current script's results."""
+    bash = stage.run(["bash", "-e", stage.script])
+    result = stage.run([options.etch, *flags, "-f", stage.script])
+    verdict = stage.verdict(result, bash)
+    counts["etch"][verdict] += 1
+    # A request that fails ends a command file, even in a pipeline.
+    if verdict == "silent" or (verdict == "stopped" and not bash.errors):
+        yield f"{verdict}\n{bash}\n{result}"
+    if verdict == "refused":
+        if stage.run([options.etch, *flags, "--check", "-f", stage.script]).status == 0:
+            yield "refused, but not by --check"
+        if stage.run([options.etch, *flags], stage.script.read_bytes()).status == 0:
+            yield "refused, but not in a pipe"
+    if options.previous:
+        earlier = stage.run([options.previous, *flags, "-f", stage.script])
+        before = stage.verdict(earlier, bash)
+        counts["previous"][before] += 1
+        if before == "same" and earlier.output == bash.output and verdict != "same":
+            yield f"agreed before, but is now {verdict}\n{result.errors}"
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--etch", required=True, type=os.path.abspath)
+    parser.add_argument("--previous", type=os.path.abspath, help="an earlier release; what agreed there must still agree")
+    parser.add_argument("--etcdctl", required=True)
+    parser.add_argument("--port", required=True, type=int)
+    parser.add_argument("--seed", default="1")
+    parser.add_argument("--count", type=int, default=100)
+    options = parser.parse_args()
+    counts, failures = collections.defaultdict(collections.Counter), 0
+    with tempfile.TemporaryDirectory() as folder:
+        stage = Stage(options.port, options.etcdctl, pathlib.Path(folder))
+        for number in range(options.count):
+            generator = random.Random(f"{options.seed}/{number}")
+            stage.script.write_text(Grammar(generator).script())
+            strictness = generator.choice([[], ["--strict"]])
+            for problem in judge(stage, options, strictness + [f"-v{name}" for name in VARIABLES], counts):
+                failures += 1
+                print(f"--- script {number} {strictness}\n{stage.script.read_text()}=> {problem}", flush=True)
+    for program, verdicts in counts.items():
+        print(program, dict(verdicts.most_common()))
+    if failures:
+        sys.exit(f"{failures} failed")
+    if counts["etch"]["same"] < options.count / 5:
+        sys.exit("too few scripts ran")
+
+
+if __name__ == "__main__":
+    main()
