@@ -3,6 +3,7 @@ import EtcdClient
 import Synchronization
 import TestSupport
 import Testing
+@testable import EtcdClientTests
 
 @Suite("Behind nginx and HAProxy", .needsEtcd35, .timeLimit(.minutes(2)))
 struct ReverseProxyTests {
@@ -35,13 +36,12 @@ struct ReverseProxyTests {
     let server = try await RealEtcd.start()
     let proxy = try await start(.nginx, before: server.clientPort)
     let reports = Mutex<[String?]>([])
-    var configuration = RemoteEtcd.Configuration(endpoints: [proxy.clientURL])
-    configuration.waitObserver = .init(patience: .milliseconds(200)) { error in
-      // A slow first connection is reported, too.
-      reports.withLock { if error?.message.contains("proxy") ?? !$0.isEmpty { $0.append(error?.message) } }
-    }
-    let etcd = try RemoteEtcd(configuration)
-    let watch = try await etcd.watch(.with { $0.key = .init("/w".utf8) })
+    let etcd = try RemoteEtcd(proxy.clientURL)
+    let watch = try await WatchStream.$observer.withValue({ report in
+      reports.withLock {
+        if case .notReceiving(let error) = report { $0.append(error.message) } else { $0.append(nil) }
+      }
+    }) { try await etcd.watch(.with { $0.key = .init("/w".utf8) }) }
     let reader = Task { while try await watch.responses.next() != nil {} }
     defer { reader.cancel() }
     server.kill()

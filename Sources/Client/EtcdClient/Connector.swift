@@ -40,8 +40,6 @@ final class Connector: Sendable {
     var retryTimer: Scheduled<Void>?
     var hasConnected = false
     var hasReportedWait = false
-    /// Since when a proxy has had no member for the watches.
-    var outage: (start: ContinuousClock.Instant, isReported: Bool)?
     var isClosed = false
 
     mutating func add(_ others: [Endpoint]) {
@@ -151,25 +149,6 @@ final class Connector: Sendable {
     live?.connection.close(graceful: false)
     for attempt in attempts.values { attempt.cancel() }
     for waiter in waiters.values { answer(waiter, .failure(.closedLocally)) }
-  }
-
-  // MARK: Behind a proxy
-
-  /// Notes that a proxy has no member. Its connection stays open, so no call waits for one; but a long outage is
-  /// reported like a long wait.
-  func noteOutage(_ error: EtcdError) {
-    guard let waitObserver else { return }
-    let isDue = state.withLock { state in
-      let (start, isReported) = state.outage ?? (.now, false)
-      let isLong = .now - start >= waitObserver.patience
-      state.outage = (start, isLong)
-      return isLong && !isReported
-    }
-    if isDue { waitObserver.report(error) }
-  }
-
-  func endOutage() {
-    if state.withLock({ $0.outage.take() })?.isReported == true { waitObserver?.report(nil) }
   }
 
   // MARK: Waiters

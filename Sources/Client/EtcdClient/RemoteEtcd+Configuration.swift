@@ -13,8 +13,8 @@ extension RemoteEtcd {
     /// connections with more than one PING every 5 s.
     public var keepAliveInterval: Duration = .seconds(10)
     public var keepAliveTimeout: Duration = .seconds(6)
-    /// How often a watch requests a progress notification. Its position must stay ahead of automatic compaction.
-    public var watchProgressInterval: Duration = .seconds(60)
+    /// How often a watch requests a progress notification, or checks that its member is up to date.
+    public var watchProgressInterval: Duration = .seconds(5)
     public var tls: TLS?
     public var user: User?
     /// Called once if the server has authentication disabled and so ignores the user. Called on any thread.
@@ -60,7 +60,7 @@ extension RemoteEtcd {
     public init() {}
   }
 
-  /// Receives a report when a call or watch has to wait for a connection.
+  /// Receives a report when a call has to wait for a connection.
   public struct WaitObserver: Sendable {
     /// The time after which a wait is reported.
     public var patience: Duration

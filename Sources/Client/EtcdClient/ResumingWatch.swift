@@ -10,16 +10,20 @@ import Synchronization
 /// to the server.
 ///
 /// The stream requires a leader, so a member that loses contact with the others ends it, and another endpoint is tried.
+/// Whenever its silence may hide changes, the watch sends a ``WatchReport``.
 final class ResumingWatch: Sendable {
-  private struct State {
+  struct State {
     var position: WatchPosition
-    var stream: GRPCStream?
+    var mark = HistoryMark()
+    var stream: GRPCStream? { didSet { isEstablished = false } }
+    /// True once the server has created the watch on this stream, and has shown that it has the same history.
+    var isEstablished = false
     /// Replaced with each stream.
     var decoder = WatchDecoder(splitsResponses: false)
     var live: Connector.Live?
     /// The number of the token with which the stream was opened.
     var generation = 0
-    /// The first response, read when opening the watch.
+    /// The first response of the watch, or of a new history.
     var pending: WatchResponse?
     var reopening: Task<Result<Void, EtcdError>, Never>?
     /// Consecutive streams that ended without a response.
@@ -28,8 +32,12 @@ final class ResumingWatch: Sendable {
     var wantsProgress = false
     /// Whether the stream's server is known to take progress requests; see ``ResumingWatch/watchID``.
     var supportsProgressRequests = false
-    /// Keeps the position up to date while there are no events.
-    var progressPoller: Task<Void, Never>?
+    var poller: Task<Void, Never>?
+    /// True if events have arrived since the poller last looked.
+    var hasNewEvents = false
+    var isReaderWaiting = false
+    var suspension = SuspensionDetector()
+    var lastLateRevision: Int64 = 0
     var isOver = false
   }
 
@@ -37,23 +45,22 @@ final class ResumingWatch: Sendable {
     weak var watch: ResumingWatch?
   }
 
-  private let etcd: RemoteEtcd
+  let etcd: RemoteEtcd
+  let state: Mutex<State>
+  let observer = WatchStream.observer
+  let outage: Outage
   /// False if the server has to choose the watch's ID, and is known not to be a proxy.
   private let choosesID: Bool
-  private let state: Mutex<State>
   private let splitsResponses = WatchStream.splitsLargeResponses
 
   private init(_ etcd: RemoteEtcd, _ request: WatchCreateRequest, choosesID: Bool) {
     self.etcd = etcd
     self.choosesID = choosesID
     state = Mutex(State(position: WatchPosition(request)))
+    outage = Outage { [observer] reason in observer?(reason.map(WatchReport.notReceiving) ?? .resumed) }
   }
 
-  deinit {
-    let (stream, progressPoller) = state.withLock { ($0.stream, $0.progressPoller) }
-    stream?.cancel()
-    progressPoller?.cancel()
-  }
+  deinit { finish() }
 
   /// Opens a watch and waits until the server has created it.
   static func open(
@@ -77,8 +84,12 @@ final class ResumingWatch: Sendable {
       watch.use(stream, opened.live)
       switch try await watch.receive(first) {
       case .deliver(let response), .last(let response):
-        watch.state.withLock { $0.pending = response }
-        watch.startPollingProgress()
+        watch.state.withLock { state in
+          state.pending = response
+          state.isEstablished = true
+          state.lastLateRevision = response.header.revision
+        }
+        watch.startPolling()
         if etcd.roster != nil {
           etcd.openWatches.withLock { $0 = $0.filter { $0.watch != nil } + [Reference(watch: watch)] }
         }
@@ -86,7 +97,7 @@ final class ResumingWatch: Sendable {
       case .refused(let response):
         stream.cancel()
         guard try await watch.renewToken(after: response) else { throw watch.refusal(response) }
-      case .nothing:
+      case .nothing, .reopen:
         throw EtcdError(.internal, "\(opened.live.endpoint.text) sent an unexpected response to a watch")
       }
     }
@@ -96,7 +107,8 @@ final class ResumingWatch: Sendable {
   func next() async throws(EtcdError) -> WatchResponse? {
     while true {
       let (pending, stream, isOver) = state.withLock { state in
-        (state.pending.take(), state.stream, state.isOver)
+        state.isReaderWaiting = state.pending == nil
+        return (state.pending.take(), state.stream, state.isOver)
       }
       if let pending {
         if pending.canceled { finish() }
@@ -104,7 +116,7 @@ final class ResumingWatch: Sendable {
       }
       if isOver { return nil }
       guard let stream else {
-        try await reopen()
+        try await untilCancelled { () async throws(EtcdError) in try await self.reopen() }
         continue
       }
       guard let fragment = try await fragment(from: stream) else { continue }
@@ -113,6 +125,10 @@ final class ResumingWatch: Sendable {
         state.withLock { state in
           state.failures = 0
           state.hasRenewedToken = false
+          state.isReaderWaiting = false
+          guard let last = response.events.last else { return }
+          state.hasNewEvents = true
+          if state.suspension.isReadingBacklog() { state.lastLateRevision = last.kv.modRevision }
         }
         return response
       case .last(let response):
@@ -125,8 +141,10 @@ final class ResumingWatch: Sendable {
         // The caller already received `created` for this watch. This response only ends it.
         response.created = false
         return response
+      case .reopen:
+        drop(stream)
       case .nothing:
-        state.withLock { $0.failures = 0 }
+        state.withLock { if $0.isEstablished { $0.failures = 0 } }
       }
     }
   }
@@ -154,30 +172,13 @@ final class ResumingWatch: Sendable {
     await Task { try? await stream.send(Self.progressRequest) }.value
   }
 
-  /// Requests progress notifications periodically. Servers send them unasked only every ten minutes, and a
-  /// cluster may compact its history more often. A lost connection would then end a watch without events.
-  private func startPollingProgress() {
-    let interval = etcd.configuration.watchProgressInterval
-    let task = Task { [weak self] in
-      while (try? await Task.sleep(for: interval)) != nil {
-        guard let self else { return }
-        let stream = state.withLock { state in
-          let shouldAsk = state.stream != nil && state.supportsProgressRequests && state.position.willAskForItself()
-          return shouldAsk ? state.stream : nil
-        }
-        try? await stream?.send(Self.progressRequest)
-      }
-    }
-    state.withLock { $0.progressPoller = task }
-  }
-
   // MARK: Streams
 
   /// Tells members from etcd's gRPC proxy. A member gives a watch the ID that its client asks for, while the proxy
   /// counts from 0. The proxy answers no progress request: it logs an error, and up to 3.4.18 it crashes.
   private static let watchID: Int64 = 1
 
-  private static let progressRequest: ByteBuffer = {
+  static let progressRequest: ByteBuffer = {
     var request = WatchRequest()
     request.progressRequest = WatchProgressRequest()
     return request.encoded()
@@ -201,7 +202,15 @@ final class ResumingWatch: Sendable {
 
   private func receive(_ fragment: ByteBuffer) async throws(EtcdError) -> WatchPosition.Outcome {
     guard let response = try await response(completedBy: fragment) else { return .nothing }
-    return state.withLock { $0.position.received(response) }
+    if response.created, !response.canceled, state.withLock({ $0.position.isCreated }) {
+      guard let stream = state.withLock({ $0.stream }) else { return .nothing }
+      try await untilCancelled { () async throws(EtcdError) in try await self.verify(stream, created: response) }
+      return .nothing
+    }
+    return state.withLock { state in
+      state.mark.note(response)
+      return state.position.received(response)
+    }
   }
 
   /// Decodes a response, and gives it the caller's watch ID. Sends a progress request that has waited for it.
@@ -214,7 +223,6 @@ final class ResumingWatch: Sendable {
       throw .undecodable(error, from: endpoint)
     }
     guard var response = decoded else { return nil }
-    if response.created { etcd.connector.endOutage() }
     guard choosesID ? response.watchID == Self.watchID : response.watchID >= 0 else { return response }
     response.watchID = callersID
     guard response.created else { return response }
@@ -238,19 +246,27 @@ final class ResumingWatch: Sendable {
     if isOver { stream.cancel() }
   }
 
-  private func drop(_ stream: GRPCStream) {
-    stream.cancel()
+  func drop(_ stream: GRPCStream) {
     state.withLock { if $0.stream === stream { $0.stream = nil } }
+    stream.cancel()
+  }
+
+  /// Drops a stream that is open, but can't be trusted.
+  func abandon(_ stream: GRPCStream, because reason: EtcdError) {
+    state.withLock { $0.failures += 1 }
+    outage.note(reason)
+    drop(stream)
   }
 
   private func finish() {
-    let (stream, reopening, progressPoller) = state.withLock { state in
+    let (stream, reopening, poller) = state.withLock { state in
       state.isOver = true
-      return (state.stream.take(), state.reopening.take(), state.progressPoller.take())
+      return (state.stream.take(), state.reopening.take(), state.poller.take())
     }
     stream?.cancel()
     reopening?.cancel()
-    progressPoller?.cancel()
+    poller?.cancel()
+    outage.end(hasRecovered: false)
   }
 
   /// Waits for a message, or a part of one; nil if the stream is broken and another must be opened.
@@ -277,14 +293,13 @@ final class ResumingWatch: Sendable {
   /// Throws if reopening the watch can't help. etcd's client continues only after `unavailable` and `internal`.
   private func throwIfPermanent(_ status: GRPCStatus, over live: Connector.Live) throws(EtcdError) {
     switch status.origin {
-    case .local(.refused, _), .local(.reset, _): return
-    case .local where status.isBroken: return
+    case .local(.refused, _), .local(.reset, _): break
+    case .local where status.isBroken: break
     case .peer where status.code == .unavailable || status.code == .internal: etcd.connector.leave(live)
-    case .local(.httpStatus, _) where status.code == .unavailable:
-      etcd.connector.noteOutage(EtcdError(status, facts(live)))
-      etcd.connector.leave(live)
+    case .local(.httpStatus, _) where status.code == .unavailable: etcd.connector.leave(live)
     default: throw EtcdError(status, facts(live))
     }
+    outage.note(EtcdError(status, facts(live)))
   }
 
   private func facts(_ live: Connector.Live) -> CallFacts {
@@ -295,9 +310,9 @@ final class ResumingWatch: Sendable {
 
   // MARK: Resuming
 
-  private func reopen() async throws(EtcdError) {
-    // In its own task, so that cancel() can end the wait for a connection.
-    let task = Task { await self.reopened() }
+  /// Runs a step in its own task, so that ``cancel()`` can end its wait.
+  private func untilCancelled(_ step: @escaping @Sendable () async throws(EtcdError) -> Void) async throws(EtcdError) {
+    let task = Task { await outcome(of: step) }
     let isOver = state.withLock { state in
       state.reopening = task
       return state.isOver
@@ -314,27 +329,31 @@ final class ResumingWatch: Sendable {
     try result.get()
   }
 
-  private func reopened() async -> Result<Void, EtcdError> {
-    do throws(EtcdError) {
-      while true {
-        let failures = state.withLock { $0.failures }
-        // Reopen immediately after a stream that worked. Otherwise wait 50 ms, doubling up to 1.6 s.
-        if failures > 1 {
-          do { try await Task.sleep(for: .milliseconds(25 << min(failures - 1, 6))) } catch {
-            throw EtcdError.cancelled
-          }
-        }
-        let live = try await etcd.connector.connection(until: nil, .untilDeadline)
-        do throws(GRPCStatus) {
-          use(try await openStream(over: live, etcd.authenticator.metadata?.fields ?? []), live)
-          return .success(())
-        } catch {
-          state.withLock { $0.failures += 1 }
-          try throwIfPermanent(error, over: live)
-        }
+  private func reopen() async throws(EtcdError) {
+    while true {
+      let failures = state.withLock { $0.failures }
+      // Reopen immediately after a stream that worked. Otherwise wait 50 ms, doubling up to 1.6 s.
+      if failures > 1 {
+        do { try await Task.sleep(for: .milliseconds(25 << min(failures - 1, 6))) } catch { throw .cancelled }
       }
-    } catch {
-      return .failure(error)
+      let live = try await connection()
+      do throws(GRPCStatus) {
+        return use(try await openStream(over: live, etcd.authenticator.metadata?.fields ?? []), live)
+      } catch {
+        state.withLock { $0.failures += 1 }
+        try throwIfPermanent(error, over: live)
+      }
+    }
+  }
+
+  /// Waits in short steps, because only the end of a wait tells why there is no connection.
+  private func connection() async throws(EtcdError) -> Connector.Live {
+    while true {
+      do throws(EtcdError) {
+        return try await etcd.connector.connection(until: .now + .milliseconds(500), .untilDeadline)
+      } catch  where error.code != .cancelled {
+        outage.note(error)
+      }
     }
   }
 
@@ -356,7 +375,8 @@ final class ResumingWatch: Sendable {
     do throws(EtcdError) {
       return try await renewToken(after: refusal)
     } catch {
-      guard error.code == .unavailable || error.code == .deadlineExceeded else { throw error }
+      guard error.isSilence else { throw error }
+      outage.note(error)
       state.withLock { state in
         state.hasRenewedToken = false
         state.failures += 1
@@ -404,7 +424,7 @@ extension RemoteEtcd {
   }
 
   private static func stream(of watch: ResumingWatch) -> WatchStream {
-    WatchStream(
+    var stream = WatchStream(
       responses: ResponseStream {
         () async throws(EtcdError) -> WatchResponse? in
         try await watch.next()
@@ -412,5 +432,7 @@ extension RemoteEtcd {
         watch.cancel()
       }
     ) { () async throws(EtcdError) in try await watch.requestProgress() }
+    stream.remote = watch
+    return stream
   }
 }

@@ -22,11 +22,6 @@ package func askAll<Question: Sendable, Answer: Sendable>(
   return try results.map { result throws(EtcdError) in try result.get() }
 }
 
-/// The answer to a call, or its error.
-package func outcome<Answer>(of call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
-  do throws(EtcdError) { return .success(try await call()) } catch { return .failure(error) }
-}
-
 /// The outcome of a write, from a task that Ctrl-C doesn't cancel: only the answer tells what was written.
 func uncancelledOutcome<Answer: Sendable>(
   of call: @escaping @Sendable () async throws(EtcdError) -> Answer

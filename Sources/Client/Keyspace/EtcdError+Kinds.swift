@@ -1,9 +1,6 @@
 import EtcdAPI
 
 extension EtcdError {
-  /// True if nothing answered. A refusal is an answer.
-  package var isSilence: Bool { code == .unavailable || code == .deadlineExceeded }
-
   /// True if the request was rejected without being applied. After other errors a write may still have happened, even
   /// after "database space exceeded": etcd applies the write that fills the database.
   package var isRefusal: Bool {

@@ -110,6 +110,7 @@ final class ClusterWatch: Sendable {
       case .last(let response), .refused(let response):
         cancel()
         return response
+      case .reopen: throw .cutOff
       case .nothing: return nil
       }
     case .nothing: try await place.process.watches.wait(until: nil) { done in place.watch.wake { done(.success(())) } }

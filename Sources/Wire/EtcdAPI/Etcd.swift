@@ -21,7 +21,8 @@ public protocol Etcd: Sendable {
   /// Opens a watch. The first response has `created` set; if the watch is refused, this throws.
   ///
   /// After a lost connection, a remote watch resumes right after the last revision it delivered, without another
-  /// `created`. If that revision has been compacted, its last response has `canceled` and `compactRevision` set.
+  /// `created`. If that revision has been compacted, its last response has `canceled` and `compactRevision` set. If the
+  /// history went back, it continues after a response with ``WatchResponse/startsNewHistory`` set.
   func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream
 
   /// Renews a lease once. For a missing lease the response has a TTL of 0, as in etcd.

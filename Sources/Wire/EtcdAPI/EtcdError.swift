@@ -74,6 +74,9 @@ public struct EtcdError: Error, Sendable, Equatable {
   /// True if this is one of the given errors. Only the message counts, as it does for etcd's own client.
   public func `is`(_ kinds: EtcdError...) -> Bool { kinds.contains { $0.message == message } }
 
+  /// True if nothing answered. A refusal is an answer.
+  package var isSilence: Bool { code == .unavailable || code == .deadlineExceeded }
+
   /// Returns the error with a cause or a remedy added. A new remedy replaces both the old text and the old commands.
   public func explained(cause: String? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = []) -> EtcdError
   {
@@ -95,4 +98,9 @@ extension EtcdError: CustomStringConvertible {
     for command in commands { text += "\n  \(command.promptLine)" }
     return text
   }
+}
+
+/// The answer to a call, or its error.
+package func outcome<Answer>(of call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
+  do throws(EtcdError) { return .success(try await call()) } catch { return .failure(error) }
 }

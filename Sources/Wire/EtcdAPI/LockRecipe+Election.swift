@@ -78,10 +78,23 @@ public struct Leaders {
   /// Watches the current leader's key.
   private var watch: WatchStream?
   private var pending: [RangeResponse] = []
+  private var lastLeader: [KeyValue] = []
 
   fileprivate init(etcd: any Etcd, name: Data) { (self.etcd, self.name) = (etcd, name) }
 
   public mutating func next() async throws(EtcdError) -> RangeResponse {
+    while true {
+      do throws(EtcdError) {
+        let response = try await nextChange()
+        // Reading again may find the leader that was returned last.
+        if exchange(&lastLeader, with: response.kvs) != response.kvs { return response }
+      } catch  where error.is(.compacted, .historyWentBack) {
+        cancel()
+      }
+    }
+  }
+
+  private mutating func nextChange() async throws(EtcdError) -> RangeResponse {
     while pending.isEmpty {
       guard let watch else {
         let (header, leader) = try await findLeader()

@@ -82,10 +82,17 @@ public struct LockRecipe: Sendable {
     while true {
       let found = try await etcd.range(last)
       guard let ahead = found.kvs.first else { return }
-      let watch = try await etcd.watch(.with { ($0.key, $0.startRevision) = (ahead.key, found.header.revision) })
-      defer { watch.cancel() }
-      while try await !watch.next().events.contains(where: { $0.type == .delete }) {}
+      try await waitForDeletion(of: ahead.key, from: found.header.revision)
     }
+  }
+
+  /// Waits until a key is deleted, or until a compaction hides whether it was. Read the key again afterwards.
+  package func waitForDeletion(of key: Data, from revision: Int64) async throws(EtcdError) {
+    let watch = try await etcd.watch(.with { ($0.key, $0.startRevision) = (key, revision) })
+    defer { watch.cancel() }
+    do throws(EtcdError) {
+      while try await !watch.next().events.contains(where: { $0.type == .delete }) {}
+    } catch  where error.is(.compacted) {}
   }
 
   /// The request for the oldest key.

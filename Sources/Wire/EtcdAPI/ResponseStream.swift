@@ -31,34 +31,3 @@ public struct ResponseStream<Response: Sendable>: AsyncSequence, Sendable {
     }
   }
 }
-
-/// An open watch.
-public struct WatchStream: Sendable {
-  public let responses: ResponseStream<WatchResponse>
-  private let onProgress: @Sendable () async throws(EtcdError) -> Void
-
-  public init(
-    responses: ResponseStream<WatchResponse>, requestProgress: @escaping @Sendable () async throws(EtcdError) -> Void
-  ) {
-    self.responses = responses
-    self.onProgress = requestProgress
-  }
-
-  /// Returns the next response of a watch that should not end.
-  ///
-  /// - Throws: the reason if it has ended.
-  public func next() async throws(EtcdError) -> WatchResponse {
-    guard let response = try await responses.next() else {
-      throw Task.isCancelled ? .cancelled : EtcdError(.unknown, "lost watcher")
-    }
-    if response.canceled {
-      throw response.compactRevision == 0 ? EtcdError(.unknown, response.cancelReason) : .compacted
-    }
-    return response
-  }
-
-  /// Requests a response without events, which reports the revision up to which everything was delivered.
-  public func requestProgress() async throws(EtcdError) { try await onProgress() }
-
-  public func cancel() { responses.cancel() }
-}

@@ -10,6 +10,8 @@ public struct WatchPosition: Sendable {
     case last(WatchResponse)
     /// The server refused to open the watch.
     case refused(WatchResponse)
+    /// The server has ended the watch, but it has missed nothing. Open it again.
+    case reopen
     /// Nothing to deliver: a repeated `created`, or an incomplete response.
     case nothing
   }
@@ -18,12 +20,15 @@ public struct WatchPosition: Sendable {
   /// without events would otherwise fall behind the compacted revision.
   public private(set) var request: WatchCreateRequest
   private let deliversProgress: Bool
-  private var isCreated = false
+  public private(set) var isCreated = false
   /// True if this position requested progress itself. The caller doesn't get those responses.
   private var isAsking = false
   private var isCallerWaiting = false
   /// The revision in the last such response, unless events came since.
   private var reported: Int64?
+  /// The same from an earlier stream, which was lost before the next request. It is used only after a compaction,
+  /// because events may have been lost behind it; see ``willAskForItself()``.
+  private var reportedEarlier: Int64?
   /// The fragments of an incomplete response. The start revision changes only when it is complete: if some events of a
   /// revision were delivered and the rest lost, the rest couldn't be requested again.
   private var fragments: WatchResponse?
@@ -37,10 +42,19 @@ public struct WatchPosition: Sendable {
   /// Call this when responses will come from a new stream.
   public mutating func reconnected() {
     fragments = nil
-    (isAsking, isCallerWaiting, reported) = (false, false, nil)
+    isAsking = false
+    isCallerWaiting = false
+    reportedEarlier = reported.take() ?? reportedEarlier
   }
 
-  /// Call this before requesting progress for the position's own sake, at intervals of at least seconds. Responses to it
+  /// Continues after this revision of another history.
+  public mutating func restart(after revision: Int64) {
+    request.startRevision = revision + 1
+    reported = nil
+    reportedEarlier = nil
+  }
+
+  /// Call this before requesting progress for the position's own sake, at intervals of more than 100 ms. Responses to it
   /// aren't delivered, and count from the next call on: etcd before 3.5.8 may send one ahead of undelivered events, which
   /// have arrived by then.
   ///
@@ -60,8 +74,12 @@ public struct WatchPosition: Sendable {
 
   public mutating func received(_ response: WatchResponse) -> Outcome {
     if response.canceled {
-      guard response.created else { return .last(response) }
-      return .refused(response)
+      if response.created { return .refused(response) }
+      guard let known = reportedEarlier.take(), (1...known + 1).contains(response.compactRevision) else {
+        return .last(response)
+      }
+      request.startRevision = known + 1
+      return .reopen
     }
     if response.created {
       if request.startRevision == 0 { request.startRevision = response.header.revision + 1 }
@@ -72,6 +90,7 @@ public struct WatchPosition: Sendable {
     if let last = whole.events.last {
       request.startRevision = last.kv.modRevision + 1
       reported = nil
+      reportedEarlier = nil
     } else if whole.watchID != Self.everyWatch {
       request.startRevision = max(request.startRevision, whole.header.revision + 1)
       if !deliversProgress { return .nothing }

@@ -118,7 +118,9 @@ struct ClientWatchTests {
     // The first endpoint's cluster loses its quorum. The second endpoint is another cluster, which still has one.
     let etcd = try RemoteEtcd(members[0].clientURL, single.clientURL)
     let watch = try await etcd.watch(WatchCreateRequest(prefix: "/", from: 2))
+    #expect(try await watch.responses.next()?.created == true)
     members[1].kill()
+    #expect(try await watch.responses.next()?.startsNewHistory == true)
     _ = try await RemoteEtcd(single.clientURL).put(PutRequest("/a", "from the other"))
     #expect(try await values(of: watch, until: "from the other") == ["from the other"])
   }

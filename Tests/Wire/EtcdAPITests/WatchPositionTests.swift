@@ -88,6 +88,27 @@ struct WatchPositionTests {
     #expect(position.willAskForItself() == true)
   }
 
+  @Test(
+    "The last progress answer of a lost stream counts only if a compaction would otherwise end the watch",
+    arguments: [(compacted: Int64(21), survives: true), (22, false), (0, false)])
+  func compactionAfterLostAnswer(compacted: Int64, survives: Bool) {
+    var position = WatchPosition(WatchCreateRequest(prefix: "a"))
+    _ = position.received(created(at: 7))
+    _ = position.willAskForItself()
+    var answer = events(header: 20)
+    answer.watchID = -1
+    _ = position.received(answer)
+    position.reconnected()
+    #expect(position.request.startRevision == 8)
+    let end = WatchResponse.with {
+      $0.canceled = true
+      $0.compactRevision = compacted
+    }
+    #expect(position.received(end) == (survives ? .reopen : .last(end)))
+    #expect(position.request.startRevision == (survives ? 21 : 8))
+    #expect(position.received(end) == .last(end))
+  }
+
   @Test("A repeated `created` isn't delivered")
   func resumed() {
     var position = WatchPosition(WatchCreateRequest(prefix: "a"))

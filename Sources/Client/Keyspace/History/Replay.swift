@@ -142,6 +142,7 @@ package struct Replay: Sendable {
       var isProxied = false
       while let response = try await stream.responses.next() {
         waiting?.cancel()
+        if response.startsNewHistory { throw EtcdError.historyWentBack }
         if response.canceled {
           guard response.compactRevision > 0 else { throw EtcdError(.cancelled, response.cancelReason) }
           return .ended(.compacted(response.compactRevision))

@@ -39,6 +39,9 @@ package struct RevisionTimes: Sendable {
   /// True if the time of some revision is known.
   package var hasTimes: Bool { samples.count > 1 }
 
+  /// The newest revision that has been noted.
+  package var newest: Int64? { samples.last?.revision }
+
   /// The time since which revisions have been noted.
   package var start: ClockTime? { samples.first?.first }
 

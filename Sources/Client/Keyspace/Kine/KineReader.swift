@@ -45,7 +45,7 @@ struct KineReader {
     // Without a revision, kine replays its whole history. From revision 1, it conceals a compaction.
     request.startRevision = wanted.startRevision == 0 ? revision + 1 : max(wanted.startRevision, 2)
     let stream = try await open(request)
-    let responses = ResponseStream { () async throws(EtcdError) -> WatchResponse? in
+    return stream.replacingResponses { () async throws(EtcdError) -> WatchResponse? in
       while var response = try await stream.responses.next() {
         if response.created { response.header.revision = revision }
         // kine can't watch from the compacted revision itself.
@@ -55,10 +55,7 @@ struct KineReader {
         if !response.events.isEmpty { return response }
       }
       return nil
-    } cancel: {
-      stream.cancel()
     }
-    return WatchStream(responses: responses) { () async throws(EtcdError) in try await stream.requestProgress() }
   }
 
   /// Nil if the event is outside the watched range.

@@ -33,7 +33,7 @@ package struct KeyFilter: Sendable {
   /// The same watch without the events of other keys.
   package func applied(to stream: WatchStream) -> WatchStream {
     if isEmpty { return stream }
-    let responses = ResponseStream<WatchResponse> { () async throws(EtcdError) in
+    return stream.replacingResponses { () async throws(EtcdError) in
       while var response = try await stream.responses.next() {
         // A response without events is a progress report, so none may lose all of its events.
         if response.events.isEmpty { return response }
@@ -41,9 +41,6 @@ package struct KeyFilter: Sendable {
         if !response.events.isEmpty { return response }
       }
       return nil
-    } cancel: {
-      stream.cancel()
     }
-    return WatchStream(responses: responses, requestProgress: stream.requestProgress)
   }
 }

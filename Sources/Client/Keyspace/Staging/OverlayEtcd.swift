@@ -79,14 +79,12 @@ package final class OverlayEtcd: EtcdWrapper {
         remedy: "read the history before the script writes these keys")
     }
     let stream = try await base.watch(request)
-    let responses = ResponseStream<WatchResponse>(
-      next: { () async throws(EtcdError) -> WatchResponse? in
-        guard var response = try await stream.responses.next() else { return nil }
-        response.events.removeAll { $0.kv.modRevision > start }
-        if response.header.revision >= start { response.header.revision = revision }
-        return response
-      }, cancel: { stream.cancel() })
-    return WatchStream(responses: responses) { () async throws(EtcdError) in try await stream.requestProgress() }
+    return stream.replacingResponses { () async throws(EtcdError) -> WatchResponse? in
+      guard var response = try await stream.responses.next() else { return nil }
+      response.events.removeAll { $0.kv.modRevision > start }
+      if response.header.revision >= start { response.header.revision = revision }
+      return response
+    }
   }
 
   private func withOverlay<Result>(

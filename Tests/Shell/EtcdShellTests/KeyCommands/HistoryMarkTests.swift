@@ -1,0 +1,68 @@
+import EtcdAPI
+import EtcdServer
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("Telling whether the history went back", .timeLimit(.minutes(2)))
+struct HistoryMarkTests {
+  private func node(with writes: [(key: String, value: String)]) async throws -> EtcdNode {
+    let node = try EtcdNode.boot()
+    for write in writes { _ = try await node.put(PutRequest(write.key, write.value)) }
+    return node
+  }
+
+  /// The mark of a watch that has seen every write.
+  private func mark(on node: EtcdNode, through revision: Int64) async throws -> HistoryMark {
+    let watch = try await node.watch(WatchCreateRequest(prefix: "/", from: 2))
+    defer { watch.cancel() }
+    var mark = HistoryMark()
+    while true {
+      let response = try await watch.next()
+      mark.note(response)
+      if response.events.last?.kv.modRevision == revision { return mark }
+    }
+  }
+
+  @Test("A history that parts from the one seen is noticed, and one that continues it never is")
+  func random() async throws {
+    var generator = SeededGenerator(seed: TestSeed.make())
+    func writes(_ counts: ClosedRange<Int>, of value: String) -> [(key: String, value: String)] {
+      (0..<Int.random(in: counts, using: &generator)).map { _ in ("/\(Int.random(in: 0..<3, using: &generator))", value)
+      }
+    }
+    for _ in 0..<TestTier.count(everyday: 40, merge: 150) {
+      let seen = writes(1...8, of: "old")
+      let keptCount = min(Int.random(in: 0...12, using: &generator), seen.count)
+      let original = try await node(with: seen)
+      let later = try await node(with: seen.prefix(keptCount) + writes(0...12, of: "new"))
+      let isContinued = keptCount == seen.count
+      if isContinued, Bool.random(using: &generator) {
+        let revision = try await later.range(RangeRequest("/")).header.revision
+        _ = try await later.compact(.with { $0.revision = revision })
+      }
+      let mark = try await mark(on: original, through: Int64(seen.count + 1))
+      let change = try await mark.compare(with: later, reading: "/".data, comparesValue: true).change
+      #expect((change == nil) == isContinued, "\(keptCount) of \(seen.count) writes were kept")
+      await original.close()
+      await later.close()
+    }
+  }
+
+  @Test("Another cluster ID counts, but a header without one is no evidence")
+  func clusterID() {
+    func header(_ id: UInt64, at revision: Int64) -> ResponseHeader {
+      .with {
+        $0.clusterID = id
+        $0.revision = revision
+      }
+    }
+    var mark = HistoryMark()
+    mark.note(header(1, at: 10))
+    mark.note(header(0, at: 99))
+    #expect(mark.isAhead(of: header(2, at: 50)))
+    #expect(mark.isAhead(of: header(1, at: 9)))
+    #expect(!mark.isAhead(of: header(1, at: 10)))
+    #expect(!mark.isAhead(of: header(0, at: 1)))
+  }
+}
