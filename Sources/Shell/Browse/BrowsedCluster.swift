@@ -41,7 +41,7 @@ actor BrowsedCluster {
       answer(.reply(request, reply))
     } catch {
       if Task.isCancelled { return }
-      let isTransient = (error as? EtcdError).map { [.unavailable, .deadlineExceeded].contains($0.code) } ?? false
+      let isTransient = (error as? EtcdError)?.isSilence ?? false
       let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
       let remedy = failure.remedyWithCommands.map { "remedy: \($0)" }
       let text = [failure.plainMessage ?? failure.message, failure.cause, remedy].compactMap(\.self)
@@ -158,7 +158,12 @@ actor BrowsedCluster {
     let range = KeyRange(prefix: prefix)
     let stream: WatchStream
     do throws(EtcdError) {
-      stream = try await etcd.watch(WatchCreateRequest(range, from: start))
+      // The browser shows an outage in its own status line.
+      stream = try await WatchStream.$observer.withValue(nil) {
+        await outcome { [etcd] () async throws(EtcdError) in
+          try await etcd.watch(WatchCreateRequest(range, from: start))
+        }
+      }.get()
     } catch {
       guard error.code == .permissionDenied else { throw error }
       // The user may read only part of this directory, so poll it instead of watching it.
@@ -170,6 +175,10 @@ actor BrowsedCluster {
       var second = ContinuousClock.now
       var count = 0
       while let response = try await stream.responses.next(), !response.canceled {
+        if response.startsNewHistory {
+          stream.cancel()
+          return .historyWentBack
+        }
         if .now - second > .seconds(1) {
           second = .now
           count = 0

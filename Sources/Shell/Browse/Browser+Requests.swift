@@ -44,6 +44,7 @@ extension Browser {
     case facts(KeyFacts)
     /// - hasMissedSome: the watch was given up because there were too many changes.
     case watchEnded(hasMissedSome: Bool)
+    case historyWentBack
     case past(KeyValue?, isCompacted: Bool)
     case leases([Int64])
     case lease(LeaseFacts)

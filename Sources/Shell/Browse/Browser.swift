@@ -393,6 +393,11 @@ struct Browser: ScreenView {
         pauseEnd = time + Self.retryPause
       }
       refresh()
+    case (.watch, .historyWentBack):
+      message = EtcdError.historyWentBack.message
+      newestRevision = 0
+      facts = [:]
+      refresh()
     case (.revision, .revision(let revision)): newestRevision = max(newestRevision, revision)
     case (.lease(let id), .lease(var lease)):
       lease.time = time

@@ -55,14 +55,27 @@ extension Invocation {
   }
 
   /// `15:24:07 PUT /app/port 8080 → 9090 @7`
-  func show(_ event: Event, after lead: String) {
+  ///
+  /// - Returns: the number of lines.
+  func show(_ event: Event, after lead: String) -> Int {
     let style = terminalStyle
     let key = event.kv.key
-    show(
-      KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
+    let lines = lines(
+      of: KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
       after: "\(style.paint(lead, TerminalStyle.dim))\(style.paint(event.type)) "
         + style.paint(style.text(ofKey: key), TerminalStyle.key),
-      before: " " + style.paint("@\(event.kv.modRevision)", TerminalStyle.dim))
+      before: " " + style.paint("@\(event.kv.modRevision)" + event.leaseNote, TerminalStyle.dim))
+    console.writeRaw(lines.map { $0 + "\n" }.joined())
+    return lines.count
+  }
+}
+
+extension Event {
+  /// etcd doesn't say whether a deleted key has expired.
+  fileprivate var leaseNote: String {
+    guard hasPrevKv, prevKv.lease != kv.lease else { return "" }
+    if type == .delete { return "  had lease \(leaseText(prevKv.lease))" }
+    return kv.lease == 0 ? "  lease removed" : "  now on lease \(leaseText(kv.lease))"
   }
 }
 

@@ -21,11 +21,4 @@ extension Invocation {
       if let found = await wildcardHint(for: name) { note(found.text, run: found.commands) }
     }
   }
-
-  /// A key without a leading slash would get the current directory prepended a second time.
-  func argument(forKey key: Data) -> Data {
-    let directory = viewpoint.directory
-    guard !directory.isEmpty, key.first != DirectoryPath.separator, key.starts(with: directory) else { return key }
-    return Data("./".utf8) + key.dropFirst(directory.count)
-  }
 }

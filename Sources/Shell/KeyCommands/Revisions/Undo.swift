@@ -29,11 +29,12 @@ extension Command {
     let log = invocation.session.withWriteLog { $0 }
     guard let write = invocation.session.lastWrite else {
       let others = log.otherClusters.joined(separator: " and ")
+      var cause = others.isEmpty ? nil : "this session wrote to \(others); switch back to undo those writes"
+      if log.hasForgottenWrites { cause = "\(EtcdError.historyWentBack.message), so earlier writes cannot be undone" }
       throw ShellError(
         "this session has no write to take back" + (others.isEmpty ? "" : " on this cluster"),
         plainly: "there is nothing to undo \(others.isEmpty ? "in this session" : "on this cluster")",
-        cause: others.isEmpty ? nil : "this session wrote to \(others); switch back to undo those writes",
-        remedy: "use `revert KEY` to restore a key's previous value")
+        cause: cause, remedy: "use `revert KEY` to restore a key's previous value")
     }
     if let obstacle = write.obstacle, !invocation[isPartial] {
       let remedy =

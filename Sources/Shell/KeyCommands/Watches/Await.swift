@@ -4,6 +4,7 @@ import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
+import ShellTerminal
 
 extension Command {
   private static let changeCount = Flag.integer("count", default: 1, "how many changes to wait for")
@@ -15,7 +16,8 @@ extension Command {
     flags: [Scope.prefix, changeCount, timeLimit, WholeValues.flag],
     details: """
       Works like `watch`, but exits successfully after --count changes. If --timeout elapses first, it exits with
-      status 5. Use --rev to include changes that happened before the command started.
+      status 5, or with status 1 if it could not see whether the key changed. Use --rev to include changes that
+      happened before the command started.
       """,
     examples: ["put /jobs/1/state done", "await /jobs/1/state --rev 2 --timeout 30s"], effects: .waits, output: .plain
   ) { invocation in
@@ -24,38 +26,59 @@ extension Command {
     let start = invocation[Revision.start]
     let request = WatchCreateRequest(range, from: start) { $0.prevKv = invocation.showsChanges }
     let stream = invocation.filter.applied(to: try await invocation.etcd.watch(request))
+    defer { stream.cancel() }
+    guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
+    let printer = EventPrinter(invocation, of: range, on: stream, created: created, showsAll: true)
+    let name = invocation.words[0].shown
     let timeout = invocation.given(timeLimit)
     let timer = timeout.map { timeout in
       Task {
         try await Task.sleep(for: timeout)
-        stream.cancel()
+        defer { stream.cancel() }
+        try await stream.remote?.catchUp()
       }
     }
-    defer {
-      timer?.cancel()
-      stream.cancel()
-    }
-    var seen = 0
+    defer { timer?.cancel() }
     // Never pages the output: a pager would hold back later changes.
     invocation.console.flush()
+    let (seen, hasHistoryChanged) = try await invocation.waiting {
+      invocation.audience.hasPerson ? "waiting for a change of \(name)" : nil
+    } _: {
+      try await showChanges(on: stream, upTo: count, by: printer, on: invocation.console)
+    }
+    if seen == count { return }
+    try Task.checkCancellation()
+    let changes = "\(seen == 0 ? "no change" : "only \(seen) of \(count) changes") of \(name)"
+    guard let timeout, let timer else {
+      throw ShellError("\(changes): the watch was ended by the server", status: ExitStatus.interrupted)
+    }
+    do {
+      try await timer.value
+      if hasHistoryChanged { throw EtcdError.historyWentBack }
+    } catch let error as EtcdError {
+      throw ShellError(error).rewording { "cannot tell whether \(name) changed within \(GoValue.text(timeout)): \($0)" }
+    }
+    throw ShellError("\(changes) within \(GoValue.text(timeout))", status: ExitStatus.interrupted)
+  }
+
+  private static func showChanges(
+    on stream: WatchStream, upTo count: Int, by printer: EventPrinter, on console: Console
+  ) async throws -> (count: Int, hasHistoryChanged: Bool) {
+    var seen = 0
+    var hasHistoryChanged = false
     try await withTaskCancellationHandler {
       while seen < count, var response = try await stream.responses.next() {
         response.events = Array(response.events.prefix(count - seen))
         seen += response.events.count
-        if response.canceled || !response.events.isEmpty {
-          try await Watch(invocation: invocation).show(response, running: [])
+        if response.startsNewHistory { hasHistoryChanged = true }
+        if response.canceled || response.startsNewHistory || !response.events.isEmpty {
+          try await printer.show(response)
         }
-        invocation.console.flush()
+        console.flush()
       }
     } onCancel: {
       stream.cancel()
     }
-    if seen < count {
-      try Task.checkCancellation()
-      let changes = "\(seen == 0 ? "no change" : "only \(seen) of \(count) changes") of \(invocation.words[0].shown)"
-      throw ShellError(
-        timeout.map { "\(changes) within \(GoValue.text($0))" } ?? "\(changes): the watch was ended by the server",
-        status: ExitStatus.interrupted)
-    }
+    return (seen, hasHistoryChanged)
   }
 }

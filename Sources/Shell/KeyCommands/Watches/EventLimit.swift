@@ -6,47 +6,87 @@ import Synchronization
 ///     [1] 15:24:07 PUT /app/1 = 1 @12
 ///     …
 ///     [1] 15:24:08 and 1204 more changes
+///
+/// In the background, a watch shares the screen with the answers to commands. There it shows only a sample of a large
+/// transaction, and only an occasional count for as long as a flood lasts.
 final class EventLimit: Sendable {
-  /// About a screen.
-  private static let shownMax = 50
+  struct Skipped {
+    var count: Int
+    /// The revision of the first; nil if this count continues the previous one.
+    var firstRevision: Int64?
+    /// True if the next events will only be counted, too.
+    var continues: Bool
+  }
+
+  typealias Report = @Sendable (Skipped) -> Void
+
+  private static let sampleSize = 3
+  private static let secondsPerCount = 10
 
   private struct State {
     var second = ContinuousClock.now
-    var shown = 0
+    var rows = 0
+    var isSkipping = false
+    /// The events that have been skipped since the last count, and in the current second of a flood.
     var skipped = 0
+    var recent = 0
   }
 
   private let state = Mutex(State())
-  private let report: @Sendable (_ skipped: Int) -> Void
+  private let isInBackground: Bool
+  private let report: Report
+  private var rowsMax: Int { isInBackground ? 20 : 50 }
 
-  /// - Parameter report: called with the number of events that were not shown, at the end of their second.
-  init(report: @escaping @Sendable (_ skipped: Int) -> Void) { self.report = report }
+  init(isInBackground: Bool, report: @escaping Report) {
+    self.isInBackground = isInBackground
+    self.report = report
+  }
 
-  /// Returns the response with the events to show.
-  func shortened(_ response: WatchResponse) -> WatchResponse {
-    let (count, begins) = state.withLock { state in
-      if .now - state.second >= .seconds(1), state.skipped == 0 {
-        state.second = .now
-        state.shown = 0
-      }
-      let count = min(response.events.count, Self.shownMax - state.shown)
-      state.shown += count
-      let before = state.skipped
-      state.skipped += response.events.count - count
-      return (count, before == 0 && state.skipped > 0)
+  /// - Parameter print: prints an event, and returns the number of its rows.
+  func show(_ events: [Event], by print: (Event) async throws -> Int) async rethrows {
+    let candidates = isInBackground && events.count > rowsMax ? events.prefix(Self.sampleSize) : events[...]
+    var shownCount = 0
+    for event in candidates {
+      guard hasRoom() else { break }
+      let rows = try await print(event)
+      state.withLock { $0.rows += rows }
+      shownCount += 1
     }
-    if begins {
-      Task { [self] in
-        try? await Task.sleep(for: .seconds(1))
-        let skipped = state.withLock { state in
-          defer { state = State() }
-          return state.skipped
+    skip(events.dropFirst(shownCount))
+  }
+
+  private func hasRoom() -> Bool {
+    state.withLock { state in
+      if state.isSkipping { return false }
+      if .now - state.second >= .seconds(1) { state = State() }
+      return state.rows < rowsMax
+    }
+  }
+
+  private func skip(_ events: ArraySlice<Event>) {
+    guard let first = events.first?.kv.modRevision else { return }
+    let wasSkipping = state.withLock { state in
+      state.skipped += events.count
+      if state.isSkipping { state.recent += events.count }
+      return exchange(&state.isSkipping, with: true)
+    }
+    if !wasSkipping { Task { await reportCounts(from: first) } }
+  }
+
+  private func reportCounts(from revision: Int64) async {
+    for second in 0... {
+      try? await Task.sleep(for: .seconds(1))
+      let isOver = state.withLock { state in
+        let isOver = !isInBackground || exchange(&state.recent, with: 0) <= rowsMax
+        if state.skipped > 0, isOver || second.isMultiple(of: Self.secondsPerCount) {
+          // Under the lock, so that no later event is printed first.
+          let count = exchange(&state.skipped, with: 0)
+          report(Skipped(count: count, firstRevision: second == 0 ? revision : nil, continues: !isOver))
         }
-        report(skipped)
+        if isOver { state = State() }
+        return isOver
       }
+      if isOver { return }
     }
-    var response = response
-    response.events = Array(response.events.prefix(count))
-    return response
   }
 }

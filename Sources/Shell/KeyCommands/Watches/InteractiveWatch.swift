@@ -26,9 +26,9 @@ struct InteractiveWatch {
         switch words.first?.text {
         case "watch":
           do {
-            let (watch, stream, program) = try await begin(words)
+            let (watch, stream, printer, program) = try await begin(words)
             streams.append(stream)
-            group.addTask { try await watch.follow(stream, running: program, showsProgress: true) }
+            group.addTask { try await watch.follow(stream, by: printer, running: program, showsProgress: true) }
           } catch {
             refuse(text, ShellError(any: error).message)
           }
@@ -45,7 +45,7 @@ struct InteractiveWatch {
     invocation.console.writeErrorLine("Invalid command \(line) (\(reason))")
   }
 
-  private func begin(_ words: [Word]) async throws -> (Watch, WatchStream, program: [String]) {
+  private func begin(_ words: [Word]) async throws -> (Watch, WatchStream, EventPrinter, program: [String]) {
     let session = invocation.session
     var parsed = try session.table.parse(words)
     if parsed.leadingWordCount == 0 {
@@ -57,7 +57,9 @@ struct InteractiveWatch {
     try watch.refuseSettling()
     let (request, program) = try watch.request()
     let stream = try await watch.open(request)
-    _ = try await stream.responses.next()
-    return (watch, stream, program)
+    guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
+    let printer = EventPrinter(
+      watch.invocation, of: request.range, on: stream, created: created, showsAll: !program.isEmpty)
+    return (watch, stream, printer, program)
   }
 }

@@ -7,12 +7,11 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
-import Synchronization
 
 extension Command {
   private static let watchesInteractively = Flag.bool(
     "interactive", short: "i", "read watch requests from standard input")
-  fileprivate static let previous = Flag.bool("prev-kv", "also print the previous value of each changed key")
+  static let previousValues = Flag.bool("prev-kv", "also print the previous value of each changed key")
   fileprivate static let progress = Flag.bool(
     "progress-notify", "ask the server to report its current revision periodically while no keys change")
   fileprivate static let settle = Flag.duration(
@@ -25,13 +24,16 @@ extension Command {
       Parameter("key", .key, .reads, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),
     ],
-    flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress, settle, WholeValues.flag],
+    flags: [watchesInteractively, Scope.prefix, Revision.start, previousValues, progress, settle, WholeValues.flag],
     details: """
       Prints the type (PUT or DELETE), key and value of each event until you press Ctrl-C. End the command with & to
-      run it in the background. After a lost connection, the watch resumes where it stopped.
+      run it in the background, where it can also write to a file: `watch KEY > FILE &`.
 
-      At a terminal, each event shows the time, the revision and the part of the value that changed. At most 50 events
-      per second are displayed; the rest are only counted.
+      After a lost connection, the watch resumes where it stopped. It reports on standard error while it is not
+      receiving changes, and if the cluster was wiped or restored.
+
+      At a terminal, each event shows the time, the revision and the part of the value that changed. In a flood, most
+      events are only counted. At the prompt, a pipe into a text tool such as grep gets one line for each event.
 
       To run a program for each event, put it after --. The program receives the environment variables ETCD_WATCH_KEY,
       ETCD_WATCH_VALUE, ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION.
@@ -58,12 +60,14 @@ extension Command {
     }
     let (request, program) = try watch.request()
     if !program.isEmpty { try watch.warnOfMissingPrefix(in: request) }
-    var stream = try await watch.open(request)
+    let bursts = invocation.given(settle).map(Bursts.init)
+    var stream = try await WatchStream.$observer.withValue(bursts?.observer ?? WatchStream.observer) {
+      try await watch.open(request)
+    }
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
-    if let quiet = invocation.given(settle) {
-      stream = Bursts.of(
-        stream, request, invocation.filter, on: invocation.etcd, at: created.header.revision, after: quiet,
-        checkInterval: invocation.session.node.isEmbedded ? nil : .seconds(2))
+    let printer = EventPrinter(invocation, of: request.range, on: stream, created: created, showsAll: !program.isEmpty)
+    if let bursts {
+      stream = bursts.group(stream, of: request, invocation.filter, on: invocation.etcd)
       // The watch is open, so a change that this run misses causes another.
       do {
         try await watch.runSettled(program)
@@ -74,21 +78,17 @@ extension Command {
     }
 
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
-    let title = "watching \(watch.subject(of: request)) from revision \(start)"
+    let title = "watching \(watch.subject(of: request)) from revision \(start)" + invocation.jobSuffix(running: program)
     if program.isEmpty || !request.lacksPrefix { await invocation.findHints { await watch.noteIfEmpty(request) } }
     await invocation.warnOfWildcard(in: request.key)
     if invocation.isBackground {
-      let number = Mutex(0)
-      let limit = watch.eventLimit(running: program) { number.withLock { $0 } }
-      let range = request.range
-      invocation.session.jobs.startWatch(title, stream, of: range, invocation.filter, from: start) { response, job in
-        number.withLock { $0 = job }
-        try await watch.show(response, running: program, job: job, within: limit)
+      invocation.session.jobs.startWatch(title, stream, of: request.range, invocation.filter, from: start) { response in
+        try await watch.handle(response, by: printer, running: program)
       }
       return
     }
     invocation.announceWait(title)
-    try await watch.follow(stream, running: program)
+    try await watch.follow(stream, by: printer, running: program)
   }
 }
 
@@ -97,12 +97,7 @@ extension WatchCreateRequest {
   fileprivate var lacksPrefix: Bool { rangeEnd.isEmpty && key.last == DirectoryPath.separator }
 }
 
-extension ShellError {
-  fileprivate static let watchEnded = ShellError(
-    "watch is canceled by the server", status: ExitStatus.interrupted)
-}
-
-/// Opens the watch that a line asks for, and prints its events.
+/// Opens the watch that a line asks for, and handles its events.
 struct Watch {
   let invocation: Invocation
 
@@ -119,48 +114,38 @@ struct Watch {
       refusal.canceled = true
       refusal.cancelReason = reason
       do {
-        try await show(refusal, running: [])
+        try await invocation.showEnd(ofWatch: refusal)
       } catch var ended as ShellError {
         let explained = await invocation.explained(error)
         ended.cause = explained.cause
         ended.remedy = explained.remedy
         ended.commands = explained.commands
+        if !request.range.isSingleKey, !request.range.contains(request.key) {
+          ended.cause = "the second argument is the end of a range, and must sort after the first"
+          ended.remedy = "use `watch KEY` to follow a key, or `every 2 COMMAND` to repeat a command"
+        }
         throw ended
       }
-      throw error
     }
   }
 
   /// Prints a watch's events until it is cancelled. Never pages them: a pager would hold back later events.
   ///
   /// - Parameter showsProgress: true if the user asks for progress while the watch runs.
-  func follow(_ stream: WatchStream, running program: [String], showsProgress: Bool = false) async throws {
+  func follow(
+    _ stream: WatchStream, by printer: EventPrinter, running program: [String], showsProgress: Bool = false
+  ) async throws {
     invocation.console.flush()
     defer { stream.cancel() }
-    let limit = eventLimit(running: program)
     try await withTaskCancellationHandler {
       while let response = try await stream.responses.next() {
-        try await show(response, running: program, showsProgress: showsProgress, within: limit)
-        invocation.console.flush()
+        try await handle(response, by: printer, running: program, showsProgress: showsProgress)
       }
     } onCancel: {
       stream.cancel()
     }
     try Task.checkCancellation()
     throw ShellError.watchEnded
-  }
-
-  /// The limit for a person who reads the events; nil if a program gets them.
-  ///
-  /// - Parameter job: returns the number of a background watch.
-  func eventLimit(running program: [String], job: (@Sendable () -> Int)? = nil) -> EventLimit? {
-    guard invocation.audience == .person, program.isEmpty, invocation.format == .simple else { return nil }
-    return EventLimit { skipped in
-      let number = job.map { "[\($0())] " } ?? ""
-      invocation.console.writeLine(
-        "\(number)\(ClockTime.now) and \(skipped) more \(skipped == 1 ? "change" : "changes")")
-      invocation.console.flush()
-    }
   }
 
   /// Scripts see only the first argument in the list of jobs.
@@ -226,43 +211,23 @@ struct Watch {
     var request = WatchCreateRequest()
     request.range = range
     request.startRevision = invocation[Revision.start]
-    request.prevKv = invocation[Command.previous] || invocation.showsChanges
+    request.prevKv = invocation[Command.previousValues] || invocation.showsChanges
     request.progressNotify = invocation[Command.progress]
     return (request, program)
   }
 
-  /// - Parameter job: the number of a background watch.
-  func show(
-    _ response: WatchResponse, running program: [String], job: Int? = nil, showsProgress: Bool = false,
-    within limit: EventLimit? = nil
+  fileprivate func handle(
+    _ response: WatchResponse, by printer: EventPrinter, running program: [String], showsProgress: Bool = false
   ) async throws {
     if !response.canceled, invocation.flags.isGiven(Command.settle) { return try await runSettled(program) }
-    if response.canceled {
-      let reason =
-        response.compactRevision == 0 ? response.cancelReason : EtcdError.compacted.message
-      invocation.console.writeErrorLine("watch was canceled (\(reason))")
-    } else if response.events.isEmpty {
+    if response.events.isEmpty, !response.canceled, !response.startsNewHistory {
       // Prints progress only if it was requested. A job also requests it for itself.
       guard showsProgress || invocation.flags[Command.progress] else { return }
       let revision = response.header.revision
       invocation.report(["progress": .count(revision)]) { invocation.console.writeLine("progress notify: \(revision)") }
     }
-    let shown = limit?.shortened(response) ?? response
-    let lead = invocation.audience == .person ? (job.map { "[\($0)] " } ?? "") + "\(ClockTime.now) " : ""
-    if invocation.showsChanges, !invocation.flags[Command.previous] {
-      for event in shown.events { invocation.show(event, after: lead) }
-    } else {
-      try await invocation.show(.watch(shown, lead: lead))
-    }
-    if response.canceled {
-      var error = ShellError.watchEnded
-      if response.compactRevision > 0 {
-        error.cause = "the history before revision \(response.compactRevision) was compacted"
-        error.remedy = invocation.session.addingReplayAdvice(
-          to: "add `--rev \(response.compactRevision)` to watch from the oldest available revision")
-      }
-      throw error
-    }
+    try await printer.show(response)
+    invocation.console.flush()
     guard !program.isEmpty else { return }
     for event in response.events {
       try await run(

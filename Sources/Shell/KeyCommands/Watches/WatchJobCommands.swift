@@ -17,7 +17,9 @@ extension Command {
         invocation.console.writeLine("[\(job.number)] \(job.title)")
       }
     }
-    if !jobs.isEmpty, invocation.showsExtras { invocation.note("to stop a job, use `unwatch` with its number") }
+    if !jobs.isEmpty, invocation.showsExtras, !invocation.printsFields {
+      invocation.note("to stop a job, use `unwatch` with its number")
+    }
   }
 
   package static let foreground = Command(
@@ -71,5 +73,13 @@ extension Command {
     guard invocation[allJobs], let word = invocation.words.first else { return }
     throw ShellError.badArguments(
       "--all cannot be combined with a job number", remedy: "omit either --all or the number", at: word)
+  }
+}
+
+extension Invocation {
+  /// Tells apart the jobs that differ only in their programs. The titles that scripts get don't have it.
+  func jobSuffix(running program: [String]) -> String {
+    guard audience.hasPerson, isBackground, !program.isEmpty else { return "" }
+    return " to run " + program.map { Quoting.quoted(Array($0.utf8)) }.joined(separator: " ").truncated(to: 40)
   }
 }

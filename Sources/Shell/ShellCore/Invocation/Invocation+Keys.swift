@@ -138,6 +138,13 @@ extension Invocation {
         "the history was compacted during the read, so the remaining keys come from a later revision")
     }
   }
+
+  /// A key without a leading slash would get the current directory prepended a second time.
+  package func argument(forKey key: Data) -> Data {
+    let directory = viewpoint.directory
+    guard !directory.isEmpty, key.first != DirectoryPath.separator, key.starts(with: directory) else { return key }
+    return Data("./".utf8) + key.dropFirst(directory.count)
+  }
 }
 
 extension Session {

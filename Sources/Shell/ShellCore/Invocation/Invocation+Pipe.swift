@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import ShellLanguage
 import ShellOutput
 import StoredValues
 
@@ -28,6 +29,20 @@ extension Invocation {
     guard let pipeReader, session.settings.decodesValues, let object = KubernetesObject(value) else { return nil }
     if pipeReader == .text { return Data(object.yaml().dropLast()) }
     return (try? object.document.sorted.json()).map { Data($0.utf8) }
+  }
+
+  /// True if the pipe's first program works on lines.
+  package var feedsTextTool: Bool { pipeReader == .text && format == .simple }
+
+  /// A whole event on one line: `PUT /app/port = 8080 @7`.
+  package func pipedLine(of event: Event) -> String {
+    func text(_ value: Data) -> String {
+      let object = session.settings.decodesValues ? KubernetesObject(value) : nil
+      return (try? object?.document.sorted.json()) ?? Quoting.pastable(value)
+    }
+    let value = event.type == .put ? " = \(text(event.kv.value))" : ""
+    let previous = event.hasPrevKv ? " (was \(text(event.prevKv.value)))" : ""
+    return "\(event.type.name) \(Quoting.quoted(event.kv.key))\(value)\(previous) @\(event.kv.modRevision)"
   }
 
   /// True if `-w json | jq` asks for an object's fields, as with kubectl, and not for those of etcdctl's response.

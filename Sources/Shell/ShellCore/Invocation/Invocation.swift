@@ -17,7 +17,9 @@ package struct Invocation: Sendable {
   package var inner: CommandTable.Parsed? { nesting?.inner }
   private let nesting: CommandTable.Parsed.Nesting?
   private let redirection: Redirection?
-  package let isBackground: Bool
+  /// The number that the command's job will get; nil if it runs in the foreground.
+  let jobNumber: Int?
+  package var isBackground: Bool { jobNumber != nil }
   package let session: Session
   /// Receives the output: the session's console, or a page at the prompt.
   package let console: Console
@@ -49,7 +51,7 @@ package struct Invocation: Sendable {
     nesting = parsed.nesting
     redirection = parsed.redirection
     flags = parsed.flags.resolvingKeys(by: viewpoint.key)
-    isBackground = parsed.isBackground
+    jobNumber = parsed.isBackground ? session.jobs.nextNumber : nil
     self.session = session
     self.viewpoint = viewpoint
     self.console = console

@@ -290,8 +290,13 @@ struct LineReader {
     let sign = words[index]
     let rest = words[(index + 1)...]
     let kind = sign.sign!
-    if statement.isBackground {
-      throw .badArguments("a command with a pipe or redirection cannot run in the background", at: sign)
+    // The file of a job is opened by etch, which doesn't expand what a system shell would.
+    let isPlainFile =
+      rest.count == 1 && !rest.contains { $0.origin == .bare && $0.text.contains(where: "`(*?;|&".contains) }
+    if statement.isBackground, kind == .pipe || kind == .read || !isPlainFile {
+      throw .badArguments(
+        "a command with a pipe or redirection cannot run in the background",
+        remedy: "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`", at: sign)
     }
     guard var first = rest.first else {
       throw .badArguments("\(sign.shown) needs a \(kind == .pipe ? "program" : "file") after it", at: sign)

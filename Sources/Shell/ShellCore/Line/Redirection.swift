@@ -56,11 +56,14 @@ package final class Redirection: Sendable {
     guard let (line, sign) = self.output else { return try await invoke(output) }
     let effects = parsed.allEffects
     let name = isPipe ? "the external program" : "the output file"
-    if try !HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
-      try await Self.pipe(effects, to: line, sign, session, output, invoke)
-    } else {
+    if try HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
       // Even a read has to run, because its failure would stop the script.
       try await invoke(Console(sink: DiscardedOutput(errors: session.console), isRedirected: true))
+    } else if parsed.isBackground {
+      let file = try JobFile(line.paths(with: session.variables).first ?? "", after: sign, in: session)
+      try await invoke(Console(sink: file, isRedirected: true))
+    } else {
+      try await Self.pipe(effects, to: line, sign, session, output, invoke)
     }
   }
 
@@ -81,7 +84,8 @@ package final class Redirection: Sendable {
     let canceller = TaskCanceller<Void, any Error>()
     let isEndless = effects.contains(.keepsRunning)
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
-    let sink = ProgramOutput(errors: session.console) { onExit in
+    let isWaiting = !effects.isDisjoint(with: Session.waitingEffects)
+    let sink = ProgramOutput(errors: session.console, holdsErrors: !isWaiting) { onExit in
       Pager(
         [shell, "-c", check?.text ?? line.text], adding: variables, for: session.programOwner, output: output,
         whenLeft: onExit)
@@ -89,7 +93,7 @@ package final class Redirection: Sendable {
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }
     // A command that fails before it prints anything starts no program, and so leaves its file as it was.
-    if isEndless || effects.contains(.waits) { _ = sink.program }
+    if isWaiting { _ = sink.program }
     let replacedFile = line.files(with: session.variables, onlyReplaced: true).last
     var spool: OutputSpool?
     if let replacedFile, line.isOnlyFile, effects.onlyCopiesKeys {
@@ -216,15 +220,20 @@ private final class ProgramOutput: Console.Sink {
   private let hasExited = Atomic(false)
   private let started = Mutex<Pager?>(nil)
   private let errors: Console
+  private let holdsErrors: Bool
   private let start: @Sendable (_ onExit: @escaping @Sendable () -> Void) -> Pager
   private let onExit: @Sendable (_ hasUnreadOutput: Bool) -> Void
 
-  /// - Parameter onExit: called when the program ends, and for output that comes after that.
+  /// - Parameters:
+  ///   - holdsErrors: true if errors can wait until the program has left the terminal.
+  ///   - onExit: called when the program ends, and for output that comes after that.
   init(
-    errors: Console, start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> Pager,
+    errors: Console, holdsErrors: Bool,
+    start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> Pager,
     onExit: @escaping @Sendable (_ hasUnreadOutput: Bool) -> Void
   ) {
     self.errors = errors
+    self.holdsErrors = holdsErrors
     self.start = start
     self.onExit = onExit
   }
@@ -245,7 +254,10 @@ private final class ProgramOutput: Console.Sink {
   }
 
   func write(_ bytes: [UInt8], toErrors: Bool) {
-    if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+    if toErrors {
+      let text = String(decoding: bytes, as: UTF8.self)
+      return holdsErrors ? errors.writeError(text) : errors.writeAtOnce(text)
+    }
     if hasExited.load(ordering: .relaxed) { onExit(true) } else { program.write(bytes) }
   }
 }

@@ -26,8 +26,13 @@ package struct SystemLine: Sendable {
   ///
   /// - Parameter onlyReplaced: leaves out those after `>>`.
   func files(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
+    paths(with: variables, onlyReplaced: onlyReplaced).filter { !$0.hasPrefix("/dev/") }
+  }
+
+  /// The same, including devices.
+  func paths(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
     let targets = outline.targets.filter { !onlyReplaced || !$0.isAppended }
-    let paths = targets.map { target in
+    return targets.map { target in
       var word = target.name
       try? word.replaceVariables { name, _ in
         if let value = variables.values[name] { return value }
@@ -35,7 +40,6 @@ package struct SystemLine: Sendable {
       }
       return String(decoding: HomePath.expanded(word.bytes), as: UTF8.self)
     }
-    return paths.filter { !$0.hasPrefix("/dev/") }
   }
 
   /// A variable in the name of such a file that neither etch, the environment nor the line itself sets.

@@ -29,6 +29,9 @@ package final class ScriptState: Sendable {
     var isSeed = false
     /// True while the script of `--stay` runs, which must not wait in a pager.
     var isBeforePrompt = false
+    /// The leases for which the session has run `lease revoke`.
+    var revokedLeases: Set<Int64> = []
+    var hasRunProgram = false
     fileprivate var haltReason: ShellError?
   }
 
@@ -48,6 +51,8 @@ package final class ScriptState: Sendable {
 
   /// - Returns: true for the first write.
   func noteWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
+
+  package func willRevoke(_ lease: Int64) { state.withLock { _ = $0.revokedLeases.insert(lease) } }
 
   package var reviewer: (any ScriptReviewer)? {
     get { self[\.reviewer] }

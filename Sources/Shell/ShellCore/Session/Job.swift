@@ -51,7 +51,9 @@ package final class Job: Sendable {
 
   func didShow(_ response: WatchResponse) {
     state.withLock { state in
-      if let last = response.events.last {
+      if response.startsNewHistory {
+        state.lastEvent = response.header.revision
+      } else if let last = response.events.last {
         state.lastEvent = last.kv.modRevision
       } else {
         state.progress = response.header.revision
@@ -62,10 +64,12 @@ package final class Job: Sendable {
   /// Waits until all events up to a revision have been printed, or the job has ended.
   func catchUp(with revision: Int64, on etcd: any Etcd) async throws {
     guard case .watch(let stream, let range, let filter, let start) = role else { return }
+    // The history may have gone back a moment ago.
+    if revision < max(start - 1, state.withLock { $0.lastEvent }) { try await stream.remote?.catchUp() }
     let shown = state.withLock { $0.lastEvent }
     if shown >= revision { return }
     // A search that finds an event ends sooner on old releases, so it begins with the one that is known.
-    let last = try await etcd.lastChange(in: range, filter, from: max(start, shown), through: revision)
+    let last = try await etcd.lastChange(in: range, filter, from: shown > 0 ? shown : start, through: revision)
     while try await !wait(for: .seconds(5), until: { $0.lastEvent >= last.revision }) {
       // A watch would wait for ever for a cluster that has gone.
       _ = try await etcd.currentRevision()

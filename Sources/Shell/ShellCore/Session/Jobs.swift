@@ -1,6 +1,7 @@
 import EtcdAPI
 import Keyspace
 import ShellLanguage
+import ShellOutput
 import ShellTerminal
 import Synchronization
 
@@ -33,15 +34,14 @@ package final class Jobs: Sendable {
   ///   - title: describes the job after its number: `watching /app/ from revision 12`.
   ///   - stream: an open watch, which is cancelled when the job is stopped.
   ///   - first: the first revision that it covers.
-  ///   - show: prints one response of the job with this number. Called in order.
+  ///   - show: prints one response. Called in order.
   package func startWatch(
     _ title: String, _ stream: WatchStream, of range: KeyRange, _ filter: KeyFilter, from first: Int64,
-    show: @escaping @Sendable (WatchResponse, _ number: Int) async throws -> Void
+    show: @escaping @Sendable (WatchResponse) async throws -> Void
   ) {
-    start(title, as: .watch(stream, range, filter, start: first)) { [console] job in
+    start(title, as: .watch(stream, range, filter, start: first)) { job in
       while let response = try await stream.responses.next() {
-        try await show(response, job.number)
-        console.flush()
+        try await show(response)
         job.didShow(response)
       }
     }
@@ -80,6 +80,16 @@ package final class Jobs: Sendable {
       guard remove(job, &state), script != nil, let failure else { return }
       state.failures.append(ShellError("job \(job.number) has failed: \(failure.message)", status: failure.status))
     }
+  }
+
+  /// The number that the next job will get.
+  var nextNumber: Int { state.withLock { $0.lastNumber + 1 } }
+
+  /// Ends a job because of a failure outside of its task.
+  func fail(_ number: Int, with failure: ShellError) {
+    guard let job = all.first(where: { $0.number == number }) else { return }
+    end(job, failure)
+    job.cancel()
   }
 
   /// The first failure that the script hasn't been told of.
@@ -179,5 +189,16 @@ package final class Jobs: Sendable {
   func check() throws(ShellError) {
     if let failure = script?.haltReason ?? takeFailure() { throw failure }
     try backgroundPrograms.check()
+  }
+}
+
+extension Session {
+  /// Fails the job that was keeping a lease alive, unless the session may have ended that lease on purpose.
+  package func reportLoss(ofLease id: Int64) throws(ShellError) {
+    if script[\.revokedLeases].contains(id) { return }
+    let message = "lease \(leaseText(id)) has expired or was revoked"
+    // A script may also revoke its lease through a program, such as etcdctl.
+    guard mode == .script, script[\.hasRunProgram] else { throw ShellError(message) }
+    try notePossibleMistake(Warning(message))
   }
 }

@@ -6,6 +6,7 @@ import ShellTerminal
 
 extension Session {
   private static let openEndedEffects: Effects = [.keepsRunning, .runsPrograms]
+  static let waitingEffects: Effects = [.keepsRunning, .waits]
 
   /// Reads a statement with the session's aliases and variables.
   package func line(_ statement: Statement) -> Line {
@@ -70,7 +71,10 @@ extension Session {
       }
     }
     if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
-    if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }
+    if effects.contains(.runsPrograms) {
+      try await jobs.checkLocks(on: position.etcd)
+      script[\.hasRunProgram] = true
+    }
     guard let redirection = parsed.redirection else {
       return try await invoke(parsed, effects, at: position, on: other)
     }
@@ -108,7 +112,14 @@ extension Session {
     var failure: (any Error)?
     let timeout = conventions.isUnlimited(parsed.command) ? CommandTimeout.unlimited : position.commandTimeout
     do {
-      try await run(invocation, on: page, within: parsed.flags.given(GlobalFlags.commandTimeout) ?? timeout)
+      let timeout = parsed.flags.given(GlobalFlags.commandTimeout) ?? timeout
+      if parsed.command.effects.isDisjoint(with: Self.waitingEffects) {
+        try await run(invocation, on: page, within: timeout)
+      } else {
+        try await WatchStream.$observer.withValue({ invocation.show($0) }) {
+          try await run(invocation, on: page, within: timeout)
+        }
+      }
     } catch {
       failure = error
     }

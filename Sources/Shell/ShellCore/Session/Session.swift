@@ -221,6 +221,16 @@ package final class Session: Sendable {
     state.withLock { $0.revisionTimes.note(revision, at: time) }
   }
 
+  /// Forgets all revisions, because the cluster's history went back. The same numbers now stand for other writes.
+  package func forgetHistory() {
+    withWriteLog { $0.forgetWrites() }
+    state.withLock { state in
+      state.revisionTimes = RevisionTimes()
+      // Only the prompt shows that `at` has ended.
+      if mode == .prompt { state.viewpoint.revision = 0 }
+    }
+  }
+
   /// The reason why remote nodes accept no writes, for the prompt: `no quorum 1/3`. Nil if they do.
   package var outage: String? {
     get { state.withLock { $0.outage } }

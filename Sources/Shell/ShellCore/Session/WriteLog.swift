@@ -15,6 +15,8 @@ package struct WriteLog: Sendable {
   private var undoneLine: Int?
   /// True if the current line has warned that its previous values don't fit in memory.
   var isLimitAnnounced = false
+  /// True if the history of the cluster in use went back.
+  package private(set) var hasForgottenWrites = false
 
   /// The names of the other clusters that have writes to undo.
   package var otherClusters: [String] {
@@ -29,8 +31,14 @@ package struct WriteLog: Sendable {
 
   package mutating func noteUndone(_ write: RecordedWrite) { undoneLine = write.line }
 
+  mutating func forgetWrites() {
+    journal = Journal()
+    hasForgottenWrites = true
+  }
+
   /// - Parameter old: nil for an embedded node, to which there is no way back.
   mutating func switchCluster(from old: Cluster?, to new: Cluster) {
+    hasForgottenWrites = false
     if let old { previousClusters.append((old, journal)) }
     // A cluster that didn't answer when it was left has shown no ID.
     let known = previousClusters.lastIndex { cluster, _ in

@@ -69,6 +69,7 @@ struct ClusterMonitor: Sendable {
     let examiner = session.examiner(through: etcd)
     var notices = Notices(mayLackRootRole: session.mayLackRootRole)
     var last: Observation?
+    var clusterID: UInt64 = 0
     var pollCount = 0
     var failover = session.failover?.url
     let learning = Task { await session.learnMembers(through: etcd, every: pause) }
@@ -82,6 +83,12 @@ struct ClusterMonitor: Sendable {
       // A rolling restart reports its own progress. The first poll after it announces whatever is still wrong.
       let isQuiet = wasRestarting || session.isRestartingMembers
       if !isQuiet { report(notices.sentences(after: Diagnosis(observation))) }
+      if let change = await historyChange(in: observation, from: clusterID, on: etcd) {
+        session.forgetHistory()
+        report(["\(change.text); earlier writes cannot be undone"])
+        promptChanged()
+      }
+      if observation.clusterID != 0 { clusterID = observation.clusterID }
       noteNewest(of: observation.reached.map(\.revision))
       show(notices.outage)
       observed(observation, connection)
@@ -97,6 +104,19 @@ struct ClusterMonitor: Sendable {
     }
     learning.cancel()
     await etcd.close()
+  }
+
+  /// Notices a wipe or a restore even if no watch is open.
+  private func historyChange(
+    in observation: Observation, from clusterID: UInt64, on etcd: any Etcd
+  ) async -> HistoryChange? {
+    guard clusterID != 0, observation.clusterID != 0, let known = session.revisionTimes.newest else { return nil }
+    if observation.clusterID != clusterID { return .otherCluster }
+    // The members that answered may only be lagging.
+    guard let newest = observation.reached.compactMap(\.revision).max(), newest < known,
+      let current = try? await etcd.currentRevision(), current < known
+    else { return nil }
+    return .lowerRevision(from: known, to: current)
   }
 
   /// - Returns: the address of the member that the session has failed over to, if any.

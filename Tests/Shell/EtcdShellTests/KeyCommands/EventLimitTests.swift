@@ -16,16 +16,43 @@ struct EventLimitTests {
     _ = try await etcd.txn(.with { $0.success = (0..<120).map { .put("/a/\($0)", "1") } })
   }
 
-  @Test("A person sees the first changes of a second, and the number of the others")
-  func person() async throws {
-    let etcd = try EtcdNode.boot()
+  private func startWatch(on etcd: EtcdNode) async throws -> CapturedSession {
     let captured = CapturedSession(etcd, mode: .prompt, isTerminal: true)
     for statement in try Tokenizer.statements(in: "watch --prefix /a/ &") { try await captured.session.run(statement) }
+    return captured
+  }
+
+  @Test("A person sees a sample of a large transaction, and the command that shows the rest")
+  func person() async throws {
+    let etcd = try EtcdNode.boot()
+    let captured = try await startWatch(on: etcd)
     try await write(to: etcd)
-    try await eventually { captured.sink.output.contains("more") }
+    try await eventually { captured.sink.output.contains("run: ") }
     let lines = captured.sink.output.split(separator: "\n")
-    #expect(lines.count == 51)
-    #expect(lines.last?.wholeMatch(of: /\[1\] \d\d:\d\d:\d\d and 70 more changes/) != nil)
+    try #require(lines.count == 5)
+    #expect(lines[3].wholeMatch(of: /\[1\] \d\d:\d\d:\d\d and 117 more changes/) != nil)
+    #expect(lines[4] == "  to see them, run: log --rev 2 --prefix /a/")
+    await captured.session.end()
+  }
+
+  @Test("Every change of a flood is either shown or counted, and the watch shows changes again afterwards")
+  func flood() async throws {
+    let etcd = try EtcdNode.boot()
+    let captured = try await startWatch(on: etcd)
+    for number in 0..<500 { _ = try await etcd.put(PutRequest("/a/\(number)", "1")) }
+    func total() -> Int {
+      let output = captured.sink.output
+      return output.matches(of: /and (\d+) more/).reduce(output.ranges(of: " PUT ").count) { $0 + Int($1.1)! }
+    }
+    try await eventually { total() >= 500 }
+    #expect(total() == 500)
+    #expect(captured.sink.output.contains("more changes"))
+    try await eventually {
+      let before = total()
+      _ = try await etcd.put(PutRequest("/a/last", "1"))
+      try await eventually { total() > before }
+      return captured.sink.output.contains("/a/last")
+    }
     await captured.session.end()
   }
 

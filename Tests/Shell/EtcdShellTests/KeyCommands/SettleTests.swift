@@ -34,25 +34,11 @@ struct SettleTests {
     for value in 1...5 { _ = try await etcd.put(.init("/a", "\(value)")) }
     _ = try await etcd.compact(.with { $0.revision = 5 })
     let request = WatchCreateRequest(KeyRange(key: "/a".data), from: 2)
-    let bursts = Bursts.of(
-      try await etcd.watch(request), request, KeyFilter(), on: etcd, at: 6, after: .milliseconds(5), checkInterval: nil)
+    let bursts = Bursts(after: .milliseconds(5)).group(
+      try await etcd.watch(request), of: request, KeyFilter(), on: etcd)
     while try await bursts.next().events.last?.kv.modRevision != 6 {}
     bursts.cancel()
     #expect(try await bursts.responses.next() == nil)
-    await etcd.close()
-  }
-
-  @Test("A cluster whose revision has gone back is watched anew")
-  func restore() async throws {
-    let etcd = try EtcdNode.boot()
-    let request = WatchCreateRequest(KeyRange(key: "/a".data), from: 101)
-    let bursts = Bursts.of(
-      try await etcd.watch(request), request, KeyFilter(), on: etcd, at: 100, after: .milliseconds(5),
-      checkInterval: .milliseconds(5))
-    _ = try await bursts.next()
-    let revision = try await etcd.put(.init("/a", "1")).header.revision
-    #expect(try await bursts.next().events.last?.kv.modRevision == revision)
-    bursts.cancel()
     await etcd.close()
   }
 

@@ -57,7 +57,7 @@ struct PromptTests {
     try terminal.wait(for: "\r\n")
     terminal.type("watch a --rev 2\r")
     try terminal.wait(for: "watching only the key a from revision 2; press Ctrl-C to stop\r\n")
-    #expect(try terminal.wait(for: " = 1 ").contains(/^\d\d:\d\d:\d\d PUT a = 1 $/))
+    #expect(try terminal.wait(for: " = 1 ") == "replayed PUT a = 1 ")
     terminal.type("\u{3}")
     try terminal.wait(for: "etch:memory")
     terminal.type("get a --print-value-only\r")

@@ -1,0 +1,101 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+/// Prints the responses of a watch, in the form that suits their reader.
+struct EventPrinter: Sendable {
+  private let invocation: Invocation
+  private let range: KeyRange
+  private let remote: (any RemoteWatch)?
+  /// The revision at which the watch was opened.
+  private let openingRevision: Int64
+  private var limit: EventLimit?
+
+  /// - Parameters:
+  ///   - created: the stream's first response.
+  ///   - showsAll: false if a person's screen may get only a part of a flood.
+  init(_ invocation: Invocation, of range: KeyRange, on stream: WatchStream, created: WatchResponse, showsAll: Bool) {
+    self.invocation = invocation
+    self.range = range
+    remote = stream.remote
+    openingRevision = created.header.revision
+    guard !showsAll, invocation.audience == .person, invocation.format == .simple else { return }
+    limit = EventLimit(isInBackground: invocation.isBackground) { skipped in
+      let changes = skipped.count == 1 ? "change" : "changes"
+      let outlook = skipped.continues ? "; only counting until they slow down" : ""
+      invocation.console.writeLine(
+        "\(invocation.jobLabel)\(ClockTime.now) and \(skipped.count) more \(changes)\(outlook)")
+      if let firstRevision = skipped.firstRevision {
+        let command = invocation.session.formatted(invocation.logCommand(of: range, from: firstRevision))
+        invocation.console.writeLine("  to see them, \(command)")
+      }
+      invocation.console.flush()
+    }
+  }
+
+  func show(_ response: WatchResponse) async throws {
+    if response.canceled { try await invocation.showEnd(ofWatch: response) }
+    if response.startsNewHistory { return noteNewHistory(after: response.header.revision) }
+    if invocation.feedsTextTool {
+      for event in response.events { invocation.console.writeLine(invocation.pipedLine(of: event)) }
+    } else if let limit {
+      try await limit.show(response.events, by: showToPerson)
+    } else if invocation.audience == .person, invocation.format == .simple {
+      for event in response.events { _ = try await showToPerson(event) }
+    } else {
+      try await invocation.show(.watch(response))
+    }
+  }
+
+  /// - Returns: the number of rows, as far as it is known.
+  private func showToPerson(_ event: Event) async throws -> Int {
+    // etcd doesn't record when a key was written.
+    let isLate = event.kv.modRevision <= remote?.lastLateRevision ?? openingRevision
+    let lead = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
+    if invocation.showsChanges, !invocation.flags[Command.previousValues] { return invocation.show(event, after: lead) }
+    try await invocation.show(.watch(.with { $0.events = [event] }, lead: lead))
+    return 1
+  }
+
+  /// The point at which the two histories part is unknown, so replaying the new one could repeat events.
+  private func noteNewHistory(after revision: Int64) {
+    var text = "continuing on the new history, from revision \(revision + 1)"
+    // A store begins empty at revision 1.
+    if revision > 1 {
+      text += "\n  to see its earlier changes, " + invocation.session.formatted(invocation.logCommand(of: range))
+    }
+    invocation.noteWhileWaiting(text)
+  }
+}
+
+extension Invocation {
+  /// The command that lists the changes of a range. For a pattern or two bounds, it may list more.
+  fileprivate func logCommand(of range: KeyRange, from revision: Int64? = nil) -> SuggestedCommand {
+    let log: SuggestedCommand = revision.map { "log --rev \($0)" } ?? "log"
+    if range.isSingleKey { return suggestion(log, keys: [range.key]) }
+    var prefix = range == .all ? Data() : range.key
+    if range != KeyRange(prefix: prefix) { prefix = Data(zip(range.key, range.end).prefix { $0 == $1 }.map(\.0)) }
+    return suggestion("\(log) --prefix", keys: [prefix])
+  }
+
+  /// Reports a watch that the server has cancelled, as etcdctl does.
+  func showEnd(ofWatch response: WatchResponse) async throws -> Never {
+    let reason = response.compactRevision == 0 ? response.cancelReason : EtcdError.compacted.message
+    console.writeErrorLine("watch was canceled (\(reason))")
+    try await show(.watch(response))
+    var error = ShellError.watchEnded
+    if response.compactRevision > 0 {
+      error.cause = "the history before revision \(response.compactRevision) was compacted"
+      error.remedy = session.addingReplayAdvice(
+        to: "add `--rev \(response.compactRevision)` to watch from the oldest available revision")
+    }
+    throw error
+  }
+}
+
+extension ShellError {
+  static let watchEnded = ShellError("watch is canceled by the server", status: ExitStatus.interrupted)
+}

@@ -1,0 +1,48 @@
+import EtcdAPI
+import ShellTerminal
+
+// A command that waits tells its user whenever it can't see what it is waiting for.
+extension Invocation {
+  /// Begins the lines of a background job: `[1] `.
+  package var jobLabel: String { jobNumber.map { "[\($0)] " } ?? "" }
+
+  /// Prints a note about a wait on standard error, as it happens.
+  package func noteWhileWaiting(_ text: String) {
+    // A script's output is held back while it runs a program, which may take hours.
+    guard isBackground, session.mode == .script else { return console.writeErrorLine(jobLabel + text) }
+    session.console.writeAtOnce((jobLabel + text).escapingControls + "\n")
+  }
+
+  /// Returns an outage that is reported with these words.
+  package func outage(_ problem: String, endingWith recovery: String) -> Outage {
+    Outage { reason in noteWhileWaiting(reason.map { Self.text(of: problem, because: $0) } ?? recovery) }
+  }
+
+  /// Runs a task that waits. If that takes more than a moment, prints what it is waiting for.
+  package func waiting<Value>(
+    for describe: @escaping @Sendable () async throws -> String?, _ body: () async throws -> Value
+  ) async rethrows -> Value {
+    let notice = Task {
+      try await Task.sleep(for: audience.hasPerson ? .milliseconds(300) : .seconds(2))
+      guard audience != .etcdctl, let text = try await describe(), !Task.isCancelled else { return }
+      if audience.hasPerson { announceWait(text) } else { note(text) }
+    }
+    defer { notice.cancel() }
+    return try await body()
+  }
+
+  /// Receives the reports of all watches that the command opens.
+  func show(_ report: WatchReport) {
+    switch report {
+    case .notReceiving(let reason): noteWhileWaiting(Self.text(of: "not receiving changes", because: reason))
+    case .resumed: noteWhileWaiting("receiving changes again")
+    case .historyWentBack(let change):
+      session.forgetHistory()
+      noteWhileWaiting(change.text)
+    }
+  }
+
+  private static func text(of problem: String, because reason: EtcdError) -> String {
+    "\(problem), retrying: \(reason.message)" + (reason.cause.map { "\n  cause:  \($0)" } ?? "")
+  }
+}
