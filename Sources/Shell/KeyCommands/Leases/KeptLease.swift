@@ -1,87 +1,107 @@
 import EtcdAPI
 import Synchronization
 
-/// A lease that is renewed every third of its time to live, until it is revoked.
+/// A lease that is renewed until it is revoked, or the server says that it has ended.
 final class KeptLease: Sendable {
+  private static let checkInterval = Duration.milliseconds(200)
+
   let id: Int64
   private let etcd: any Etcd
   private let renewing: Task<Void, Never>
   private let validity: Validity
-  private let endsWhenInDoubt: Bool
 
-  /// The time up to which the lease is certain to live.
   private final class Validity: Sendable {
-    let end: Mutex<ContinuousClock.Instant>
-    let isOver = Atomic(false)
+    /// Until then, the lease is certain to live. It is a little early, which leaves time to signal a program.
+    let end = Mutex(ContinuousClock.now)
+    let isGone = Atomic(false)
 
-    init(until end: ContinuousClock.Instant) { self.end = Mutex(end) }
+    func extend(by timeToLive: Int64, from requestTime: ContinuousClock.Instant) {
+      end.withLock { $0 = requestTime + .seconds(timeToLive) * 0.95 }
+    }
   }
 
-  /// - Parameters:
-  ///   - timeToLive: in seconds.
-  ///   - endsWhenInDoubt: counts the lease as lost as soon as it may have expired, without waiting for a late answer.
-  init(_ etcd: any Etcd, timeToLive: Int64, endsWhenInDoubt: Bool = false) async throws(EtcdError) {
+  /// - Parameter timeToLive: in seconds.
+  init(_ etcd: any Etcd, timeToLive: Int64) async throws(EtcdError) {
     let requestTime = ContinuousClock.now
     let granted = try await etcd.leaseGrant(.with { $0.ttl = timeToLive })
-    let validity = Validity(until: requestTime + .seconds(granted.ttl))
+    let validity = Validity()
+    validity.extend(by: granted.ttl, from: requestTime)
     self.etcd = etcd
     self.validity = validity
-    self.endsWhenInDoubt = endsWhenInDoubt
     id = granted.id
+    // With a short TTL, the two thirds that remain before a renewal would not cover an election.
+    let times = granted.ttl < 10 ? 10 : 3
     renewing = Task {
-      try? await etcd.keepAlive(
-        granted.id, grantedFor: granted.ttl, extended: { end in validity.end.withLock { $0 = end } }, { _ in })
+      do {
+        try await etcd.renewPeriodically(
+          granted.id, grantedFor: granted.ttl, timesPerTTL: times, renewed: { validity.extend(by: $0.ttl, from: $1) },
+          failed: { _, _ in })
+        validity.isGone.store(true, ordering: .relaxed)
+      } catch {}
     }
   }
 
   deinit { renewing.cancel() }
 
-  /// Returns when the lease is lost.
-  ///
-  /// - Throws: `CancellationError` if the caller is cancelled. The lease is no longer renewed then.
-  func lost() async throws {
-    let timer = endsWhenInDoubt ? Task { try await stopRenewingInDoubt() } : nil
-    defer { timer?.cancel() }
-    await withTaskCancellationHandler {
-      await renewing.value
-    } onCancel: {
-      renewing.cancel()
-    }
-    try Task.checkCancellation()
-    validity.isOver.store(true, ordering: .relaxed)
+  private var isGone: Bool { validity.isGone.load(ordering: .relaxed) }
+  private var certainEnd: ContinuousClock.Instant { validity.end.withLock { $0 } }
+
+  /// Returns when the server has said that the lease no longer exists.
+  func waitUntilGone() async throws {
+    while !isGone { try await Task.sleep(for: Self.checkInterval) }
   }
 
-  private func stopRenewingInDoubt() async throws {
-    while case let end = validity.end.withLock({ $0 }), .now < end { try await Task.sleep(until: end) }
-    renewing.cancel()
+  /// Returns at once, unless renewals have been failing.
+  func waitUntilCertain() async throws {
+    while .now >= certainEnd { try await Task.sleep(for: Self.checkInterval) }
+  }
+
+  /// Returns as soon as the lease may have ended, without waiting for a late answer to a renewal.
+  func waitForLoss() async throws {
+    while !isGone, .now < certainEnd { try await Task.sleep(until: min(certainEnd, .now + Self.checkInterval)) }
   }
 
   /// Revokes the lease, which deletes every key attached to it, even if the caller has been cancelled. If that fails,
   /// the lease expires.
   func revoke() async {
     renewing.cancel()
-    let etcd = etcd
-    let id = id
-    let revoking = Task { _ = try? await etcd.leaseRevoke(.with { $0.id = id }) }
+    let revoking = Task { [etcd, id] in _ = try? await etcd.leaseRevoke(.with { $0.id = id }) }
     // Reporting a lost lease must not wait for an unresponsive server.
-    if !validity.isOver.load(ordering: .relaxed) { await revoking.value }
+    if .now < certainEnd { await revoking.value }
   }
 }
 
 extension Etcd {
-  /// Renews a lease after each third of its time to live, until it has ended. Failures don't matter while it lives.
+  /// Renews a lease until it has ended. Failures go to the outage while it lives.
+  ///
+  /// - Throws: the error of the first renewal, or of the last one in the lease's time to live.
+  func keepAlive(
+    _ id: Int64, grantedFor timeToLive: Int64? = nil, outage: Outage? = nil,
+    _ renewed: (LeaseKeepAliveResponse) async throws -> Void
+  ) async throws {
+    defer { outage?.end(hasRecovered: false) }
+    try await renewPeriodically(id, grantedFor: timeToLive, timesPerTTL: 3) { response, _ in
+      outage?.end()
+      try await renewed(response)
+    } failed: { error, mayHaveExpired in
+      if mayHaveExpired { throw error }
+      outage?.note(error)
+    }
+  }
+
+  /// Returns when the server says that it has ended.
   ///
   /// - Parameters:
   ///   - timeToLive: in seconds, if the lease was granted just now; nil renews it at once.
-  ///   - extended: called with the time up to which the lease is now certain to live.
-  ///   - renewed: called after each renewal.
-  /// - Throws: the error of the first renewal, or of the last one in the lease's time to live.
-  func keepAlive(
-    _ id: Int64, grantedFor timeToLive: Int64? = nil, extended: (ContinuousClock.Instant) -> Void = { _ in },
-    _ renewed: (LeaseKeepAliveResponse) async throws -> Void
+  ///   - renewed: called after each renewal, with the time of its request.
+  ///   - failed: called after each failure, which is retried unless this throws.
+  fileprivate func renewPeriodically(
+    _ id: Int64, grantedFor timeToLive: Int64?, timesPerTTL: Int,
+    renewed: (LeaseKeepAliveResponse, _ requestTime: ContinuousClock.Instant) async throws -> Void,
+    failed: (EtcdError, _ mayHaveExpired: Bool) throws -> Void
   ) async throws {
     var ttl = Duration.seconds(timeToLive ?? 0)
-    var pause = ttl / 3
+    var pause = ttl / timesPerTTL
     var end = ContinuousClock.now + ttl
     while true {
       try await Task.sleep(for: pause)
@@ -92,14 +112,13 @@ extension Etcd {
           try await leaseKeepAlive(.with { $0.id = id })
         }
         guard response.ttl > 0 else { return }
-        try await renewed(response)
+        try await renewed(response, requestTime)
         ttl = .seconds(response.ttl)
-        pause = ttl / 3
+        pause = ttl / timesPerTTL
         end = requestTime + ttl
-        extended(end)
-      } catch let error as EtcdError {
-        if ContinuousClock.now >= end { throw error }
-        pause = min(ttl / 3, .milliseconds(500))
+      } catch let error as EtcdError where error.code != .cancelled {
+        try failed(error, .now >= end)
+        pause = min(ttl / 20, .milliseconds(500))
       }
     }
   }

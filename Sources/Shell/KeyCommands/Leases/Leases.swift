@@ -43,6 +43,7 @@ extension Command {
         "this cannot be undone; revoke the lease" + ($0.stepCount == 0 ? "?" : " and \($0.text)?")
       }
       guard isConfirmed else { return }
+      invocation.session.script.willRevoke(id)
       try await invocation.show(.leaseRevoke(id: id, try await invocation.etcd.leaseRevoke(.with { $0.id = id })))
     } catch let error as EtcdError {
       throw ShellError(error).rewording { "failed to revoke lease (\($0))" }
@@ -93,13 +94,14 @@ extension Command {
     details: """
       Renews the lease at intervals of one third of its TTL, until you press Ctrl-C or the lease expires. If the
       connection fails, etch keeps retrying for as long as the lease is valid. End the command with & to run it in the
-      background.
+      background. A script then stops if it loses the lease, unless it has revoked the lease itself.
       """,
     examples: ["lease keep-alive --once 37e5a20db1ebf907"], effects: [.administers, .keepsRunning],
     except: { .keepsRunning.when($0.flags[once]) }, output: .plain, runsInBackground: true,
     wordsMessage: "lease keep-alive command needs lease ID as argument"
   ) { invocation in
     let id = invocation.lease(at: 0)
+    let outage = invocation.outage("cannot renew the lease", endingWith: "renewing the lease again")
     if invocation[once] || invocation.isBackground {
       let response = try await invocation.orBadConnection {
         try await invocation.etcd.leaseKeepAlive(.with { $0.id = id })
@@ -112,15 +114,15 @@ extension Command {
       }
       try await invocation.show(.leaseKeepAlive(response))
       if invocation.isBackground, !invocation[once] {
-        let etcd = invocation.etcd
         invocation.session.jobs.start("keeping the lease \(leaseText(id)) alive") { _ in
-          try await etcd.keepAlive(id, grantedFor: response.ttl) { _ in }
+          try await invocation.etcd.keepAlive(id, grantedFor: response.ttl, outage: outage) { _ in }
+          try invocation.session.reportLoss(ofLease: id)
         }
       }
       return
     }
     try await invocation.orBadConnection {
-      try await invocation.etcd.keepAlive(id) { response in
+      try await invocation.etcd.keepAlive(id, outage: outage) { response in
         try await invocation.show(.leaseKeepAlive(response))
         invocation.console.flush()
       }

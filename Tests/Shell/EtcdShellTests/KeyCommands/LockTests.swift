@@ -117,7 +117,7 @@ struct LockTests {
     let etcd = try EtcdNode.boot()
     let lease = try await KeptLease(etcd, timeToLive: 2)
     _ = try await etcd.leaseRevoke(.with { $0.id = lease.id })
-    try await lease.lost()
+    try await lease.waitUntilGone()
   }
 
   private func lock(_ lease: KeptLease, on etcd: EtcdNode) async throws -> LockResponse {

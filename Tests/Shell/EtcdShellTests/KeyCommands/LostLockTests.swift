@@ -34,8 +34,8 @@ struct LostLockTests {
   @Test("The loss waits neither for the answer to a renewal nor for that to the revocation")
   func silentServer() async throws {
     let node = try EtcdNode.boot()
-    let lease = try await KeptLease(Frozen(base: node), timeToLive: 2, endsWhenInDoubt: true)
-    try await lease.lost()
+    let lease = try await KeptLease(Frozen(base: node), timeToLive: 2)
+    try await lease.waitForLoss()
     await lease.revoke()
     await node.close()
   }

@@ -1,0 +1,240 @@
+import Essentials
+import EtcdAPI
+import GoText
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+import ShellTerminal
+import Synchronization
+
+/// A client in the queue of a lock or an election.
+struct Contender: Sendable {
+  let invocation: Invocation
+
+  /// The work to do with a lock or an election that has been won.
+  typealias Use = (role: Job.Role, run: @Sendable () async throws -> Void)
+
+  /// Acquires the lock or leadership named by the first argument, uses it, and releases it. With a trailing `&`,
+  /// it is used in the background.
+  ///
+  /// - Parameter title: describes the background job, before the name.
+  func acquire<Turn: Sendable>(
+    as title: String, running program: [String] = [], timeToLive: Int64,
+    _ wait: @escaping @Sendable (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
+    then begin: (Turn, KeptLease) async throws -> Use
+  ) async throws {
+    let lease = try await KeptLease(invocation.etcd, timeToLive: timeToLive)
+    let use: Use
+    do {
+      use = try await begin(try await waitForTurn(on: lease, wait), lease)
+    } catch {
+      await lease.revoke()
+      guard Task.isCancelled, invocation.session.mode == .oneShot else { throw error }
+      throw ShellError(
+        "context canceled", cause: "interrupted while \(invocation.command.name) was waiting for its turn")
+    }
+    @Sendable func run() async throws {
+      do {
+        try await use.run()
+      } catch {
+        await lease.revoke()
+        throw error
+      }
+      await lease.revoke()
+    }
+    guard invocation.isBackground else { return try await run() }
+    let jobTitle = "\(title) \(invocation.words[0].shown)" + invocation.jobSuffix(running: program)
+    invocation.session.jobs.start(jobTitle, as: use.role) { _ in try await run() }
+  }
+
+  /// A client that only waits can outlast any outage, as long as its lease turns out to have survived.
+  private func waitForTurn<Turn: Sendable>(
+    on lease: KeptLease, _ wait: @escaping @Sendable (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn
+  ) async throws -> Turn {
+    let name = Data(invocation.words[0].bytes)
+    let recipe = LockRecipe(invocation.etcd)
+    return try await invocation.waiting {
+      guard let holder = try await holder(of: name, by: recipe), holder.lease != lease.id else { return nil }
+      let proposal = holder.value.isEmpty ? "" : " (\(Quoting.quoted(holder.value).truncated(to: 40)))"
+      return "waiting for \(Quoting.quoted(name)), which is held by \(Quoting.quoted(holder.key))\(proposal)"
+    } _: {
+      try await firstResult {
+        let turn = try await wait(recipe, name, lease.id)
+        try await lease.waitUntilCertain()
+        return turn
+      } or: {
+        try await lease.waitUntilGone()
+        throw EtcdError.sessionExpired.explained(
+          cause: "this client's lease ended while it was waiting", remedy: "run the command again")
+      }
+    }
+  }
+
+  /// Returns as soon as another client may acquire the lock. This is the rule for every mode.
+  ///
+  /// - Returns: the cause of the loss.
+  private func waitForLoss(of key: Data, on lease: KeptLease) async throws -> String {
+    try await firstResult {
+      try await lease.waitForLoss()
+      return "the session's lease could not be renewed in time"
+    } or: {
+      try await waitUntilDeleted(key)
+      return "the key \(Quoting.quoted(key)) was deleted, or its lease was revoked"
+    }
+  }
+
+  private func waitUntilDeleted(_ key: Data) async throws {
+    // A short program ends before the server has to do anything for this.
+    try await Task.sleep(for: .milliseconds(100))
+    while true {
+      do throws(EtcdError) {
+        let found = try await invocation.etcd.range(.with { $0.key = key })
+        if found.kvs.isEmpty { return }
+        try await LockRecipe(invocation.etcd).waitForDeletion(of: key, from: found.header.revision + 1)
+      } catch {
+        // Meanwhile, the lease decides.
+        if !error.is(.historyWentBack) { try await Task.sleep(for: .seconds(1)) }
+      }
+    }
+  }
+
+  /// Prints the key. Its use is to wait until the lock is lost, or until the user interrupts it, which is the usual
+  /// end.
+  func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> Use {
+    let own = try await invocation.etcd.range(.with { $0.key = key })
+    // `campaign` doesn't check whether the lease has ended meanwhile.
+    guard let kv = own.kvs.first else { throw EtcdError.sessionExpired }
+    // A lock's key has no value, and a person needs no empty line for it.
+    try await invocation.show(.range(own, keysOnly: invocation.audience == .person && kv.value.isEmpty))
+    invocation.console.flush()
+    return (
+      .holder(Fence(kv)),
+      { throw ShellError(message, cause: try await waitForLoss(of: key, on: lease)) }
+    )
+  }
+
+  /// - Parameter limit: how long to wait for another holder; nil for no limit.
+  func lock(_ name: Data, lease: Int64, by recipe: LockRecipe, within limit: Duration?) async throws -> LockResponse {
+    let request = LockRequest.with {
+      $0.name = name
+      $0.lease = lease
+    }
+    guard let limit else { return try await recipe.lock(request) }
+    return try await firstResult {
+      try await recipe.lock(request)
+    } or: {
+      try await Task.sleep(for: limit)
+      // A free lock is acquired even if the request takes longer than the limit.
+      while true {
+        if let holder = try await holder(of: name, by: recipe), holder.lease != lease {
+          throw ShellError(
+            "could not acquire the lock \(Quoting.quoted(name)) within \(GoValue.text(limit))",
+            cause: "another client holds the lock, with the key \(Quoting.quoted(holder.key))",
+            remedy: "try again later, or increase --timeout", status: ExitStatus.conditionFailed)
+        }
+        try await Task.sleep(for: .milliseconds(50))
+      }
+    }
+  }
+
+  /// Locks and elections have the same queue, so the holder of a lock is its leader.
+  private func holder(of name: Data, by recipe: LockRecipe) async throws -> KeyValue? {
+    do {
+      return try await recipe.leader(.with { $0.name = name }).kv
+    } catch {
+      // An empty queue is reported with this code.
+      guard error.code == .unknown else { throw error }
+      return nil
+    }
+  }
+
+  /// Stops the program if the lock is lost. A single command lets it continue, as etcdctl does, unless it is strict.
+  func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
+    let session = invocation.session
+    let name = program[0].escapingControls
+    let stopsAtLoss = session.mode != .oneShot || session.settings.isStrict || session.settings.treatsWarningsAsErrors
+    let isRenewed = Atomic(true)
+    let owner = session.programOwner { isRenewed.load(ordering: .relaxed) }
+    let policy: ChildProcess.StopPolicy = stopsAtLoss ? .standard : .withoutDeadline
+    let running = Task { try await run(program, holding: lock, policy: policy, for: owner) }
+    // This task isn't cancelled with the caller, because the lock may be lost while the program shuts down.
+    let watching = Task {
+      guard (try? await waitForLoss(of: lock.key, on: lease)) != nil else { return false }
+      isRenewed.store(false, ordering: .relaxed)
+      if stopsAtLoss {
+        // The program may take long to end.
+        if session.mode == .prompt { session.console.writeErrorLine("stopping \(name), because the lock was lost") }
+        running.cancel()
+      } else {
+        warnOfLoss(while: name)
+      }
+      return true
+    }
+    let result = await withTaskCancellationHandler {
+      await running.result
+    } onCancel: {
+      running.cancel()
+    }
+    watching.cancel()
+    let isLost = await watching.value
+    if case .success = result, Task.isCancelled, session.mode == .oneShot, session.program == .etch {
+      session.warnAfterwards(.programWasInterrupted(status: ExitStatus.success))
+    }
+    guard stopsAtLoss else {
+      if !isLost, session.program == .etch, (try? await isHeld(lock)) == false { warnOfLoss(while: name) }
+      return try result.get()
+    }
+    let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) was running")
+    if isLost { throw loss }
+    if session.mode != .oneShot { try Task.checkCancellation() }
+    try result.get()
+    if try await !isHeld(lock) { throw loss }
+  }
+
+  private func isHeld(_ lock: LockResponse) async throws -> Bool {
+    try await !invocation.etcd.range(.with { $0.key = lock.key }).kvs.isEmpty
+  }
+
+  private func warnOfLoss(while program: String) {
+    let session = invocation.session
+    guard session.program == .etch else { return }
+    session.warnAfterwards(
+      Warning(
+        "the lock was lost while \(program) was running",
+        remedy: "use `etch --strict lock …` to stop the program when this happens"))
+  }
+
+  private func run(
+    _ program: [String], holding lock: LockResponse, policy: ChildProcess.StopPolicy, for owner: ChildProcess.Owner
+  ) async throws {
+    let status = try await invocation.run(
+      program,
+      adding: [
+        ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
+      ], policy: policy, for: owner)
+    if status != 0 { throw ShellError("exit status \(status)", status: status) }
+  }
+
+  /// Prints the current leader, and every new one.
+  func observeElection() async throws {
+    var leaders = LockRecipe(invocation.etcd).observe(.with { $0.name = Data(invocation.words[0].bytes) })
+    defer { leaders.cancel() }
+    while true {
+      try await invocation.show(.range(try await leaders.next()))
+      invocation.console.flush()
+    }
+  }
+}
+
+/// Runs two tasks until one of them ends, and cancels the other.
+private func firstResult<Value: Sendable>(
+  of one: @escaping @Sendable () async throws -> Value, or other: @escaping @Sendable () async throws -> Value
+) async throws -> Value {
+  try await withThrowingTaskGroup(of: Value.self) { group in
+    group.addTask(operation: one)
+    group.addTask(operation: other)
+    defer { group.cancelAll() }
+    return try await group.next()!
+  }
+}
