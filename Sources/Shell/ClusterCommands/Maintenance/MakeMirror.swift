@@ -16,7 +16,11 @@ extension Command {
       seconds, prints the total number of keys and changes copied. Other keys in the destination cluster are not
       affected, and leases are not copied.
 
-      With --rev, etch skips the initial copy and mirrors only the changes starting at that revision.
+      If either cluster becomes unavailable, etch says so and waits. It stops if either was wiped or restored.
+
+      With --rev, etch skips the initial copy and mirrors only the changes starting at that revision. When it ends, etch
+      prints the command that resumes it. A new initial copy deletes nothing, so keys that were deleted in the meantime
+      would remain in the destination.
       """,
     examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"],
     effects: [.administers, .maintains, .keepsRunning],
@@ -43,14 +47,28 @@ extension Command {
     let destination = try await openDestination(invocation)
     let mirror = Mirror(
       from: invocation.etcd, prefix, startingAt: start, to: destination, destinationPrefix,
-      operationsMax: operationsMax)
+      operationsMax: operationsMax,
+      outage: invocation.outage("cannot write to the destination", endingWith: "writing to the destination again"))
+    var failure: (any Error)?
     do {
+      if start > 1 { try await noteIfAhead(start, invocation) }
       try await invocation.untilInterrupted { try await follow(mirror, invocation) }
     } catch {
-      await destination.close()
-      throw error
+      failure = error
     }
     await destination.close()
+    let advice = adviceForRestart(of: mirror, invocation)
+    // The error of an interrupted command isn't shown.
+    guard let failure, !Task.isCancelled else {
+      if let advice { invocation.note((invocation.audience.hasPerson ? "\n" : "") + advice.text, run: advice.commands) }
+      return try Task.checkCancellation()
+    }
+    guard let advice else { throw failure }
+    var error = ShellError(any: failure)
+    error.remedy =
+      advice.commands.isEmpty ? advice.text : [error.remedy, advice.text].compactMap(\.self).joined(separator: "; ")
+    error.commands += advice.commands
+    throw error
   }
 }
 
@@ -112,6 +130,47 @@ private func openDestination(_ invocation: Invocation) async throws -> any Etcd 
       at: word)
   }
   return destination
+}
+
+/// A revision from an earlier mirror may belong to a history that no longer exists.
+private func noteIfAhead(_ start: Int64, _ invocation: Invocation) async throws {
+  guard let revision = try? await invocation.etcd.currentRevision(), revision + 1 < start else { return }
+  try invocation.session.notePossibleMistake(
+    Warning(
+      "the source is only at revision \(revision), so no change before revision \(start) is copied",
+      remedy: "if the source was wiped or restored, omit --rev"))
+}
+
+/// Says how to continue after the mirror has ended; nil if the same command will do.
+private func adviceForRestart(
+  of mirror: Mirror, _ invocation: Invocation
+) -> (text: String, commands: [SuggestedCommand])? {
+  if invocation.audience == .etcdctl { return nil }
+  guard let revision = mirror.resumeRevision else {
+    guard mirror.count > 0 || mirror.start > 1 else { return nil }
+    let text = """
+      the mirror cannot resume. To copy all keys again, run it without --rev; that deletes nothing, so keys that the \
+      source no longer has remain in the destination
+      """
+    return (text, [])
+  }
+  var command: SuggestedCommand = "make-mirror \(invocation.words[0].bytes) --rev \(revision)"
+  for flag in [MirrorFlags.prefix, MirrorFlags.destinationPrefix] {
+    guard let key = invocation.given(flag) else { continue }
+    command = "\(command) \(syntax: flag.spelling) \(invocation.argument(forKey: key))"
+  }
+  for flag in [MirrorFlags.noDestinationPrefix, MirrorFlags.allowsPlaintext] {
+    if let isOn = invocation.given(flag) {
+      command = "\(command) \(syntax: flag.spelling)\(syntax: isOn ? "" : "=false")"
+    }
+  }
+  for flag in [MirrorFlags.certificateFile, MirrorFlags.keyFile, MirrorFlags.caFile] {
+    if let path = invocation.given(flag) { command = "\(command) \(syntax: flag.spelling) \(path)" }
+  }
+  if let limit = invocation.given(MirrorFlags.operationsMax) { command = "\(command) --max-txn-ops \(limit)" }
+  // Without the password, the command asks for it.
+  if let user = invocation.given(MirrorFlags.user) { command = "\(command) --dest-user \(user.prefix { $0 != ":" })" }
+  return ("the mirror can resume where it stopped", [command])
 }
 
 /// Runs the mirror, and prints its progress.

@@ -20,11 +20,23 @@ final class Mirror: Sendable {
   /// The first revision to copy; 0 to begin with the existing keys.
   let start: Int64
   let operationsMax: Int
-  private let copied = Atomic<Int>(0)
+  private let outage: Outage
+  private let progress = Mutex(Progress())
 
+  private struct Progress {
+    var count = 0
+    var resumeRevision: Int64?
+    /// The destination's revision after the previous write, and the lowest that it has reported since.
+    var destinationRevision: Int64 = 0
+    var lowestNewRevision = Int64.max
+    var hasReachedDestination = false
+  }
+
+  /// - Parameter outage: is told while the mirror waits for its destination.
   init(
     from source: any Etcd, _ prefix: Data, startingAt start: Int64 = 0, to destination: any Etcd,
-    _ destinationPrefix: Data, operationsMax: Int = ChangeWriter.defaultOperationsMax
+    _ destinationPrefix: Data, operationsMax: Int = ChangeWriter.defaultOperationsMax,
+    outage: Outage = Outage { _ in }
   ) {
     self.source = source
     self.start = start
@@ -32,22 +44,34 @@ final class Mirror: Sendable {
     self.prefix = prefix
     self.destination = destination
     self.destinationPrefix = destinationPrefix
+    self.outage = outage
   }
 
   /// The number of keys and changes copied so far.
-  var count: Int { copied.load(ordering: .relaxed) }
+  var count: Int { progress.withLock { $0.count } }
+
+  /// The revision from which another mirror can continue; nil if that has to copy all keys again.
+  var resumeRevision: Int64? { progress.withLock { $0.resumeRevision } }
 
   /// Runs until the caller is cancelled.
   func run() async throws {
-    var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, _ in
-      copied.wrappingAdd(steps.count, ordering: .relaxed)
-    }
+    defer { outage.end(hasRecovered: false) }
     // Before revision 1 there is nothing.
-    let revision = start > 1 ? start - 1 : try await copyAll(by: &writer)
-    let range = KeyRange(prefix: prefix)
-    let watch = try await source.watchInParts(WatchCreateRequest(range, from: revision + 1))
-    defer { watch.cancel() }
-    while true { try await copy(try await watch.next().events, by: &writer) }
+    if start > 1 { progress.withLock { $0.resumeRevision = start } }
+    // Only a destination that has answered is waited for, because the address may be wrong.
+    if (try? await destination.memberList(MemberListRequest())) != nil {
+      progress.withLock { $0.hasReachedDestination = true }
+    }
+    var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] _, revision in
+      progress.withLock { $0.lowestNewRevision = min($0.lowestNewRevision, revision) }
+    }
+    do {
+      let first = start > 1 ? start : try await copyAll(by: &writer) + 1
+      try await copyChanges(from: first, by: &writer)
+    } catch let error as EtcdError where error.is(.compacted, .historyWentBack, .destinationWentBack) {
+      progress.withLock { $0.resumeRevision = nil }
+      throw error
+    }
   }
 
   /// Copies the existing keys.
@@ -55,21 +79,57 @@ final class Mirror: Sendable {
   /// - Returns: the revision that was copied.
   private func copyAll(by writer: inout ChangeWriter) async throws -> Int64 {
     var scan = KeyScan(KeyRange(prefix: prefix), on: source)
-    while let page = try await scan.next() {
-      for kv in page { try await writer.add(step(kv.key, kv.value)) }
-    }
-    try await writer.flush()
+    while let page = try await scan.next() { try await write(page.map { step($0.key, $0.value) }, by: &writer) }
+    progress.withLock { $0.resumeRevision = scan.revision + 1 }
     return scan.revision
   }
 
-  private func copy(_ events: [Event], by writer: inout ChangeWriter) async throws {
-    var revision: Int64 = 0
-    for event in events {
-      if event.kv.modRevision > revision { try await writer.flush() }
-      revision = event.kv.modRevision
-      try await writer.add(step(event.kv.key, event.type == .delete ? nil : event.kv.value))
+  private func copyChanges(from first: Int64, by writer: inout ChangeWriter) async throws {
+    let watch = try await source.watchInParts(WatchCreateRequest(KeyRange(prefix: prefix), from: first))
+    defer { watch.cancel() }
+    // The watch knows only the history that it has seen itself, and the copy may have waited for a long time.
+    let revision = try await watch.next().header.revision
+    if start <= 1, revision < first - 1, try await source.currentRevision() < first - 1 {
+      throw EtcdError.historyWentBack
     }
-    try await writer.flush()
+    while true {
+      var events: ArraySlice<Event>
+      do {
+        events = try await watch.next().events[...]
+      } catch {
+        // While no key changes, the watch advances by itself, which keeps it ahead of compaction.
+        if let next = watch.remote?.nextRevision { progress.withLock { $0.resumeRevision = next } }
+        throw error
+      }
+      while let revision = events.first?.kv.modRevision {
+        let changes = events.prefix { $0.kv.modRevision == revision }
+        try await write(changes.map { step($0.kv.key, $0.type == .delete ? nil : $0.kv.value) }, by: &writer)
+        progress.withLock { $0.resumeRevision = revision + 1 }
+        events.removeFirst(changes.count)
+      }
+    }
+  }
+
+  /// Writes steps that name each key once, so that writing them again after a failure changes nothing.
+  private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
+    while true {
+      do {
+        for step in steps { try await writer.add(step) }
+        try await writer.flush()
+        break
+      } catch let error as EtcdError where error.isSilence || error.is(.tooManyRequests, .proposalDropped) {
+        guard count > 0 || progress.withLock({ $0.hasReachedDestination }) else { throw error }
+        outage.note(error, reportingAfter: .zero)
+        try await Task.sleep(for: .milliseconds(500))
+      }
+    }
+    outage.end()
+    try progress.withLock { progress in
+      if progress.lowestNewRevision < progress.destinationRevision { throw EtcdError.destinationWentBack }
+      progress.destinationRevision = writer.revisions?.upperBound ?? 0
+      progress.lowestNewRevision = .max
+      progress.count += steps.count
+    }
   }
 
   /// - Parameter value: nil for a deletion.
@@ -77,4 +137,11 @@ final class Mirror: Sendable {
     let name = destinationPrefix + key.dropFirst(prefix.count)
     return ChangeSet.Step(changes: [KeyChange(key: name, new: value.map { KeyValue(name, $0) })])
   }
+}
+
+extension EtcdError {
+  /// etcd's answer while its leader hands over.
+  fileprivate static let proposalDropped = EtcdError(.unknown, "raft proposal dropped")
+  fileprivate static let destinationWentBack = EtcdError(
+    .aborted, "the destination's history went back", cause: "it was wiped or restored, and lacks keys that were copied")
 }
