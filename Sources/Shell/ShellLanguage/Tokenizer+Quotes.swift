@@ -1,4 +1,9 @@
-/// Quotes, and the escapes in them.
+/// Quotes, and the escapes in them. A backslash outside quotes counts as a quote of one byte.
+///
+///     typed              a'b c'd
+///     current            ab cd
+///     bareCount          1           the bytes before the first quote
+///     countAtQuoteEnd    4           the bytes up to the end of the last one
 extension Tokenizer {
   /// True if a backslash has no use before this byte in a shell, as in `C:\temp`. It was meant to stay, then.
   static func isOrdinary(_ byte: UInt8) -> Bool {
@@ -18,10 +23,11 @@ extension Tokenizer {
     guard let first = current.first, let last = current.last, !current.starts(with: Array("<<".utf8)) else {
       return false
     }
-    let beginsBare = bareCount.map { $0 > 0 } ?? true
+    let beginsBare = bareCount != 0
     let endsBare = bareCount == nil || current.count > countAtQuoteEnd
-    return beginsBare && (JSONExtent.begins(with: first) || first == UInt8(ascii: "<"))
-      || endsBare && JSONExtent.begins(with: last)
+    let beginsLikeData = JSONExtent.begins(with: first) || first == UInt8(ascii: "<")
+    let followsBracket = JSONExtent.begins(with: last)
+    return (beginsBare && beginsLikeData) || (endsBare && followsBracket)
   }
 
   mutating func openQuote(_ mode: Mode, _ column: Int) {
@@ -41,8 +47,8 @@ extension Tokenizer {
     self.mode = mode
   }
 
+  /// Records the bytes since the last quote, in which wildcards and `@` keep their meaning.
   mutating func endBareRange() {
-
     let start = bareCount == nil ? 0 : countAtQuoteEnd
     if start < current.count { bareRanges.append(start..<current.count) }
     countAtQuoteEnd = current.count
@@ -54,32 +60,37 @@ extension Tokenizer {
     mode = .bare
   }
 
+  /// Reads quoted text up to and including its closing quote or the next backslash.
   mutating func readQuoted(
     _ input: UnsafeBufferPointer<UInt8>, _ position: inout Int, _ lineStart: inout Int
   ) {
-    let (closing, escape, escaped): (UInt8, Bool, Mode) =
-      switch mode {
-      case .single: (UInt8(ascii: "'"), false, .single)
-      case .double: (UInt8(ascii: "\""), true, .doubleEscape)
-      default: (UInt8(ascii: "'"), true, .ansiEscape)
-      }
+    let isDoubleQuoted = if case .double = mode { true } else { false }
+    let hasEscapes = if case .single = mode { false } else { true }
+    let closingQuote = isDoubleQuoted ? UInt8(ascii: "\"") : UInt8(ascii: "'")
     let start = position
     while position < input.count {
       let byte = input[position]
-      if byte == closing || escape && byte == UInt8(ascii: "\\") || byte == 0 { break }
+      let beginsEscape = hasEscapes && byte == UInt8(ascii: "\\")
+      if byte == closingQuote || beginsEscape || byte == 0 { break }
       position += 1
       if byte == UInt8(ascii: "\n") { startLine(position, &lineStart) }
     }
     let text = UnsafeBufferPointer(rebasing: input[start..<position])
     current.append(contentsOf: text)
-    if case .doubleEscape = escaped, text.contains(UInt8(ascii: "$")) { variables.noteDollar() }
+    if isDoubleQuoted, text.contains(UInt8(ascii: "$")) { variables.noteDollar() }
+    // The caller waits for more input, or refuses the NUL byte.
     guard position < input.count, input[position] != 0 else { return }
     variables.end(at: current.count)
-    if input[position] == closing { endQuote() } else { mode = escaped }
+    if input[position] == closingQuote {
+      endQuote()
+    } else {
+      mode = isDoubleQuoted ? .doubleEscape : .ansiEscape
+    }
     countAtQuoteEnd = current.count
     position += 1
   }
 
+  /// Reads the byte after a backslash in `$'…'`.
   mutating func readEscape(_ byte: UInt8, _ column: Int) throws(ShellError) {
     mode = .ansi
     switch byte {
@@ -107,9 +118,10 @@ extension Tokenizer {
     }
   }
 
+  /// Reads one digit of an escape such as `\x1b`, or ends the number at a byte that is none.
   mutating func readNumber(_ byte: UInt8, _ position: inout Int, _ column: Int) throws(ShellError) {
     guard case .ansiNumber(let radix, var value, var digits, let limit, let isScalar) = mode else { return }
-    if digits < limit, let digit = Character(Unicode.Scalar(byte)).hexDigitValue, digit < radix {
+    if let digit = Character(Unicode.Scalar(byte)).hexDigitValue, digit < radix {
       value = value * radix + UInt32(digit)
       digits += 1
       position += 1
@@ -117,18 +129,17 @@ extension Tokenizer {
       if digits < limit { return }
     }
     mode = .ansi
-    if digits > 0 {
-      if !isScalar, value < 256 {
-        current.append(UInt8(value))
-        return
-      }
-      if isScalar, let scalar = Unicode.Scalar(value) {
-        current.append(contentsOf: Array(String(scalar).utf8))
-        return
-      }
+    guard digits > 0, let bytes = Self.bytes(of: value, isScalar: isScalar) else {
+      let place = Word([], line: line, column: column - digits)
+      abandon()
+      throw .badArguments("a numeric escape sequence in $'…' has no digits or is out of range", at: place)
     }
-    let place = Word([], line: line, column: column - digits)
-    abandon()
-    throw .badArguments("a numeric escape sequence in $'…' has no digits or is out of range", at: place)
+    current += bytes
+  }
+
+  /// Nil if the value is out of range.
+  private static func bytes(of value: UInt32, isScalar: Bool) -> [UInt8]? {
+    if isScalar { return Unicode.Scalar(value).map { Array(String($0).utf8) } }
+    return UInt8(exactly: value).map { [$0] }
   }
 }

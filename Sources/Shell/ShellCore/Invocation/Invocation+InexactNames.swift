@@ -10,6 +10,9 @@ import ShellOutput
 //                                  a read         a write
 //     app/x, beside /app/          reads /app/x   is corrected
 //     /app, which is a directory   reads /app/    asks before it creates that key
+//
+// Most commands check the name before they run. `get`, `log` and `put` first try it as typed, which saves a round trip.
+// After a miss, a read calls `retryAfterMiss`, and `resolveAndRun` catches its `Retry` and runs the command again.
 extension Invocation {
   /// Thrown to run the command again with another name.
   struct Retry: Error { let invocation: Invocation }
@@ -62,52 +65,64 @@ extension Invocation {
     throw missingSlash(before: key, in: word, at: word.bytes.prefix { $0 != UInt8(ascii: "(") }.count + 1)
   }
 
-  /// Nil if the name is to be read as it was typed.
+  /// Returns the same read with the name that the user must have meant; nil to read the name as it was typed.
   func readingInexactName(at index: Int) async throws -> Invocation? {
     let parameter = command.parameter(at: index)
     let word = words[index]
-    let isOneName =
-      parameter.use != .readsOne && !isPattern(at: index) && !flags[Scope.prefix] && !flags[Scope.directory]
+    let selectsSeveral = isPattern(at: index) || flags[Scope.prefix] || flags[Scope.directory]
+    let mayBeWidened = parameter.use != .readsOne && !selectsSeveral
+    let mayBeDirectory = mayBeWidened && parameter.isKey
     // `ls user:` stands for the keys that begin with it.
-    let mayBePrefix =
-      isOneName && parameter.kind == .directory && words.count == index + 1
-      && ":.-_".utf8.contains(word.bytes.last ?? 0)
-    var evidence = evidence(at: index, asPrefix: mayBePrefix)
-    guard evidence.mayLackSlash || mayBePrefix || (isOneName && parameter.isKey) else { return nil }
-    evidence = try await gather(evidence)
-    var other = self
-    other.isFirstNameUnchecked = false
-    if evidence.lacksLeadingSlash {
-      other.words[index].rewrite(to: [DirectoryPath.separator] + word.bytes)
-      note("\(Quoting.quoted(word.bytes)) not found; using \(Quoting.quoted(other.words[index].bytes))")
-      if isPattern(at: index) { other.usePattern(at: index) }
-      return try await other.readingInexactName(at: index) ?? other
-    }
-    if mayBePrefix, evidence.isOnlyPrefix {
-      other.flags.switchOn(Scope.prefix.flag, word: word)
-      return other
-    }
-    guard isOneName, parameter.isKey else { return nil }
-    let name = Quoting.quoted(word.bytes)
-    let directory = DirectoryPath.prefix(of: word.data)
+    let endsInSeparator = ":.-_".utf8.contains(word.bytes.last ?? 0)
+    let mayBePrefix = mayBeWidened && parameter.kind == .directory && index == words.count - 1 && endsInSeparator
+    let wanted = evidence(at: index, asPrefix: mayBePrefix)
+    guard wanted.mayLackSlash || mayBePrefix || mayBeDirectory else { return nil }
+    let evidence = try await gather(wanted)
+    if evidence.lacksLeadingSlash { return try await readingWithLeadingSlash(at: index) }
+    if mayBePrefix, evidence.isOnlyPrefix { return reading(word, with: Scope.prefix) }
+    guard mayBeDirectory else { return nil }
     if parameter.isPrefix {
-      // `export /app` includes `/apple`.
-      let inside = evidence.count(in: KeyRange(prefix: directory)) ?? 0
-      guard inside > 0, let all = evidence.count(in: KeyRange(prefix: word.data)), all > inside else { return nil }
-      let outside = keyCount(Int(all - inside))
-      note(
-        "this prefix includes \(outside) outside \(Quoting.quoted(directory)); add the slash for only that directory")
+      noteKeysBesideDirectory(evidence)
       return nil
     }
-    guard evidence.isOnlyDirectory else { return nil }
+    return evidence.isOnlyDirectory ? readingDirectory(word) : nil
+  }
+
+  private func readingWithLeadingSlash(at index: Int) async throws -> Invocation {
+    var other = self
+    other.isFirstNameUnchecked = false
+    other.words[index].rewrite(to: [DirectoryPath.separator] + words[index].bytes)
+    note("\(Quoting.quoted(words[index].bytes)) not found; using \(Quoting.quoted(other.words[index].bytes))")
+    if isPattern(at: index) { other.usePattern(at: index) }
+    // The corrected name may be a directory.
+    return try await other.readingInexactName(at: index) ?? other
+  }
+
+  private func readingDirectory(_ word: Word) -> Invocation? {
+    let name = Quoting.quoted(word.bytes)
     // A program or a file that gets the output of `get` expects one value.
     if console.isRedirected, command.effects.contains(.readsKeys) {
       note("\(name) is a directory; to pass on its values, add -r --print-value-only")
       return nil
     }
-    note("\(name) is not a key; using the directory \(Quoting.quoted(directory))")
-    other.flags.switchOn(Scope.directory.flag, word: word)
+    note("\(name) is not a key; using the directory \(Quoting.quoted(DirectoryPath.prefix(of: word.data)))")
+    return reading(word, with: Scope.directory)
+  }
+
+  private func reading(_ word: Word, with scope: TypedFlag<Bool>) -> Invocation {
+    var other = self
+    other.isFirstNameUnchecked = false
+    other.flags.switchOn(scope.flag, word: word)
     return other
+  }
+
+  /// `export /app` includes `/apple`.
+  private func noteKeysBesideDirectory(_ evidence: NameEvidence) {
+    let directory = DirectoryPath.prefix(of: evidence.name)
+    let inside = evidence.count(in: KeyRange(prefix: directory)) ?? 0
+    guard inside > 0, let all = evidence.count(in: KeyRange(prefix: evidence.name)), all > inside else { return }
+    let outside = keyCount(Int(all - inside))
+    note("this prefix includes \(outside) outside \(Quoting.quoted(directory)); add the slash for only that directory")
   }
 
   /// Protects against stray keys.
