@@ -8,6 +8,8 @@ _etch() {
     else words[++last]=$word; fi
   done
   local current=${words[last]} previous=${words[last-1]} first= second= index
+  if [[ $current == *['<>'] ]]; then current= previous='<'; fi
+  if [[ $previous == *['<>'] ]]; then _etch_paths -f; return; fi
   if [[ " ${words[*]:0:last} " == *' -- '* ]]; then
     if [[ $previous == -- && $current != */* ]]; then _etch_paths -c; else _etch_paths -f; fi
     return
@@ -18,11 +20,16 @@ _etch() {
   for ((index = 1; index < last; index++)); do
     case ${words[index]} in
       --file|-f|--command|-c|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--ssh|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--discovery-srv|-d|--discovery-srv-name|--data-dir|--from-snapshot|--replay|--listen|--nodes|--config-file|--until|--max-request-bytes|--max-recv-bytes|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--strip|--depth|--max-delete|--into|--sort|--with|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
+      *['<>']) ((index++)) ;;
       -*) ;;
       *)
         if [[ -z $first ]]; then first=${words[index]}; else second=${words[index]}; break; fi ;;
     esac
   done
+  case $first,$second,$previous in
+    import,*,--format) _etch_words 'ndjson json yaml env properties csv folder'; return ;;
+    diff,*,--format) _etch_words 'ndjson json yaml env properties csv folder'; return ;;
+  esac
   case $previous in
     --write-out|-w) _etch_words 'simple fields json protobuf table ndjson yaml'; return ;;
     --order) _etch_words 'ASCEND DESCEND'; return ;;

@@ -16,6 +16,8 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   }
   $found = if ($withValue -ccontains $previous) {
     switch -CaseSensitive ($previous) {
+      { $_ -cin '--format'.Split(' ') -and 'import' -cin $first, "$first $second" } { 'ndjson json yaml env properties csv folder'; break }
+      { $_ -cin '--format'.Split(' ') -and 'diff' -cin $first, "$first $second" } { 'ndjson json yaml env properties csv folder'; break }
       '--write-out' { 'simple fields json protobuf table ndjson yaml' }
       '-w' { 'simple fields json protobuf table ndjson yaml' }
       '--order' { 'ASCEND DESCEND' }

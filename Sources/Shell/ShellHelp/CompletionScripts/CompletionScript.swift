@@ -90,11 +90,22 @@ struct CompletionScriptWriter {
 
   func secondWord(_ command: Command) -> String { String(command.name.drop { $0 != " " }.dropFirst()) }
 
-  /// Every flag that takes a value, once. Flags with the same name take the same kind of value.
+  /// Every flag that takes a value, once. Its kind may differ between commands; see ``commandValueFlags``.
   var valueFlags: [Flag] {
     var seen: Set<String> = []
     return (programFlags + globalFlags + table.globalFlags + commands.flatMap(\.flags) + serveFlags).filter {
       $0.needsValue && seen.insert($0.name).inserted
+    }
+  }
+
+  /// The flags of commands whose values differ from those of the flag with the same spelling in ``valueFlags``.
+  var commandValueFlags: [(command: Command, flag: Flag)] {
+    let usual = valueFlags
+    return commands.flatMap { command in
+      command.flags.filter { flag in
+        flag.needsValue
+          && usual.contains { $0.kind != flag.kind && spellings($0).contains(where: spellings(flag).contains) }
+      }.map { (command, $0) }
     }
   }
 

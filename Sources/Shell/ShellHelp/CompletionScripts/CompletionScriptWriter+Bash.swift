@@ -1,3 +1,4 @@
+import ShellCore
 import ShellFlags
 
 extension CompletionScriptWriter {
@@ -18,6 +19,8 @@ extension CompletionScriptWriter {
           else words[++last]=$word; fi
         done
         local current=${words[last]} previous=${words[last-1]} first= second= index
+        if [[ $current == *['<>'] ]]; then current= previous='<'; fi
+        if [[ $previous == *['<>'] ]]; then _\(name)_paths -f; return; fi
         if [[ " ${words[*]:0:last} " == *' -- '* ]]; then
           if [[ $previous == -- && $current != */* ]]; then _\(name)_paths -c; else _\(name)_paths -f; fi
           return
@@ -28,14 +31,22 @@ extension CompletionScriptWriter {
         for ((index = 1; index < last; index++)); do
           case ${words[index]} in
             \(valueFlags.flatMap(spellings).joined(separator: "|"))) ((index++)) ;;
+            *['<>']) ((index++)) ;;
             -*) ;;
             *)
               if [[ -z $first ]]; then first=${words[index]}; else second=${words[index]}; break; fi ;;
           esac
         done
-        case $previous in
+        case $first,$second,$previous in
 
       """
+    for (command, flag) in commandValueFlags {
+      let patterns = spellings(flag).map { "\(pattern(of: command)),\($0)" }.joined(separator: "|")
+      var action = flag.kind == .file ? "_\(name)_paths -f; " : ""
+      if case .choice(let words) = flag.kind { action = "_\(name)_words '\(words.joined(separator: " "))'; " }
+      text += "    \(patterns)) \(action)return ;;\n"
+    }
+    text += "  esac\n  case $previous in\n"
     for flag in valueFlags {
       guard case .choice(let words) = flag.kind else { continue }
       text +=
@@ -62,10 +73,8 @@ extension CompletionScriptWriter {
     }
     text += "  esac\n  case $first,$second in\n"
     for command in commands {
-      let words = command.name.split(separator: " ")
-      let pattern = words.count == 2 ? words.joined(separator: ",") : "\(words[0]),*"
       let isFile = command.parameters.contains { $0.kind == .file }
-      text += "    \(pattern))\n"
+      text += "    \(pattern(of: command)))\n"
       let flags = command.flags.isEmpty ? "" : flagWords(offered(command.flags)) + " "
       text += "      if [[ $current == -* ]]; then _\(name)_words \"\(flags)$everywhere\""
       if let choices = choices(command) {
@@ -89,6 +98,11 @@ extension CompletionScriptWriter {
       complete -F _\(name) \(name)
 
       """
+  }
+
+  /// Matches `$first,$second`.
+  private func pattern(of command: Command) -> String {
+    command.name.contains(" ") ? command.name.replacing(" ", with: ",") : "\(command.name),*"
   }
 
   private func flagWords(_ flags: [Flag]) -> String { flags.map { "--\($0.name)" }.joined(separator: " ") }

@@ -24,6 +24,12 @@ extension CompletionScriptWriter {
           switch -CaseSensitive ($previous) {
 
       """
+    for (command, flag) in commandValueFlags {
+      var words: [String] = []
+      if case .choice(let choices) = flag.kind { words = choices }
+      let isCommand = "'\(command.name)' -cin $first, \"$first $second\""
+      text += "      { $_ -cin \(list(spellings(flag))).Split(' ') -and \(isCommand) } { \(list(words)); break }\n"
+    }
     for flag in valueFlags {
       guard case .choice(let words) = flag.kind else { continue }
       text += spellings(flag).map { "      '\($0)' { \(list(words)) }\n" }.joined()

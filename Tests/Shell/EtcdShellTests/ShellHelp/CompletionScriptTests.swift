@@ -38,6 +38,8 @@ struct CompletionScriptTests {
     ("./see", "./seed.etch"), ("lab ki", "lab kill"), ("memb", "member"), ("-f my", "-f my file.etch"),
     ("-f a -f see", "-f a -f seed.etch"), ("snapshot status see", "snapshot status seed.etch"),
     ("get --max-recv", "get --max-recv"), ("get --run-le", "get --run-le"),
+    ("--nodes 1 --echo < see", "--nodes 1 --echo"), ("import f --format cs", "import f --format csv"),
+    ("export /a --format cs", "export /a --format cs"),
   ]
 
   /// Presses Tab in a real shell, in which `etch` only prints its arguments.
