@@ -18,7 +18,9 @@ from network import Network, hardware_address, ip, isolate  # noqa: E402
 from pseudo_terminal import PseudoTerminal  # noqa: E402
 
 KEY = "/w/1"
-NOTICE = re.compile(r"not receiving|cannot renew|cannot write|cannot tell|history went back|Error|ended:|expired|was lost")
+# A script's error begins with its place.
+FAILURE = r"Error|ended:|^-c:"
+NOTICE = re.compile(rf"not receiving|cannot renew|cannot write|history went back|expired|was lost|{FAILURE}")
 RECOVERY = re.compile(r"(changes|lease|destination) again")
 DEADLINE = 60
 
@@ -54,7 +56,7 @@ class Bench:
         self.destination.start()
         self.destination.await_ready()
         self.clients, self.helpers = [], [self.destination.process]
-        # The time of each acknowledged write, by its number.
+        # The time and the revision of each acknowledged write, by its number.
         self.writes, self.last_number = {}, 0
         self.healthy = self.members[0]
 
@@ -80,10 +82,11 @@ class Bench:
         """Each attempt has its own number, because one that fails may still be applied."""
         def attempt():
             self.last_number += 1
-            return self.healthy.ask("kv/put", {"key": encoded(KEY), "value": encoded(f"n{self.last_number:04}")})
+            if answer := self.healthy.ask("kv/put", {"key": encoded(KEY), "value": encoded(f"n{self.last_number:04}")}):
+                self.writes[self.last_number] = time.monotonic(), int(answer["header"]["revision"])
+            return answer
 
         assert wait_until(attempt), "the cluster accepts no write"
-        self.writes[self.last_number] = time.monotonic()
 
     def drop_packets(self, member, are_dropped):
         """Between the clients and a member."""
@@ -179,7 +182,7 @@ class Client:
 
     @property
     def has_ended(self):
-        return bool(self.time_of(r"Error|ended:")) or self.process.poll() is not None
+        return bool(self.time_of(FAILURE)) or self.process.poll() is not None
 
     def stop(self):
         if self.terminal:

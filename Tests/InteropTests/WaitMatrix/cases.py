@@ -1,5 +1,6 @@
 """The commands that wait, each with what it has to show or to admit."""
 
+import re
 import time
 
 from bench import KEY, Client
@@ -57,7 +58,7 @@ class Watch(Case):
 
     def act(self):
         self.awaited = self.bench.last_number
-        self.due = self.bench.writes[self.awaited]
+        self.due = self.bench.writes[self.awaited][0]
 
     def shown_at(self):
         return next((when for when, number in self.client.numbers if number >= self.awaited), None)
@@ -69,10 +70,11 @@ class Watch(Case):
         numbers = [number for _, number in self.client.numbers]
         if numbers != sorted(set(numbers)):
             return "repeated a change"
-        reset = self.client.time_of("history went back") or 0
         last = numbers[-1] if self.client.has_ended else self.bench.last_number
-        missed = [number for number, when in self.bench.writes.items() if numbers[0] < number <= last and when > reset]
-        return "skipped changes silently" if set(missed) - set(numbers) else None
+        expected = {number for number in self.bench.writes if numbers[0] < number <= last}
+        if restart := re.search(r"new history, from revision (\d+)", " ".join(line for _, line in self.client.lines)):
+            expected = {each for each in expected if each >= self.awaited and self.bench.writes[each][1] >= int(restart[1])}
+        return "skipped changes silently" if expected - set(numbers) else None
 
 
 class AwaitMany(Watch):
