@@ -19,6 +19,8 @@ extension Connection {
       return "\(action) to find etcd's address and certificates on \(hostName); or \(usual)"
     case .refused where usesConfiguredEndpoints && endpoints == [endpoint]:
       return remedyForStoppedMember(at: endpoint) ?? usual
+    case .refused where endpoints == Self.defaultEndpoints && sshDestination == nil && !isAtPrompt:
+      return "\(usual). `etch serve` starts a server, and plain `etch` opens a prompt on an in-memory node"
     default: return usual
     }
   }

@@ -103,6 +103,8 @@ struct Launch: Sendable {
       if program == .etch { known = GlobalFlags.launch + GlobalFlags.alsoForSingleCommands + known }
       rest = try Self.readLeadingFlags(words, known, table, into: &flags)
     }
+    // As for other programs, a single dash stands for standard input.
+    if program == .etch, rest.map(\.text) == ["-"] { rest = [] }
     let leadingFlags = flags
     if !rest.isEmpty, !isVersion2 { try Self.extractSessionFlags(&rest, self.table, &flags) }
 

@@ -112,8 +112,10 @@ package struct Guards {
           remedy: "add --nodes to the etch command that started this program, as in `etch --nodes 3 -- PROGRAM`",
           status: ExitStatus.unsupported)
       }
+      var remedy = "start an embedded cluster of five nodes, or use `--nodes 1` and grow it with `member add`"
+      if !node.isEmbedded { remedy = "if another etch runs this cluster, type the command at its prompt; or \(remedy)" }
       throw ShellError(
-        message, remedy: "start an embedded cluster of five nodes, or use `--nodes 1` and grow it with `member add`",
+        message, remedy: remedy,
         run: [.system("\(session.executablePath) --nodes 5")],
         status: ExitStatus.unsupported)
     case .session where session.mode == .oneShot:

@@ -12,6 +12,8 @@ package enum LaunchAdvice {
     guard word.isArgument else { return nil }
     if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
     if word.text == "all" { return "a flag's optional value needs an equals sign, as in `--warnings-as-errors=all`" }
+    if ["shell", "repl"].contains(word.text) { return "to open the prompt, run `etch` without a command" }
+    if Int(word.text) != nil { return "to start an embedded cluster of that size, use `etch --nodes \(word.text)`" }
     let meansProgram =
       ["run", "exec", "make"].contains(word.text) || !resemblesCommand && ChildProcess.isInstalled(word.text)
     return meansProgram
@@ -37,6 +39,7 @@ package enum LaunchAdvice {
       define contexts with `context` lines in ~/.etchrc, list them with `etch -c use`, and select one with \
       `etch --context NAME`
       """
+    case "connect": "to open the prompt on a cluster, use `etch --endpoints HOST:PORT`"
     case "undo": "use `revert KEY` to restore a key's previous value"
     default: "to run several commands in one session, use `etch -c COMMAND -c COMMAND`"
     }
