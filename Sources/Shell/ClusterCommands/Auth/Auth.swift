@@ -1,4 +1,6 @@
+import Essentials
 import EtcdAPI
+import Keyspace
 import ShellCore
 import ShellOutput
 
@@ -11,14 +13,7 @@ extension Command {
       """,
     examples: ["user add root --new-user-password secret", "auth enable"], effects: .administers,
     wordsMessage: "auth enable command does not accept any arguments",
-    asking: { invocation in
-      // The prompt of an embedded node is always root.
-      let session = invocation.session
-      if session.node.isEmbedded { return nil }
-      return session.connection.user == nil
-        ? "You are not logged in, so you will lose access until you run `login root`. Enable authentication?"
-        : "Clients without credentials will be locked out. Enable authentication?"
-    }
+    asking: questionBeforeEnabling
   ) { invocation in
     let etcd = invocation.etcd
     do throws(EtcdError) {
@@ -30,6 +25,21 @@ extension Command {
       throw error.explained(remedy: "create the root user first", run: ["user add root"])
     }
     invocation.report("Authentication Enabled", ["enabled": .flag(true)])
+  }
+
+  @Sendable private static func questionBeforeEnabling(_ invocation: Invocation) async -> String? {
+    // The prompt of an embedded node is always root.
+    let node = invocation.session.node
+    if node.isEmbedded { return nil }
+    // Without that user, the command fails.
+    if let users = try? await invocation.etcd.userList(.init()).users, !users.contains("root") { return nil }
+    var question = "Every client without a user will be locked out"
+    let registry = RangeRequest(KeyRange(prefix: Data("/registry/".utf8))) { $0.countOnly = true }
+    if let count = try? await invocation.etcd.range(registry).count, count > 0 {
+      question += ", including the Kubernetes API server unless its certificate's common name is a user with access"
+    }
+    if node.user == nil { question += ". You too will lose access until you run `login root`" }
+    return question + ". Enable authentication?"
   }
 
   package static let authDisable = Command(

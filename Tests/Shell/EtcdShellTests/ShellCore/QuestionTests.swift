@@ -43,7 +43,8 @@ struct QuestionTests {
       ("compaction 3", false, "All history before revision 3 will be permanently discarded. Compact? [y/N] "),
       (
         "auth enable", true,
-        "You are not logged in, so you will lose access until you run `login root`. Enable authentication? [y/N] "
+        "Every client without a user will be locked out. You too will lose access until you run `login root`. "
+          + "Enable authentication? [y/N] "
       ),
       (
         "bench put --total 5", true,
@@ -61,6 +62,7 @@ struct QuestionTests {
   func questions(line: String, isRemote: Bool, question: String) async throws {
     let etcd = try EtcdNode.boot()
     for key in ["/a", "/b"] { _ = try await etcd.put(PutRequest(key, "1")) }
+    if line == "auth enable" { _ = try await etcd.userAdd(.with { ($0.name, $0.options.noPassword) = ("root", true) }) }
     let person = Person(answer: "n")
     let captured = CapturedSession(etcd, mode: .prompt, input: person, isRemote: isRemote)
     await #expect(throws: ExitAfterReport.self) { try await run(line, in: captured.session) }
