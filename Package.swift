@@ -206,7 +206,7 @@ let package = Package(
         name: "Browse",
         dependencies: [
           "Essentials", "GoText", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal",
-          "ShellCore", "ShellFlags",
+          "ShellCore", "ShellFlags", "StoredValues",
         ]),
       .target(
         name: "ShellHelp",

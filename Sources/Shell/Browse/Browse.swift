@@ -35,7 +35,8 @@ extension Command {
       guard let selection = finalState.selection else { return }
       if session.conventions.givesAdvice {
         let command = finalState.isDirectory(selection) ? "ls" : "get"
-        session.input.suggest("\(command) \(Quoting.argument(selection))")
+        let name = Quoting.name(selection, isKey: !finalState.isDirectory(selection))
+        session.input.suggest("\(command) \(selection.first == UInt8(ascii: "-") ? "-- " : "")\(name)")
       } else {
         invocation.report(["key": .key(selection)]) { invocation.console.writeLine(invocation.shownKey(selection)) }
       }

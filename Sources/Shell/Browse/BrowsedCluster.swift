@@ -96,14 +96,14 @@ actor BrowsedCluster {
     case .run(.edit(let key)):
       let notes = CollectedText()
       try await lendTerminal { [self] in try await run(["edit"], [key], notes) }
-      return .done(notes.firstError ?? "changed \(Quoting.quoted(key))")
+      return .done(notes.firstError ?? "changed \(Quoting.name(key))")
     case .run(.delete(let name, let isDirectory)):
       return try await ask(andRun: ["del"] + (isDirectory ? ["--prefix"] : []), [name], answer) {
-        "deleted \(Quoting.quoted(name))"
+        "deleted \(Quoting.name(name))"
       }
     case .run(.copy(let source, let target, let isDirectory)):
       return try await ask(andRun: ["cp"] + (isDirectory ? ["--prefix"] : []), [source, target], answer) {
-        "copied to \(Quoting.quoted(target))"
+        "copied to \(Quoting.name(target))"
       }
     case .run(.restore(let key, let revision)):
       return try await ask(andRun: ["revert", "--rev", "\(revision)"], [key], answer) {

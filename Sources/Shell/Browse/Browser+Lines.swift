@@ -63,10 +63,10 @@ extension Browser {
     let revision = pastRevision ?? (newestRevision > 0 ? newestRevision : nil)
     var count = "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
     if order != .name { count += ranking == nil ? ", measuring" : " by \(order.rawValue)" }
-    let right = ScreenLine(revision.map { "\(count)  @\($0)" } ?? "reading")
+    let right = ScreenLine(revision.map { "\(count)  rev \($0)" } ?? "reading")
     var left = ScreenLine(place.name, place.style) + (place.isReadOnly ? " (read-only)  " : "  ")
     let width = size.columns - right.columnCount - 1
-    let directory = level.prefix.isEmpty ? "all keys" : Quoting.quoted(level.prefix)
+    let directory = level.prefix.isEmpty ? "all keys" : Quoting.name(level.prefix)
     left.add(directory.shortened(to: max(width - left.columnCount, 12)), Style.directory)
     return left.fitted(to: width) + " " + right
   }
@@ -131,7 +131,7 @@ extension Browser {
   }
 
   private func shownName(_ name: Data) -> String {
-    name == level.prefix ? "." : Quoting.quoted(name.dropFirst(level.prefix.count))
+    name == level.prefix ? "." : Quoting.name(name.dropFirst(level.prefix.count))
   }
 
   /// A number in at most six columns: `1204`, `1.2M`.
@@ -151,7 +151,7 @@ extension Browser {
   }
 
   private func title(_ key: Data, width: Int) -> [ScreenLine] {
-    Quoting.quoted(key).rows(columns: width, atMost: longTextHeight).map { ScreenLine($0, TerminalStyle.key) }
+    Quoting.name(key).rows(columns: width, atMost: longTextHeight).map { ScreenLine($0, TerminalStyle.key) }
   }
 
   /// The first keys of a directory.
@@ -162,7 +162,7 @@ extension Browser {
     lines.append(ScreenLine("\(keyCount(facts.count)), \(about)\(sizeText(Int64(facts.size)))", Style.dim))
     lines.append("")
     for kv in facts.first {
-      var line = ScreenLine(Quoting.quoted(kv.key.dropFirst(name.count)).shortened(to: sideWidth), TerminalStyle.key)
+      var line = ScreenLine(Quoting.name(kv.key.dropFirst(name.count)).shortened(to: sideWidth), TerminalStyle.key)
       let start = Quoting.pastable(kv.value.prefix { $0 != UInt8(ascii: "\n") })
       line.add("  " + (facts.secretKeys.contains(kv.key) ? ValuePreview.hidden : start))
       lines.append(line)
@@ -193,7 +193,7 @@ extension Browser {
     var lines = past.cursor.visible(count: count, height: bodyHeight).map { row in
       let kv = past.values[row]
       let isSelected = row == past.cursor.row
-      let text = "\(isSelected ? ">" : " ") @\(kv.modRevision)  version \(kv.version)"
+      let text = "\(isSelected ? ">" : " ") rev \(kv.modRevision)  version \(kv.version)"
       return ScreenLine(text, isSelected ? Style.selected : "").fitted(to: listWidth - 10)
         + ScreenLine(Self.right(sizeText(Int64(kv.value.count)), 8), isSelected ? Style.selected : "")
     }
@@ -202,7 +202,9 @@ extension Browser {
   }
 
   private func difference(_ past: PastValues) -> [ScreenLine] {
-    var lines = [ScreenLine(Quoting.quoted(past.key).shortened(to: sideWidth), TerminalStyle.key), ""]
+    var lines = [ScreenLine(Quoting.name(past.key).shortened(to: sideWidth), TerminalStyle.key), ""]
+    for line in past.summary { lines += ScreenLine(line, TerminalStyle.heading).cut(to: sideWidth) }
+    if !past.summary.isEmpty { lines.append("") }
     for line in past.difference ?? [] {
       func add(_ sign: String, _ text: Data, _ style: String = "") {
         let lineText = sign + Quoting.pastable(text, keepsLines: true).replacing("\t", with: "    ")
@@ -236,7 +238,7 @@ extension Browser {
   private func keys(of table: LeaseTable) -> [ScreenLine] {
     guard let facts = table.selected.flatMap({ table.facts[$0] }) else { return [] }
     return [ScreenLine("\(keyCount(facts.keys.count)) attached", Style.dim), ""]
-      + facts.keys.prefix(bodyHeight).map { ScreenLine(Quoting.quoted($0).shortened(to: sideWidth), TerminalStyle.key) }
+      + facts.keys.prefix(bodyHeight).map { ScreenLine(Quoting.name($0).shortened(to: sideWidth), TerminalStyle.key) }
   }
 
   // MARK: The last two lines
@@ -245,7 +247,7 @@ extension Browser {
     switch mode {
     case .filtering: return ("/\(filter.text)_", "")
     case .asking(let question, _): return (question, Style.changed)
-    case .copying(let name, let entry): return ("copy \(Quoting.quoted(name)) to: \(entry.text)_", "")
+    case .copying(let name, let entry): return ("copy \(Quoting.name(name)) to: \(entry.text)_", "")
     default: break
     }
     if let problem { return (problem, Style.bad) }

@@ -2,6 +2,7 @@ import Essentials
 import EtcdAPI
 import ShellOutput
 import ShellTerminal
+import StoredValues
 
 /// The earlier values of a key, from the newest back, as far as they have been read.
 ///
@@ -16,6 +17,8 @@ struct PastValues: Sendable, Equatable {
   var scroll = 0
   /// The difference between the selected value and the one before it; nil until both have been read.
   private(set) var difference: [LineDifference.Line]?
+  /// The fields that have changed, as `log` names them. A difference of lines may begin with bookkeeping instead.
+  private(set) var summary: [String] = []
   /// The selected row, and the number of values at the time of the comparison.
   private var compared: Compared?
 
@@ -46,12 +49,16 @@ struct PastValues: Sendable, Equatable {
     let current = Compared(row: row, count: values.count)
     if compared == current { return }
     compared = current
+    summary = []
     // The value before may not have been read yet.
     guard row + 1 < values.count || end != nil else { return difference = nil }
     let value = values[row].value
     if row + 1 < values.count {
       let (before, after) = LineDifference.comparable(values[row + 1].value, value, decodes: decodes)
       difference = LineDifference.lines(from: before, to: after)
+      guard decodes, StructuredValue(value) != nil else { return }
+      let change = ValueChange(from: values[row + 1].value, to: value, isNew: false, style: TerminalStyle(color: false))
+      summary = change.lines(after: "").map { String($0.drop(while: \.isWhitespace)) }.filter { !$0.isEmpty }
     } else {
       difference = LineDifference.lines(from: nil, to: decodes ? Data(readable(value).utf8) : value)
     }

@@ -19,13 +19,22 @@ struct CompletedWord {
     guard abs(new.cursor - line.cursor) == 1, new.cursor > start, !new.text[new.cursor - 1].properties.isWhitespace,
       new.text[..<start] == line.text[..<start], new.text[new.cursor...] == line.text[line.cursor...]
     else { return nil }
-    return CompletedWord(line: new, range: start..<new.cursor)
+    return CompletedWord(line: new, range: start..<(range.upperBound + new.cursor - line.cursor))
+  }
+
+  var endsLine: Bool { range.upperBound == line.text.count }
+
+  /// Ignores quoting.
+  func isShorter(than other: String) -> Bool { Self.unquoted(text).count < Self.unquoted(other).count }
+
+  private static func unquoted(_ text: String) -> [Unicode.Scalar] {
+    text.unicodeScalars.filter { !#"'"\"#.unicodeScalars.contains($0) }
   }
 
   /// Whether a text contains all of the word's characters in order, ignoring case and quoting.
   func abbreviates(_ other: String) -> Bool {
     var rest = other.lowercased().unicodeScalars[...]
-    for scalar in text.lowercased().unicodeScalars where !#"'"\"#.unicodeScalars.contains(scalar) {
+    for scalar in Self.unquoted(text.lowercased()) {
       guard let found = rest.firstIndex(of: scalar) else { return false }
       rest = rest[found...].dropFirst()
     }

@@ -4,15 +4,17 @@
 /// prefix if that contains all the typed characters in order, in any case. While the menu is open, the editor asks for a
 /// new completion in the background whenever the word changes.
 public struct Completion: Sendable {
-  /// The part of the line to replace, as UTF-8 offsets. Usually the word before the cursor.
+  /// The part of the line to replace, as UTF-8 offsets. Usually the word under the cursor.
   public var replacing: Range<Int>
   public var candidates: [Candidate]
   /// True if the search is still running. The editor keeps asking until it has ended.
   public var isPartial: Bool
+  /// False if a search that is still running is not expected to end soon, so that typed keys must not wait for it.
+  public var isWorthWaitingFor = true
   /// The error that ended the search. It is treated like ``note``, and shown instead of it.
   public var failure: String?
   /// A footer that says why candidates may be missing, such as "search stopped after 5000 keys". Tab then inserts
-  /// nothing until the user selects a candidate, because the missing ones might begin differently.
+  /// only ``shared`` until the user selects a candidate, because the missing ones might begin differently.
   public var note: String?
   /// The text to insert when there are several candidates. Nil for the common start of their insertions.
   public var shared: String?
@@ -36,7 +38,7 @@ public struct Completion: Sendable {
     public var display: String
     /// A short description, shown next to the label.
     public var description: String?
-    /// Whether to add a space when it is accepted. A directory has none, because its path usually continues.
+    /// Whether to add a space when it ends the line. A directory has none, because its path usually continues.
     public var isWhole: Bool
     /// Fetches one line to show below the menu, such as the start of a value. It runs in the background while this
     /// candidate is selected, and is cancelled when the selection moves. The editor escapes control characters.

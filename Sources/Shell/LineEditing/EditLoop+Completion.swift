@@ -14,6 +14,9 @@ struct CompletionSearch {
 }
 
 extension EditLoop {
+  /// The time after which typed keys no longer wait for a search.
+  private static let completionPatience = Duration.seconds(4)
+
   /// Tab: inserts as much as is certain, and opens the menu. If that changes nothing, selects the next candidate.
   func complete() -> UInt8 {
     // vi's `.` replays keys without reading them.
@@ -53,14 +56,22 @@ extension EditLoop {
     completionSearch = CompletionSearch(id: lastTaskID, task: task, line: line, mayInsert: mayInsert)
   }
 
-  /// Waits for the completer's first result. Keys typed meanwhile are kept, and Ctrl-C cancels the search.
+  /// Waits for the search, and shows its progress. Keys typed meanwhile are kept, so that they have the same effect as
+  /// after a quick answer. Ctrl-C cancels the search.
   private func awaitCandidates() {
     closeMenu()
     startCompletionSearch(in: lineState, mayInsert: true)
-    while completionSearch?.arrived == nil && !isCancelled && !decoder.holdsInterrupt {
-      guard waitForInput() else { break }
+    let deadline = ContinuousClock.now + Self.completionPatience
+    while !isCancelled, !decoder.holdsInterrupt, waitForInput() {
+      guard let found = completionSearch?.arrived else { continue }
+      guard takeCandidates() else { return closeMenu() }
+      if !found.isPartial { return }
+      guard found.isWorthWaitingFor, .now < deadline else { break }
+      show()
     }
-    if !takeCandidates() { closeMenu() }
+    // The word is still incomplete, so an Enter that was typed ahead would run another line than the user meant.
+    decoder.dropPendingLineEnd()
+    if menu == nil { closeMenu() }
   }
 
   /// Puts the search's newest result in the menu. Returns false if there is nothing new to show.
@@ -81,15 +92,17 @@ extension EditLoop {
 
   /// Inserts the only candidate, or the common prefix of several. Returns false if there is nothing to insert.
   private func insertCertainText() -> Bool {
+    guard let menu, menu.selection == nil, !menu.completion.isPartial else { return false }
     // Candidates that are missing might begin differently.
-    guard let menu, menu.selection == nil, menu.completion.footer == nil else { return false }
-    if menu.candidates.count == 1 {
+    let isComplete = menu.completion.footer == nil
+    guard isComplete || menu.completion.shared != nil else { return false }
+    if isComplete, menu.candidates.count == 1 {
       accept(menu.candidates[0], for: menu.word)
       return true
     }
     let prefix = menu.completion.commonPrefix
     // The common prefix of inexact matches may lack the part that the user is looking for.
-    guard prefix.unicodeScalars.count > menu.word.range.count, menu.word.abbreviates(prefix) else { return false }
+    guard menu.word.isShorter(than: prefix), menu.word.abbreviates(prefix) else { return false }
     let word = menu.word.replaced(with: prefix)
     self.menu?.word = word
     lineState = word.line

@@ -1,4 +1,3 @@
-import Platform
 import CEditline
 
 /// A walk through the history with Up and Down, among the entries that contain the typed text.
@@ -65,7 +64,7 @@ extension EditLoop {
     walk.position += step
     while entries.indices.contains(walk.position) {
       let entry = entries[walk.position]
-      if strstr(entry, walk.substring) != nil, !entry.utf8.elementsEqual(shown.utf8) { break }
+      if entry.offset(ofSearched: walk.substring) != nil, !entry.utf8.elementsEqual(shown.utf8) { break }
       walk.position += step
     }
     return (0...entries.count).contains(walk.position) ? walk : nil

@@ -62,7 +62,7 @@ extension EditLoop {
   }
 
   func accept(_ candidate: Completion.Candidate, for word: CompletedWord) {
-    lineState = word.replaced(with: candidate.insertion + (candidate.isWhole ? " " : "")).line
+    lineState = word.replaced(with: candidate.insertion + (candidate.isWhole && word.endsLine ? " " : "")).line
     closeMenu()
   }
 

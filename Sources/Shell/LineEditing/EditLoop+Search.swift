@@ -35,13 +35,23 @@ struct HistorySearch {
     let shown = text(at: step.position, of: entries)
     for position in stride(from: step.position, through: backward ? 0 : entries.count, by: backward ? -1 : 1) {
       let entry = text(at: position, of: entries)
-      let offset = entry.withCString { start in strstr(start, word).map { UnsafePointer($0) - start } }
-      guard let offset, !moves || entry != shown else { continue }
+      guard let offset = entry.offset(ofSearched: word), !moves || entry != shown else { continue }
       step.cursor = entry.utf8.prefix(offset).count { !UTF8.isContinuation($0) }
       (step.position, step.isFound) = (position, true)
       break
     }
     steps.append(step)
+  }
+}
+
+extension String {
+  /// The UTF-8 offset of the first match. A text without capitals also matches capitals.
+  func offset(ofSearched text: String) -> Int? {
+    let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
+    let ignoresCase = !text.utf8.contains(where: capitals.contains)
+    let searched =
+      ignoresCase ? String(decoding: utf8.map { capitals.contains($0) ? $0 | 0x20 : $0 }, as: UTF8.self) : self
+    return searched.withCString { start in strstr(start, text).map { UnsafePointer($0) - start } }
   }
 }
 

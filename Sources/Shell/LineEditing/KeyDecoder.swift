@@ -56,6 +56,12 @@ struct KeyDecoder {
   /// Whether Ctrl-C is in the input not yet decoded.
   var holdsInterrupt: Bool { pasted == nil && bytes[head...].contains(0x03) }
 
+  /// Drops the pending input from its first Enter on, up to a Ctrl-C.
+  mutating func dropPendingLineEnd() {
+    guard pasted == nil, let start = bytes[head...].firstIndex(where: { $0 == 0x0d || $0 == 0x0a }) else { return }
+    bytes.removeSubrange(start..<(bytes[start...].firstIndex(of: 0x03) ?? bytes.endIndex))
+  }
+
   /// The next key; nil if more input is needed. Unknown sequences are skipped.
   mutating func next() -> Key? {
     guard let key = nextKey() else { return nil }

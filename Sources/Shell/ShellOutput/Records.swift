@@ -44,7 +44,7 @@ public struct Records: Sendable, Equatable {
 
     /// - Parameter terminal: set if the output is for a person.
     func text(on terminal: TerminalStyle? = nil) -> String {
-      func written(_ key: Data) -> String { terminal?.text(ofKey: key) ?? Quoting.pastable(key) }
+      func written(_ key: Data) -> String { terminal == nil ? Quoting.pastable(key) : Quoting.name(key) }
       return switch self {
       case .text(let text), .problem(let text), .warning(let text): text
       case .number(let number): "\(number)"

@@ -58,6 +58,6 @@ struct RolePage {
   }
 
   private func bytes(_ bytes: Data, to out: inout ByteWriter) {
-    if let terminal { out.text(terminal.text(ofKey: bytes)) } else { out.raw(bytes) }
+    if terminal != nil { out.text(Quoting.name(bytes)) } else { out.raw(bytes) }
   }
 }

@@ -1,6 +1,4 @@
-import Essentials
 import EtcdAPI
-import ShellLanguage
 
 /// How to write for a person at this terminal.
 public struct TerminalStyle: Sendable, Equatable {
@@ -22,8 +20,6 @@ public struct TerminalStyle: Sendable, Equatable {
   }
 
   package func paint(_ type: Event.EventType) -> String { paint(type.name, type == .delete ? Self.bad : Self.good) }
-
-  public func text(ofKey key: Data) -> String { Quoting.quoted(key) }
 
   public static let key = "36"
   public static let heading = "1"

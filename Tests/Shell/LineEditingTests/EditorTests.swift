@@ -302,6 +302,15 @@ struct EditorTests {
     try enter(terminal, "\u{5} again", reads: "put a 1 again")
   }
 
+  @Test("Lower-case text also finds capitals in the history, but capitals don't find lower case")
+  func searchIgnoringCase() throws {
+    let terminal = try demo()
+    for line in ["get UserService", "get userdata"] { try enter(terminal, line, reads: line) }
+    try enter(terminal, "\u{12}users", reads: "get UserService")
+    try enter(terminal, "userd\u{1b}[A", reads: "get userdata")
+    try enter(terminal, "User\u{1b}[A", reads: "get UserService")
+  }
+
   @Test("A search turns round with Ctrl-S, stays on its entry after ESC, and is given up with Ctrl-G")
   func searchKeys() throws {
     let terminal = try demo()

@@ -130,15 +130,15 @@ import Testing
     let style = TerminalStyle(color: false, width: 40)
     #expect(
       try write(.watch(response, lead: "[1] 15:24:07 "), .simple, terminal: style) == """
-        [1] 15:24:07 PUT '/a b' = 9 @27
-        [1] 15:24:07 PUT '/a b' = '' @27
-        [1] 15:24:07 PUT '/a b' = 9 (was 8) @27
-        [1] 15:24:07 DELETE '/a b' (was 8) @27
-        [1] 15:24:07 DELETE '/a b' @27
-        [1] 15:24:07 PUT '/a b' @27
+        [1] 15:24:07 PUT /a\\ b@27 = 9
+        [1] 15:24:07 PUT /a\\ b@27 = ''
+        [1] 15:24:07 PUT /a\\ b@27 = 9 (was 8)
+        [1] 15:24:07 DELETE /a\\ b@27 (was 8)
+        [1] 15:24:07 DELETE /a\\ b@27
+        [1] 15:24:07 PUT /a\\ b@27
         two
         lines
-        [1] 15:24:07 PUT '/a b' @27
+        [1] 15:24:07 PUT /a\\ b@27
         before:
         8
         now:
@@ -326,7 +326,7 @@ import Testing
   @Test(
     "On a terminal, keys are quoted so that they can be pasted back",
     arguments: [
-      ("/a\\b/c", "'/a\\b/c'"), ("a b", "'a b'"), ("it's", "\"it's\""), ("日本\t", "$'日本\\t'"), ("/a/b", "/a/b"),
+      ("/a\\b/c", #"/a\\b/c"#), ("a b", #"a\ b"#), ("it's", #"it\'s"#), ("日本\t", "$'日本\\t'"), ("/a/b", "/a/b"),
     ])
   func terminalKeys(key: String, shown: String) throws {
     let reply = CommandOutput.range(

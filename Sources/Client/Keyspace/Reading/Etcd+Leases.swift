@@ -13,8 +13,8 @@ extension Etcd {
     return try await leaseTimeToLive(.with { $0.id = id }).grantedTtl
   }
 
-  /// These leases with their keys, except those that have expired meanwhile.
-  package func leases(_ ids: [Int64]) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
+  /// These leases, except those that have expired meanwhile.
+  package func leases(_ ids: [Int64], withKeys: Bool = true) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
     var leases: [LeaseTimeToLiveResponse] = []
     // Limits the number of requests that the server gets at once.
     for some in ids.chunks(of: 64) {
@@ -22,7 +22,7 @@ extension Etcd {
         try await leaseTimeToLive(
           .with {
             $0.id = id
-            $0.keys = true
+            $0.keys = withKeys
           })
       }
       leases += found.filter { $0.ttl >= 0 }

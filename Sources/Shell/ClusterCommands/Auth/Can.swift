@@ -14,7 +14,8 @@ extension Command {
   package static let can = Command(
     "can", group: .auth, summary: "Checks whether a user may read or write a key",
     parameters: [
-      Parameter("user", .user), Parameter("right", .choice(["read", "write"])), Parameter("key", .key),
+      Parameter("user", .user), Parameter("right", .choice(["read", "write"])),
+      Parameter("key", .key).naming(.permission),
       Parameter("endkey", .key, optional: true),
     ],
     flags: [prefix, fromKey],

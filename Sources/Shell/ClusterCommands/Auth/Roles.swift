@@ -58,7 +58,7 @@ extension Command {
   package static let roleGrantPermission = Command(
     "role grant-permission", group: .auth, summary: "Grants a role permission to read or write keys",
     parameters: [
-      Parameter("role", .role), Parameter("permission", .text), Parameter("key", .key),
+      Parameter("role", .role), Parameter("permission", .text), Parameter("key", .key).naming(.permission),
       Parameter("endkey", .key, optional: true),
     ],
     flags: [prefix, fromKey],
@@ -82,7 +82,9 @@ extension Command {
 
   package static let roleRevokePermission = Command(
     "role revoke-permission", group: .auth, summary: "Revokes a permission from a role",
-    parameters: [Parameter("role", .role), Parameter("key", .key), Parameter("endkey", .key, optional: true)],
+    parameters: [
+      Parameter("role", .role), Parameter("key", .key).naming(.permission), Parameter("endkey", .key, optional: true),
+    ],
     flags: [prefix, fromKey],
     details: """
       Specify the same key, range or prefix that you used to grant the permission. `role get` lists a role's
@@ -148,6 +150,6 @@ extension Invocation {
 
   /// Bytes as part of a sentence.
   fileprivate func shown(_ bytes: Data) -> String {
-    audience == .person ? terminalStyle.text(ofKey: bytes) : String(decoding: bytes, as: UTF8.self)
+    audience == .person ? Quoting.name(bytes) : String(decoding: bytes, as: UTF8.self)
   }
 }

@@ -25,7 +25,7 @@ final class Differences: Sendable {
   /// Without this, a mistyped prefix would look like one without changes.
   func warnOfEmptyPrefix(_ prefix: Data) {
     let relation = invocation.filter.isEmpty ? "begins with" : "is selected by"
-    invocation.console.writeErrorLine("no key \(relation) \(Quoting.quoted(prefix)) at either revision")
+    invocation.console.writeErrorLine("no key \(relation) \(invocation.quoted(prefix)) at either revision")
   }
 
   func showKey(of change: KeyChange) { showKey(of: change, after: change.kind.sign) }

@@ -19,6 +19,9 @@ extension Invocation {
     audience == .person && format == .simple && !isHex && !flags[WholeValues.flag]
   }
 
+  /// A key in a list that scripts get too. They keep the quoting that they know.
+  func label(ofKey key: Data) -> String { audience.hasPerson ? Quoting.name(key, isKey: true) : Quoting.quoted(key) }
+
   /// A change in one line or a few, between a head and a tail that may have colours.
   func lines(of change: KeyChange, after head: String, before tail: String = "") -> [String] {
     guard let new = change.new else { return [head + tail] }
@@ -28,7 +31,7 @@ extension Invocation {
 
   /// A change with its values, which nobody has asked to see, unless they may be secret.
   func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
-    let head = head ?? change.kind.sign + Quoting.quoted(change.key)
+    let head = head ?? change.kind.sign + label(ofKey: change.key)
     let values = [change.old, change.new].compactMap { $0?.value }
     if values.contains(where: { Secrets.isSecret($0, named: change.key) }) {
       return secretLines(of: change, after: head)
@@ -54,7 +57,7 @@ extension Invocation {
     console.writeRaw(lines(of: change, after: head, before: tail).map { $0 + "\n" }.joined())
   }
 
-  /// `15:24:07 PUT /app/port 8080 → 9090 @7`
+  /// `15:24:07 PUT /app/port@7 8080 → 9090`
   ///
   /// - Returns: the number of lines.
   func show(_ event: Event, after lead: String) -> Int {
@@ -63,8 +66,8 @@ extension Invocation {
     let lines = lines(
       of: KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
       after: "\(style.paint(lead, TerminalStyle.dim))\(style.paint(event.type)) "
-        + style.paint(style.text(ofKey: key), TerminalStyle.key),
-      before: " " + style.paint("@\(event.kv.modRevision)" + event.leaseNote, TerminalStyle.dim))
+        + style.paint(Quoting.name(key, at: event.kv.modRevision), TerminalStyle.key),
+      before: style.paint(event.leaseNote, TerminalStyle.dim))
     console.writeRaw(lines.map { $0 + "\n" }.joined())
     return lines.count
   }

@@ -47,7 +47,7 @@ struct OwnerCheck {
       let owner = "\(owners[0].kind) \(owners[0].name)".escapingControls
       invocation.session.note(
         Warning(
-          "Kubernetes will delete \(Quoting.quoted(key)) again, because its owner, the \(owner), is gone",
+          "Kubernetes will delete \(Quoting.name(key)) again, because its owner, the \(owner), is gone",
           remedy: "recover the owner first, and then this object", repetition: .once))
     }
   }

@@ -254,7 +254,7 @@ struct Plan: Sendable {
       (summary.leftOut, "skipped"),
     ]
     where keys.count > 0 {
-      let names = keys.first.map { Quoting.quoted($0) } + keys.rest
+      let names = keys.first.map(invocation.quoted) + keys.rest
       invocation.console.writeErrorLine("\(remark): \(names.joined(separator: " "))")
     }
   }
@@ -266,7 +266,7 @@ struct Plan: Sendable {
     var error = error
     if let conflict = error as? ChangeWriter.Conflict {
       let key = invocation.asks ? await conflict.key(on: invocation.etcd) : nil
-      let example = key.map { ", such as \(Quoting.quoted($0))" } ?? ""
+      let example = key.map { ", such as \(invocation.quoted($0))" } ?? ""
       error = ShellError(
         "these keys were changed in the meantime\(example)",
         plainly: "another client changed some keys\(example)",
@@ -325,7 +325,7 @@ extension ChangeSet.Summary {
         invocation.report(["text": .text(line), "change": .text(kind.rawValue)] + fields) {}
       }
       let sample = self[kind]
-      for key in sample.first { announce(Quoting.quoted(key), ["key": .key(key)]) }
+      for key in sample.first { announce(invocation.label(ofKey: key), ["key": .key(key)]) }
       for text in sample.rest { announce(text, ["more": .count(sample.count - sample.first.count)]) }
     }
   }

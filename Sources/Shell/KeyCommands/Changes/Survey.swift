@@ -43,7 +43,7 @@ struct Survey {
     KeyChange.Kind.allCases.flatMap { kind -> [String] in
       guard let tally = tallies[kind] else { return [] }
       var lines = tally.entries.map {
-        $0.count == 1 ? Quoting.quoted($0.key) : "\(Quoting.quoted($0.name)) (\(keyCount($0.count)))"
+        $0.count == 1 ? Quoting.name($0.key) : "\(Quoting.name($0.name)) (\(keyCount($0.count)))"
       }
       if tally.betweenCount > 0 { lines.insert("… \(keyCount(tally.betweenCount)) …", at: KeyTally.keptAtEachEnd) }
       return lines.map { kind.sign + $0 }
@@ -58,7 +58,7 @@ struct Survey {
     guard tallies.values.contains(where: { !$0.isComplete }) else { return question }
     question.listAll = { [changes] show in
       try await changes.walk { step in
-        for change in step.changes { show(change.kind.sign + Quoting.quoted(change.key)) }
+        for change in step.changes { show(change.kind.sign + Quoting.name(change.key)) }
       }
     }
     return question

@@ -114,7 +114,7 @@ private struct Editing {
     case .done(let response):
       file.remove()
       if invocation.showsChanges, value.isLaidOut {
-        invocation.show(change, after: change.kind.sign + Quoting.quoted(key), before: "")
+        invocation.show(change, after: change.kind.sign + invocation.label(ofKey: key), before: "")
       } else {
         Differences(invocation).show(change, between: (revision, response.header.revision))
       }

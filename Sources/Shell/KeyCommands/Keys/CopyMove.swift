@@ -61,7 +61,7 @@ private struct Transfer {
     let target =
       isPrefix || !invocation.session.isAttended ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
     if replaced == 0, target != nil {
-      throw ShellError("\(Quoting.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
+      throw ShellError("\(invocation.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
     }
     // The line doesn't name the key that a move into a directory replaces.
     let plan = Plan(
@@ -88,7 +88,7 @@ private struct Transfer {
           if let replaced {
             if plan.isPreviewed, target.old?.modRevision ?? 0 > replaced {
               throw ShellError(
-                "\(Quoting.quoted(name)) was modified after revision \(replaced)",
+                "\(invocation.quoted(name)) was modified after revision \(replaced)",
                 cause: "the --if-rev condition failed, so nothing was written")
             }
             conditions.append(
@@ -119,7 +119,7 @@ private struct Transfer {
     let moved = outcome.summary.stepCount
     invocation.report("\(keyCount(moved)) \(done)", ["keys": .count(moved)] + outcome.fields)
     if target != nil, !plan.isPreviewed {
-      invocation.console.writeErrorLine("\(Quoting.quoted(new)) was overwritten; `undo` restores its previous value")
+      invocation.console.writeErrorLine("\(Quoting.name(new)) was overwritten; `undo` restores its previous value")
     }
   }
 
@@ -139,7 +139,7 @@ private struct Transfer {
     if let revision = invocation.flags.given(Revision.start) { start = "\(start) --rev \(revision)" }
     if invocation[DryRun.flag] { start = "\(start) --dry-run" }
     throw ShellError(
-      "\(Quoting.quoted(name)) is a directory",
+      "\(invocation.quoted(name)) is a directory",
       remedy: """
         add a slash to put the key inside the directory (or --if-rev 0 to create a key with the directory's name)
         """,

@@ -32,8 +32,8 @@ extension Command {
     if invocation.audience != .person { plan.show = { Differences(invocation).showKey(of: $0, after: "") } }
     if invocation.words.count == 2, !invocation[DeleteFlags.range], !plan.isDryRun {
       // Only etcdctl takes two keys for a range without being told.
-      let first = Quoting.quoted(invocation.words[0].bytes)
-      let last = Quoting.quoted(invocation.words[1].bytes)
+      let first = invocation.quoted(invocation.words[0].bytes)
+      let last = invocation.quoted(invocation.words[1].bytes)
       try invocation.warn(
         "deleting every key from \(first) up to, but not including, \(last); pass --range to suppress this warning")
     }
@@ -42,7 +42,8 @@ extension Command {
     guard invocation.audience == .person else { return try await invocation.show(.deleteRange(response)) }
     try await invocation.show(.deleteRange(response)) {
       let isOneKey = range.isSingleKey && response.deleted == 1
-      invocation.console.writeLine("deleted \(isOneKey ? Quoting.quoted(range.key) : keyCount(Int(response.deleted)))")
+      invocation.console.writeLine(
+        "deleted \(isOneKey ? Quoting.name(range.key, isKey: true) : keyCount(Int(response.deleted)))")
       try await invocation.show(.range(.with { $0.kvs = response.prevKvs }))
     }
     if response.deleted > 0 {
@@ -112,8 +113,8 @@ extension Invocation {
     let range = try keyRange(isFromKey: self[DeleteFlags.fromKey])
     let isRange = self[DeleteFlags.range] || (session.conventions.deletesBetweenTwoKeys && words.count == 2)
     if words.count == 2, !isRange {
-      let first = Quoting.quoted(words[0].bytes)
-      let second = Quoting.quoted(words[1].bytes)
+      let first = quoted(words[0].bytes)
+      let second = quoted(words[1].bytes)
       throw .badArguments(
         "del takes one key, but got a second argument: \(second)",
         cause: "etcdctl would delete every key from \(first) up to, but not including, \(second)",

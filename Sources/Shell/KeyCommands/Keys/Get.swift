@@ -246,7 +246,7 @@ private struct RangeReader {
 
   /// Says what was searched, since an empty result prints nothing.
   func noteEmptyRange() {
-    let keys = invocation.words.map { Quoting.quoted($0.bytes) }
+    let keys = invocation.words.map { invocation.quoted($0.bytes) }
     let scope =
       if keys.count == 2 {
         "from \(keys[0]) up to, but not including, \(keys[1])"
@@ -269,7 +269,7 @@ private struct RangeReader {
     guard end.count > 0 else { return }
     let start: SuggestedCommand = request.revision == 0 ? "get" : "get --rev \(request.revision)"
     invocation.note(
-      "\(Quoting.quoted(request.rangeEnd)) is not shown, because a range excludes its end; read that key separately",
+      "\(invocation.quoted(request.rangeEnd)) is not shown, because a range excludes its end; read that key separately",
       run: [invocation.suggestion(start, keys: [request.rangeEnd])])
   }
 }

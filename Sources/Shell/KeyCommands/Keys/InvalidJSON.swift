@@ -22,7 +22,7 @@ extension Invocation {
     if !value.beginsLikeJSON {
       guard let old = await localCopy(of: put.key)?.value, old.hasOuterBracket, old.jsonError == nil else { return nil }
     }
-    return "the new value of \(Quoting.quoted(put.key)) is not valid JSON (\(error.message))"
+    return "the new value of \(Quoting.name(put.key)) is not valid JSON (\(error.message))"
   }
 }
 

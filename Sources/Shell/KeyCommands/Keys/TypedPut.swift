@@ -72,7 +72,7 @@ struct TypedPut {
   func show(_ response: PutResponse, to request: PutRequest) async throws {
     let old = response.hasPrevKv ? response.prevKv : nil
     if invocation.showsChanges, !invocation[PutFlags.previous] {
-      let name = Quoting.quoted(request.key)
+      let name = Quoting.name(request.key, isKey: true)
       let new = KeyValue(request.key, request.ignoreValue ? old?.value ?? Data() : request.value)
       var lines = ["OK, created \(name)"]
       // A comment or an operator may have cut the typed value short. A variable may hold a secret.

@@ -57,7 +57,7 @@ struct Contender: Sendable {
     return try await invocation.waiting {
       guard let holder = try await holder(of: name, by: recipe), holder.lease != lease.id else { return nil }
       let proposal = holder.value.isEmpty ? "" : " (\(Quoting.quoted(holder.value).truncated(to: 40)))"
-      return "waiting for \(Quoting.quoted(name)), which is held by \(Quoting.quoted(holder.key))\(proposal)"
+      return "waiting for \(Quoting.name(name)), which is held by \(Quoting.name(holder.key))\(proposal)"
     } _: {
       try await firstResult {
         let turn = try await wait(recipe, name, lease.id)
@@ -80,7 +80,7 @@ struct Contender: Sendable {
       return "the session's lease could not be renewed in time"
     } or: {
       try await waitUntilDeleted(key)
-      return "the key \(Quoting.quoted(key)) was deleted, or its lease was revoked"
+      return "the key \(Quoting.name(key)) was deleted, or its lease was revoked"
     }
   }
 
@@ -129,8 +129,8 @@ struct Contender: Sendable {
       while true {
         if let holder = try await holder(of: name, by: recipe), holder.lease != lease {
           throw ShellError(
-            "could not acquire the lock \(Quoting.quoted(name)) within \(GoValue.text(limit))",
-            cause: "another client holds the lock, with the key \(Quoting.quoted(holder.key))",
+            "could not acquire the lock \(invocation.quoted(name)) within \(GoValue.text(limit))",
+            cause: "another client holds the lock, with the key \(Quoting.name(holder.key))",
             remedy: "try again later, or increase --timeout", status: ExitStatus.conditionFailed)
         }
         try await Task.sleep(for: .milliseconds(50))

@@ -14,7 +14,9 @@ extension Command {
 
   package static let lock = Command(
     "lock", group: .locks, summary: "Acquires a lock and holds it",
-    parameters: [Parameter("lockname", .key), Parameter("command", .text, optional: true, repeated: true)],
+    parameters: [
+      Parameter("lockname", .key).naming(.lock), Parameter("command", .text, optional: true, repeated: true),
+    ],
     flags: [timeToLive, waitLimit],
     details: """
       Waits for the lock, runs the program, releases the lock, and exits with the program's status. The program
@@ -57,7 +59,7 @@ extension Command {
 
   package static let elect = Command(
     "elect", group: .locks, summary: "Campaigns in a leader election, or observes it",
-    parameters: [Parameter("election-name", .key), Parameter("proposal", .value, optional: true)],
+    parameters: [Parameter("election-name", .key).naming(.lock), Parameter("proposal", .value, optional: true)],
     flags: [listens, leaderTimeToLive],
     details: """
       Waits until this client is elected, prints its key and proposal, and remains the leader until you press Ctrl-C.

@@ -8,32 +8,35 @@ import ShellOutput
 extension Command {
   package static let locks = Command(
     "locks", group: .locks, summary: "Lists the holders and waiters of locks and elections",
-    parameters: [Parameter("lockname", .key, .readsOne, optional: true)],
+    parameters: [Parameter("lockname", .key, .readsOne, optional: true).naming(.lock)],
     details: """
       Shows one line per client, in queue order. The first client holds the lock or leads the election. The ttl column
       is the time left on the client's lease, in seconds, and the value column is its election proposal.
 
-      Without a name, lists all locks and elections. If the name ends with a slash, lists those in that directory.
+      Without a name, lists all locks and elections. If the name ends with a slash, lists those in that directory. At
+      the prompt, lists those at or below the name, with or without the slash.
       """,
     examples: ["locks", "locks /locks/backup"], output: .records
   ) { invocation in
     let etcd = invocation.etcd
-    let names: [Data]
+    let names: Set<Data>
     let given = Data(invocation.words.first?.bytes ?? [])
     if !invocation.words.isEmpty, given.last != DirectoryPath.separator {
-      names = [given]
+      let keys = invocation.showsExtras ? try await etcd.contenders(in: given) : []
+      let below = keys.compactMap { lockName(of: $0.key, on: $0.lease) }
+      names = below.isEmpty ? [given] : Set(below)
     } else {
       let leases = try await etcd.allLeases()
       names = Set(leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } })
-        .filter { $0.starts(with: given) }.sorted { $0.lexicographicallyPrecedes($1) }
+        .filter { $0.starts(with: given) || (invocation.showsExtras && $0 == given.dropLast()) }
     }
     var records = Records(["lock", "state", "lease", "ttl", "value"])
-    for name in names {
+    for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
       let contenders = try await etcd.contenders(in: name)
       if let first = contenders.first, lockName(of: first.key, on: first.lease) != name {
         invocation.console.writeErrorLine(
           """
-          \(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), because etcd treats every \
+          \(Quoting.name(name)) is blocked by the key \(Quoting.name(first.key)), because etcd treats every \
           key under a lock's name as a waiting client
           """
         )

@@ -35,14 +35,15 @@ extension Invocation {
   }
 
   private func missingKeyWithHint(_ key: Data, isDirectory: Bool) async -> ShellError {
-    let name = Quoting.quoted(key)
+    let name = quoted(key)
     var error = ShellError(
-      "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.conditionFailed, at: words.first)
+      "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.conditionFailed,
+      at: words.first)
     if flags[Scope.prefix] {
       error.message = "no key begins with \(name)"
       error.plainMessage = error.message
     } else if isDirectory {
-      error.message = "\(Quoting.quoted(DirectoryPath.prefix(of: key))) is empty"
+      error.message = "\(quoted(DirectoryPath.prefix(of: key))) is empty"
       error.plainMessage = error.message
     }
     if let hint = await similarKey(to: key) {
@@ -50,21 +51,42 @@ extension Invocation {
       error.plainMessage? += "; \(hint.text)"
       error.commands = hint.commands
     } else if !isDirectory, let other = await misspelledKey(for: key) {
-      error.plainMessage? += "; did you mean \(Quoting.quoted(other))?"
+      error.plainMessage? += "; did you mean \(quoted(other))?"
     }
     return error
   }
 
-  /// The command for keys that begin with the text before a `*`, which is an ordinary character in a key.
+  /// Explains a miss of a name whose wildcards were taken literally.
   func wildcardHint(for key: Data) async -> KeyHint? {
-    guard key.last == UInt8(ascii: "*"), filter.patterns.isEmpty else { return nil }
-    // Where wildcards work, this one was quoted on purpose, and the advice must not delete the key's neighbours.
-    if session.expandsPatterns, command.effects.writes { return nil }
+    guard filter.patterns.isEmpty else { return nil }
+    // Where wildcards work, this one may be quoted on purpose, and no pasted command may delete the key's neighbours.
+    let offersPrefix = key.last == UInt8(ascii: "*") && !(session.expandsPatterns && command.effects.writes)
+    if offersPrefix, let hint = await prefixHint(for: key) { return hint }
+    return await quotingHint(for: key)
+  }
+
+  /// Says so if the name would match keys as a pattern, which its quotes have prevented.
+  private func quotingHint(for key: Data) async -> KeyHint? {
+    let pattern = KeyPattern(wholeKey: Array(key))
+    guard session.isAttended, pattern.hasWildcards, words.contains(where: { $0.origin == .quoted }) else { return nil }
+    let request = RangeRequest(KeyRange(prefix: pattern.head), at: viewpoint.revision) {
+      $0.keysOnly = true
+      $0.limit = 1000
+    }
+    guard let kvs = try? await etcd.range(request).kvs, !kvs.contains(where: { $0.key == key }),
+      kvs.contains(where: { pattern.match(in: $0.key) != nil })
+    else { return nil }
+    let text = "wildcards in quotes are ordinary characters; without the quotes, this pattern matches keys"
+    return KeyHint(text: text, matchableText: text)
+  }
+
+  /// The command for keys that begin with the text before a final `*`.
+  private func prefixHint(for key: Data) async -> KeyHint? {
     let range = KeyRange(prefix: key.dropLast())
     let request = RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
     guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
     let verb = count == 1 ? "begins" : "begin"
-    let fact = "\(keyCount(Int(count))) \(verb) with \(Quoting.quoted(key.dropLast()))"
+    let fact = "\(keyCount(Int(count))) \(verb) with \(quoted(key.dropLast()))"
     let line = line(forPrefix: key.dropLast())
     return KeyHint(
       text: "* is not a wildcard here, but \(fact)", commands: [line.command], matchableText: "\(fact): \(line.text)")
@@ -98,7 +120,7 @@ extension Invocation {
       (try? await etcd.pairs(of: [key]).isEmpty) == true
     else { return }
     note(
-      "\(Quoting.quoted(key)) is a directory; use --prefix to select the keys in it",
+      "\(quoted(key)) is a directory; use --prefix to select the keys in it",
       run: [line(forPrefix: directory).command])
   }
 
@@ -136,7 +158,7 @@ extension Invocation {
     guard let counts = try? await etcd.ranges(requests).map({ Int($0.count) }) else { return nil }
     for (index, name) in names.enumerated() {
       if counts[2 * index] > 0 {
-        return KeyHint(text: "did you mean \(Quoting.quoted(name))?", matchableText: "there is \(Quoting.quoted(name))")
+        return KeyHint(text: "did you mean \(quoted(name))?", matchableText: "there is \(Quoting.quoted(name))")
       }
       let count = counts[2 * index + 1]
       let directory = DirectoryPath.prefix(of: name)
@@ -152,7 +174,7 @@ extension Invocation {
           offer = line(forPrefix: name, as: "-r")
         }
         return KeyHint(
-          text: "\(Quoting.quoted(directory)) is a directory with \(keyCount(count))", commands: [offer.command],
+          text: "\(quoted(directory)) is a directory with \(keyCount(count))", commands: [offer.command],
           matchableText: "\(Quoting.quoted(directory)) holds \(keyCount(count)): \(offer.text)")
       }
     }

@@ -23,9 +23,9 @@ extension Command {
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).0) != nil {
-        invocation.console.writeErrorLine("\(Quoting.quoted(word.bytes)) is a key, and there are no keys below it")
+        invocation.console.writeErrorLine("\(Quoting.name(word.bytes)) is a key, and there are no keys below it")
       } else {
-        invocation.console.writeErrorLine("there are no keys in \(Quoting.quoted(directory)) yet")
+        invocation.console.writeErrorLine("there are no keys in \(Quoting.name(directory)) yet")
       }
     }
     session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable(asPrefix: false))

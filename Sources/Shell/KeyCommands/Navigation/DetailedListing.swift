@@ -15,6 +15,7 @@ struct DetailedListing {
     let details: [Records.Field]
     let rank: Int64
     let isDirectory: Bool
+    let lease: Int64
     var preview: () -> Records.Field = { .nothing }
   }
 
@@ -54,7 +55,8 @@ struct DetailedListing {
     let rowsMax = invocation.audience == .person && invocation.format == .simple ? Self.rowsPerTable : .max
     while true {
       try await read(upTo: rowsMax)
-      try invocation.show(records(of: entries.prefix(rowsMax)))
+      let shown = entries.prefix(rowsMax)
+      try invocation.show(records(of: shown, timesLeft: showsValues ? await timesLeft(of: shown) : [:]))
       entries.removeFirst(min(rowsMax, entries.count))
       if entries.isEmpty, unread.isEmpty { return }
       await invocation.console.waitForReader()
@@ -90,7 +92,8 @@ struct DetailedListing {
       kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing,
     ]
     if let ages { details.append(kv.flatMap { ages.age(of: $0.modRevision) }.map { .text($0) } ?? .nothing) }
-    var entry = Entry(key: key, details: details, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil)
+    var entry = Entry(
+      key: key, details: details, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil, lease: kv?.lease ?? 0)
     if showsValues, let value = kv?.value {
       entry.preview = { .text(ValuePreview.text(of: value, named: key)) }
       roomForValues -= value.count
@@ -99,22 +102,33 @@ struct DetailedListing {
     entries.append(entry)
   }
 
-  private func records(of entries: ArraySlice<Entry>) -> Records {
+  /// The seconds that each lease has left. A screen has room for these, but rarely for the IDs.
+  private func timesLeft(of entries: ArraySlice<Entry>) async -> [Int64: Int64] {
+    let ids = Set(entries.map(\.lease)).subtracting([0])
+    let leases = (try? await invocation.etcd.leases(Array(ids), withKeys: false)) ?? []
+    return Dictionary(leases.map { ($0.id, $0.ttl) }) { first, _ in first }
+  }
+
+  private func records(of entries: ArraySlice<Entry>, timesLeft: [Int64: Int64]) -> Records {
     var names = ["size", "revision", "lease"]
     if ages != nil { names.append("age") }
+    if showsValues { names.append("ttl") }
     names.append(heading)
     if showsValues { names.append("value") }
     var long = Records(names)
-    long.rows = entries.map {
-      $0.details + [.key(invocation.format == .simple ? invocation.nameHere($0.key) : $0.key)]
-        + (showsValues ? [$0.preview()] : [])
+    long.rows = entries.map { entry in
+      let name = Records.Field.key(invocation.format == .simple ? invocation.nameHere(entry.key) : entry.key)
+      guard showsValues else { return entry.details + [name] }
+      return entry.details + [timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing, name, entry.preview()]
     }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
-    if showsValues { columns.merge(["lease": .low, "value": .high]) { $1 } }
+    if showsValues { columns.merge(["lease": .low, "ttl": .number, "value": .high]) { $1 } }
     if invocation.words.count == 1, !invocation.isPattern(at: 0) {
       let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
-      columns[heading] = .key(in: String(decoding: directory, as: UTF8.self))
+      columns[heading] = .key(in: Quoting.name(directory))
     }
-    return long.laidOut(TableLayout(columns))
+    // The other formats have no values.
+    return long.laidOut(
+      showsValues ? TableLayout(columns, remedy: "use `get` or `lease of KEY`") : TableLayout(columns))
   }
 }

@@ -8,7 +8,9 @@ import ShellLanguage
 extension Command {
   package static let find = Command(
     "find", group: .navigation, summary: "Finds keys by name",
-    parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .literal, optional: true)],
+    parameters: [
+      Parameter("pattern", .text).naming(.keyPattern), Parameter("directory", .directory, .literal, optional: true),
+    ],
     flags: [ignoresCase, Scope.prefix, Scope.exclusions],
     details: """
       Lists the keys whose last path segments match the pattern. For example, `port` finds /app/port and /app/db/port,
@@ -41,16 +43,16 @@ extension Command {
     let search = NameSearch(text: text, prefix: prefix, ignoresCase: invocation[ignoresCase])
     var directories = ChangeSet.Sample()
     try await search.run(by: invocation) { name, isDirectory in
-      if isDirectory, !search.findsDirectories { directories.add(name) } else { listing.add(name) }
+      if isDirectory, !search.findsDirectories { directories.add(name) } else { listing.add(name, isKey: !isDirectory) }
     }
     // A program that reads the names might delete the keys, so it gets only exact matches.
     if listing.isEmpty, directories.count == 0, invocation.showsExtras {
-      try await search.partial.run(by: invocation) { name, _ in
+      try await search.partial.run(by: invocation) { name, isDirectory in
         if listing.isEmpty {
           invocation.console.writeErrorLine(
             "no exact match; showing names that contain \(Quoting.shown(text)), ignoring case")
         }
-        listing.add(name)
+        listing.add(name, isKey: !isDirectory)
       }
     }
     try await listing.end()

@@ -71,6 +71,6 @@ private func write(_ line: Data, of key: Data, for invocation: Invocation) {
   guard invocation.audience == .person, !invocation.isHex else {
     return invocation.console.writeLine(invocation.written(key) + [UInt8(ascii: ":")] + invocation.written(line))
   }
-  let name = invocation.terminalStyle.paint(Quoting.quoted(invocation.nameHere(key)), TerminalStyle.key)
+  let name = invocation.terminalStyle.paint(Quoting.name(invocation.nameHere(key), isKey: true), TerminalStyle.key)
   invocation.console.writeRaw("\(name):\(Quoting.pastable(line))\n")
 }

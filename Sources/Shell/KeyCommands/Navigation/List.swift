@@ -68,7 +68,8 @@ extension Command {
           continue
         }
         invocation.note(
-          "there is also a key with the same name as the directory", run: [invocation.suggestion("get", keys: [prefix])]
+          "there is also a key with the same name as the directory",
+          run: [invocation.suggestion("get", keys: [prefix], areKeys: true)]
         )
       }
     }
@@ -101,7 +102,9 @@ extension Etcd {
 
 extension Invocation {
   /// Reports a key or directory as one of many, quoted for a person to paste back.
-  func reportRow(key: Data) { reportRow(["key": .key(key)]) { console.writeLine(shownKey(key)) } }
+  func reportRow(key: Data, isKey: Bool = false) {
+    reportRow(["key": .key(key)]) { console.writeLine(shownKey(key, isKey: isKey)) }
+  }
 
   /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
   func file(_ directory: Data) async throws -> KeyValue {
@@ -114,6 +117,10 @@ extension Invocation {
       found = (nil, try await etcd.currentRevision())
     }
     if let file = found.file, filter.contains(file.key) { return file }
+    // A person's listing leaves out the keys that are not permitted.
+    if audience == .person, await !canRead(KeyRange(prefix: DirectoryPath.prefix(of: directory))) {
+      throw EtcdError.permissionDenied
+    }
     if isGiven(Scope.exclusions) { throw ShellError.noMatch(for: Word(Array(directory))) }
     throw await missingKey(directory, at: found.revision, isDirectory: true)
   }

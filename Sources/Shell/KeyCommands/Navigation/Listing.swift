@@ -27,7 +27,7 @@ struct Listing {
 
   mutating func add(_ name: Data, isKey: Bool = true) {
     if !isKey { directories.insert(records.rows.count) }
-    add([.key(name)]) { $0.reportRow(key: $0.nameHere(name)) }
+    add([.key(name)]) { $0.reportRow(key: $0.nameHere(name), isKey: isKey) }
   }
 
   mutating func add(_ record: [Records.Field], _ look: (Invocation) -> Void) {

@@ -31,7 +31,7 @@ extension Comparer {
     }
     if sameCount == 0, !hasKeys {
       throw ShellError(
-        "no keys found under \(Quoting.quoted(old.key)) or \(Quoting.quoted(new.key))",
+        "no keys found under \(invocation.quoted(old.key)) or \(invocation.quoted(new.key))",
         status: ExitStatus.conditionFailed)
     }
     return isDifferent

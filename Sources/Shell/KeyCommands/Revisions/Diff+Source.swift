@@ -38,8 +38,8 @@ extension Comparer {
       // A mistyped name would look like one without differences.
       let key = invocation.words[0].data
       throw ShellError(
-        "neither side has a key \(isPrefix ? "that begins with" : "at or below") \(Quoting.quoted(key))",
-        plainly: "no key matches \(Quoting.quoted(key)), either in the cluster or in the --with source")
+        "neither side has a key \(isPrefix ? "that begins with" : "at or below") \(invocation.quoted(key))",
+        plainly: "no key matches \(invocation.quoted(key)), either in the cluster or in the --with source")
     }
     return isDifferent
   }

@@ -97,6 +97,7 @@ extension Command {
         throw ShellError.badArguments("a pattern can only be compared at two revisions", at: invocation.words[1])
       }
       if mayCompareDirectories {
+        try await comparer.checkPrefixes(old, new)
         return try await comparer.showDifferences(betweenPrefixes: old, new, keysOnly: invocation[keysOnly])
       }
       guard old.key == new.key else {
@@ -139,6 +140,9 @@ extension Command {
       }
       throw error
     }
+    if old.key != new.key, change.old == nil || change.new == nil {
+      try comparer.explainMissing(change.old == nil ? old.key : new.key, as: "there is no key")
+    }
     if !change.isNone { differences.show(change, between: revisions) }
     return !change.isNone
   }
@@ -150,6 +154,28 @@ struct Comparer {
 
   typealias Side = (key: Data, revision: Int64)
 
+  /// Says if one of two prefixes has no keys, which makes all keys of the other look like differences.
+  func checkPrefixes(_ old: Side, _ new: Side) async throws {
+    let responses = try await invocation.etcd.ranges(
+      [old, new].map { side in RangeRequest(KeyRange(prefix: side.key), at: side.revision) { $0.countOnly = true } })
+    guard responses.count(where: { $0.count == 0 }) == 1 else { return }
+    try explainMissing(responses[0].count == 0 ? old.key : new.key, as: "there are no keys under")
+  }
+
+  /// For a side that doesn't exist. If a local file has its name, the user must have meant that.
+  func explainMissing(_ name: Data, as problem: String) throws(ShellError) {
+    let text = "\(problem) \(Quoting.name(name))"
+    let directory = invocation.viewpoint.directory
+    var typed = name.starts(with: directory) ? name.dropFirst(directory.count) : name
+    if typed.last == DirectoryPath.separator { typed = typed.dropLast() }
+    let path = String(decoding: typed, as: UTF8.self)
+    if PeekedFile.exists(path), !PeekedFile.exists(path + "/.") {
+      try invocation.refuseIfTyped(
+        .badArguments(text, remedy: "to compare with the local file, use `--with \(Quoting.name(typed))`"))
+    }
+    invocation.remark(text)
+  }
+
   /// Reads what follows the first key and its revision: another revision, another key, or nothing for the present.
   func sides(isPrefix: Bool) async throws -> (Side, Side) {
     let key = invocation.words[0].data
@@ -160,6 +186,12 @@ struct Comparer {
       } else {
         if sides.isEmpty { sides.append((key, invocation.viewpoint.revision)) }
         let (other, revision) = try await invocation.keyAtRevision(word, of: invocation.command.parameters[1])
+        if other.isEmpty, let revision {
+          try invocation.refuseIfTyped(
+            .badArguments(
+              "\(word.shown) has no key before its revision", remedy: "write the revision without the @",
+              run: [invocation.suggestion("diff --rev \(revision)", keys: [key])], at: word))
+        }
         sides.append(
           (
             invocation[Scope.directory] ? DirectoryPath.prefix(of: other) : other,

@@ -14,8 +14,8 @@ extension Invocation {
     let last = try await lastRevisionOfPreviousValue(of: key, at: now)
     guard let previous = try await etcd.readablePair(key, at: last) else {
       throw ShellError(
-        "the previous value of \(Quoting.quoted(key)) has been compacted away",
-        plainly: "the previous value of \(Quoting.quoted(key)) was removed by compaction",
+        "the previous value of \(quoted(key)) has been compacted away",
+        plainly: "the previous value of \(quoted(key)) was removed by compaction",
         remedy: session.replayAdvice, at: words.first)
     }
     return try await etcd.readablePair(key, at: previous.modRevision)?.modRevision ?? last
@@ -33,7 +33,7 @@ extension Invocation {
   }
 
   private func lastRevisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
-    let name = Quoting.quoted(key)
+    let name = quoted(key)
     let present = try await etcd.pairs(of: [key], at: now)[key]
     if let present, present.version > 1 { return present.modRevision - 1 }
     // Only the history knows the values before a deletion.

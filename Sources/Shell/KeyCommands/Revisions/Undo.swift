@@ -146,7 +146,7 @@ extension ShellError {
   }
 
   fileprivate init(_ refusal: Reversal.Refusal, of invocation: Invocation) {
-    let name = Quoting.quoted(refusal.key)
+    let name = invocation.quoted(refusal.key)
     let message =
       switch refusal.reason {
       case .changed: "\(name) has been written again since"

@@ -27,7 +27,7 @@ extension Command {
     let prefix = DirectoryPath.prefix(of: directory)
     invocation.session.declaredDirectories.insert(prefix)
     invocation.console.writeErrorLine(
-      "etcd has no empty directories; \(Quoting.quoted(prefix)) will appear when you put, copy or move a key into it")
+      "etcd has no empty directories; \(Quoting.name(prefix)) will appear when you put, copy or move a key into it")
   }
 
   package static let rmdir = Command(

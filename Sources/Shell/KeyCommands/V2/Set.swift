@@ -143,10 +143,11 @@ private struct V2Writer {
     case .done(let response):
       try await invocation.show(.deleteRange(response)) {
         if invocation.showsExtras, response.prevKvs.contains(where: { Secrets.isSecret($0.value, named: key) }) {
-          return invocation.console.writeLine("deleted \(Quoting.quoted(key))")
+          return invocation.console.writeLine("deleted \(Quoting.name(key, isKey: true))")
         }
         invocation.console.write(
-          invocation.sentence("PrevNode.Value: ", plainly: "deleted \(Quoting.quoted(key)); its value was: "))
+          invocation.sentence("PrevNode.Value: ", plainly: "deleted \(Quoting.name(key, isKey: true)); its value was: ")
+        )
         try await invocation.show(.range(.with { $0.kvs = response.prevKvs }, valueOnly: true))
       }
     case .refused(let current, let revision):

@@ -150,12 +150,13 @@ struct Watch {
 
   /// Scripts see only the first argument in the list of jobs.
   fileprivate func subject(of request: WatchCreateRequest) -> String {
-    let name = Quoting.quoted(invocation.words[0].bytes)
-    guard invocation.audience.hasPerson else { return name }
-    if invocation.isPattern(at: 0) { return "the pattern \(name)" }
+    let typed = invocation.words[0].bytes
+    guard invocation.audience.hasPerson else { return Quoting.quoted(typed) }
+    if invocation.isPattern(at: 0) { return "the pattern \(Quoting.quoted(typed))" }
+    let name = Quoting.name(typed, isKey: request.rangeEnd.isEmpty)
     if request.rangeEnd.isEmpty { return "only the key \(name)" }
     if invocation.selectsMany { return "the prefix \(name)" }
-    return "the keys from \(name) up to, but not including, \(Quoting.quoted(request.rangeEnd)),"
+    return "the keys from \(name) up to, but not including, \(Quoting.name(request.rangeEnd)),"
   }
 
   fileprivate func noteIfEmpty(_ request: WatchCreateRequest) async {

@@ -92,20 +92,20 @@ extension Invocation {
     var other = self
     other.isFirstNameUnchecked = false
     other.words[index].rewrite(to: [DirectoryPath.separator] + words[index].bytes)
-    note("\(Quoting.quoted(words[index].bytes)) not found; using \(Quoting.quoted(other.words[index].bytes))")
+    note("\(Quoting.name(words[index].bytes)) not found; using \(Quoting.name(other.words[index].bytes))")
     if isPattern(at: index) { other.usePattern(at: index) }
     // The corrected name may be a directory.
     return try await other.readingInexactName(at: index) ?? other
   }
 
   private func readingDirectory(_ word: Word) -> Invocation? {
-    let name = Quoting.quoted(word.bytes)
+    let name = Quoting.name(word.bytes)
     // A program or a file that gets the output of `get` expects one value.
     if console.isRedirected, command.effects.contains(.readsKeys) {
       note("\(name) is a directory; to pass on its values, add -r --print-value-only")
       return nil
     }
-    note("\(name) is not a key; using the directory \(Quoting.quoted(DirectoryPath.prefix(of: word.data)))")
+    note("\(name) is not a key; using the directory \(Quoting.name(DirectoryPath.prefix(of: word.data)))")
     return reading(word, with: Scope.directory)
   }
 
@@ -122,7 +122,7 @@ extension Invocation {
     let inside = evidence.count(in: KeyRange(prefix: directory)) ?? 0
     guard inside > 0, let all = evidence.count(in: KeyRange(prefix: evidence.name)), all > inside else { return }
     let outside = keyCount(Int(all - inside))
-    note("this prefix includes \(outside) outside \(Quoting.quoted(directory)); add the slash for only that directory")
+    note("this prefix includes \(outside) outside \(Quoting.name(directory)); add the slash for only that directory")
   }
 
   /// Protects against stray keys.
@@ -133,7 +133,7 @@ extension Invocation {
     if evidence.counts.isEmpty { evidence = try await gather(evidence) }
     if evidence.lacksLeadingSlash { throw missingSlash(before: words[index].data, in: words[index]) }
     if mayAsk, evidence.isOnlyDirectory {
-      try await confirm("\(Quoting.quoted(evidence.name)) is a directory; create a key with the same name?")
+      try await confirm("\(Quoting.name(evidence.name)) is a directory; create a key with the same name?")
     }
   }
 

@@ -60,7 +60,9 @@ extension Invocation {
     if viewpoint.directory == [DirectoryPath.separator] { return key }
     guard audience == .person, key.starts(with: viewpoint.directory) else { return key }
     let name = key.dropFirst(viewpoint.directory.count)
-    return !name.isEmpty && viewpoint.key(Array(name)) == Array(key) ? Data(name) : key
+    // A leading dash would begin a flag.
+    guard !name.isEmpty, name.first != UInt8(ascii: "-") else { return key }
+    return viewpoint.key(Array(name)) == Array(key) ? Data(name) : key
   }
 
   /// True if a time can be typed in the place of a revision.
@@ -187,7 +189,10 @@ extension CommandTable.Parsed {
       let mayHaveRevision = kind == .pastKey || kind == .revision || withTimes && command.resolver.hasFlagsToResolve
       let name = (mayHaveRevision ? word.splitAtRevision(withTimes: withTimes)?.key : nil) ?? word.bytes
       let isDirectory = kind == .directory && !flags[Scope.prefix]
-      word.rewrite(to: (isDirectory ? viewpoint.directory(name) : viewpoint.key(name)) + word.bytes[name.count...])
+      var resolved = isDirectory ? viewpoint.directory(name) : viewpoint.key(name)
+      // For a person, the parent of /app/ is the top level, where keys are used as typed.
+      if withTimes, isDirectory, resolved == [DirectoryPath.separator], name.starts(with: "..".utf8) { resolved = [] }
+      word.rewrite(to: resolved + word.bytes[name.count...])
       return word
     }
   }

@@ -113,10 +113,17 @@ extension Invocation {
   // MARK: The look of keys and values
 
   /// A key with its revision: `/app/port@812`.
-  package func shownKey(_ key: Data, at revision: Int64? = nil) -> Data {
+  ///
+  /// - Parameter isKey: true if a final slash belongs to a single key, as it always does with a revision.
+  package func shownKey(_ key: Data, at revision: Int64? = nil, isKey: Bool = false) -> Data {
     let suffix = Array((revision.map { "@\($0)" } ?? "").utf8)
-    return audience == .person && !isHex
-      ? Data(terminalStyle.text(ofKey: key).utf8) + suffix : written(key) + suffix
+    guard audience == .person, !isHex else { return written(key) + suffix }
+    return Data(Quoting.name(key, isKey: isKey || revision != nil).utf8) + suffix
+  }
+
+  /// A key in an error message, which keeps its released quoting wherever a script may match it.
+  package func quoted(_ key: some Collection<UInt8>) -> String {
+    session.isAttended ? Quoting.name(key) : Quoting.quoted(key)
   }
 
   /// Bytes for a program: unchanged, or escaped with `--hex`.

@@ -65,7 +65,7 @@ extension EtcdError {
     if !granted.isEmpty { cause += ", only for \(granted.permissionText)" }
     let directory = DirectoryPath.prefix(of: denied.key)
     if denied.isSingleKey || denied == KeyRange(prefix: denied.key), granted.cover(KeyRange(prefix: directory)) {
-      let name = Quoting.quoted(directory)
+      let name = Quoting.name(directory)
       return explained(cause: cause, remedy: "use \(name) with the trailing slash, to select only the permitted keys")
     }
     return explained(
@@ -76,11 +76,11 @@ extension EtcdError {
 
 extension KeyRange {
   fileprivate var permissionText: String {
-    let first = Quoting.quoted(key)
-    if isSingleKey { return first }
+    let first = Quoting.name(key)
+    if isSingleKey { return key.last == DirectoryPath.separator ? "the single key \(first)" : first }
     if self == .all { return "the whole keyspace" }
     if self == KeyRange(prefix: key) { return "the prefix \(first)" }
-    return end == KeyRange.all.end ? "keys from \(first) onward" : "keys from \(first) up to \(Quoting.quoted(end))"
+    return end == KeyRange.all.end ? "keys from \(first) onward" : "keys from \(first) up to \(Quoting.name(end))"
   }
 }
 

@@ -34,7 +34,7 @@ extension Invocation {
   /// True if the pipe's first program works on lines.
   package var feedsTextTool: Bool { pipeReader == .text && format == .simple }
 
-  /// A whole event on one line: `PUT /app/port = 8080 @7`.
+  /// A whole event on one line: `PUT /app/port@7 = 8080`.
   package func pipedLine(of event: Event) -> String {
     func text(_ value: Data) -> String {
       let object = session.settings.decodesValues ? KubernetesObject(value) : nil
@@ -42,7 +42,7 @@ extension Invocation {
     }
     let value = event.type == .put ? " = \(text(event.kv.value))" : ""
     let previous = event.hasPrevKv ? " (was \(text(event.prevKv.value)))" : ""
-    return "\(event.type.name) \(Quoting.quoted(event.kv.key))\(value)\(previous) @\(event.kv.modRevision)"
+    return "\(event.type.name) \(Quoting.name(event.kv.key, at: event.kv.modRevision))\(value)\(previous)"
   }
 
   /// True if `-w json | jq` asks for an object's fields, as with kubectl, and not for those of etcdctl's response.

@@ -45,6 +45,9 @@ extension Invocation {
     if KeyPattern(wholeKey: patternText(at: index)).hasWildcards {
       try checkPattern(word, for: use)
       invocation.usePattern(at: index)
+      if session.isAttended { await noteKey(namedLikePattern: word, as: parameter) }
+    } else if use == .names, session.isAttended, word.endsBare, word.bytes.last == DirectoryPath.separator {
+      try explainFinalSlash(of: word, as: parameter)
     } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !isExact {
       if word.endsBare, word.bytes.last == DirectoryPath.separator {
         invocation.flags.switchOn(Scope.directory.flag, word: word)
@@ -65,6 +68,27 @@ extension Invocation {
       invocation.words[index].bytes = Array(DirectoryPath.prefix(of: word.data))
     }
     return invocation
+  }
+
+  /// Brackets are as common in names as in patterns, so a name that was copied from elsewhere may have been meant.
+  private func noteKey(namedLikePattern word: Word, as parameter: Parameter) async {
+    guard word.bytes.contains(UInt8(ascii: "[")), await exists(word.data, as: parameter, at: viewpoint.revision) == true
+    else { return }
+    note("\(word.shown) is a pattern here; for the key or directory of that name, type \(Quoting.name(word.bytes))")
+  }
+
+  /// For the arguments in which `DIR/` is not a directory.
+  private func explainFinalSlash(of word: Word, as parameter: Parameter) throws(ShellError) {
+    let name = Quoting.name(word.bytes)
+    switch parameter.subject {
+    case .lock:
+      throw .badArguments(
+        "with its final slash, \(name) is a different name than \(Quoting.name(word.bytes.dropLast()))",
+        remedy: "remove the slash, or quote the name to use it as typed", at: word)
+    case .permission where !command.flags.contains { $0.role == .scope && isGiven($0) }:
+      note("\(name) is a single key here; add --prefix for the keys in that directory")
+    default: break
+    }
   }
 
   private func patternText(at index: Int) -> [UInt8] {

@@ -34,7 +34,7 @@ package struct PendingDeletion: Sendable {
     }
   }
 
-  package var text: String { "\(Quoting.quoted(key)) is marked for deletion, so Kubernetes will delete it again" }
+  package var text: String { "\(Quoting.name(key)) is marked for deletion, so Kubernetes will delete it again" }
 
   package var remedy: String {
     lastRevisionWithoutMark.map { "to keep it, recover revision \($0), the last without the mark" }

@@ -5,7 +5,8 @@ import ShellLanguage
 package struct Parameter: Sendable {
   package let name: String
   package let kind: Kind
-  let use: KeyUse
+  package let use: KeyUse
+  package private(set) var subject = Subject.keys
   /// The advice for an argument of the wrong kind.
   private let remedy: String?
   package let isOptional: Bool
@@ -66,6 +67,17 @@ package struct Parameter: Sendable {
     case text
   }
 
+  /// What an argument names, beyond its kind. It decides what Tab offers, and what a final slash means.
+  package enum Subject: Sendable {
+    case keys
+    /// A lock or an election, whose keys are in the directory of that name.
+    case lock
+    /// The range of a permission, which is a single key unless a flag or another argument extends it.
+    case permission
+    /// A pattern that the command matches against keys.
+    case keyPattern
+  }
+
   /// What a command does with the keys that an argument names. It decides how the prompt treats inexact names.
   package enum KeyUse: Sendable {
     /// Reads or watches any number of keys.
@@ -120,6 +132,12 @@ package struct Parameter: Sendable {
   package var repeatedAtPrompt: Parameter {
     var parameter = self
     parameter.isRepeatedAtPrompt = true
+    return parameter
+  }
+
+  package func naming(_ subject: Subject) -> Parameter {
+    var parameter = self
+    parameter.subject = subject
     return parameter
   }
 

@@ -38,25 +38,24 @@ struct TerminalForm: KeyLines {
 
   /// Writes an event on one line, with its revision. Values that don't fit there follow below.
   ///
-  ///     [1] 15:24:07 PUT /app/port = 9 @10427
-  ///     [1] 15:24:09 PUT /app/config @10428
+  ///     [1] 15:24:07 PUT /app/port@10427 = 9
+  ///     [1] 15:24:09 PUT /app/config@10428
   ///     {
   ///       "port": 9
   ///     }
   private func write(_ event: Event, after lead: String, to out: inout ByteWriter) {
     let isDeletion = event.type == .delete
     let name = style.paint(event.type)
-    let key = style.text(ofKey: event.kv.key)
-    let revision = " " + style.paint("@\(event.kv.modRevision)", TerminalStyle.dim)
+    let key = Quoting.name(event.kv.key, at: event.kv.modRevision)
     let start = style.paint(lead, TerminalStyle.dim) + name + " " + style.paint(key, TerminalStyle.key)
 
     let value = isDeletion ? "" : " = \(short(event.kv.value))"
     let before = event.hasPrevKv ? " (was \(short(event.prevKv.value)))" : ""
-    let width = "\(lead)\(event.type.name) \(key)\(value)\(before) @\(event.kv.modRevision)".columnCount
+    let width = "\(lead)\(event.type.name) \(key)\(value)\(before)".columnCount
     if width <= style.width ?? 80, !value.contains("\n"), !before.contains("\n") {
-      return out.line(start + value + before + revision)
+      return out.line(start + value + before)
     }
-    out.line(start + revision)
+    out.line(start)
     if event.hasPrevKv {
       out.line(style.paint("before:", TerminalStyle.dim))
       pair(event.prevKv, valueOnly: true, to: &out)
@@ -73,7 +72,7 @@ struct TerminalForm: KeyLines {
   }
 
   private func key(_ key: Data, to out: inout ByteWriter) {
-    out.line(style.paint(style.text(ofKey: key), TerminalStyle.key))
+    out.line(style.paint(Quoting.name(key, isKey: true), TerminalStyle.key))
   }
 
   func status(_ word: String, isGood: Bool) -> String {

@@ -43,7 +43,7 @@ enum Abbreviation: Sendable, Equatable {
 
   private static func key(_ key: String, without directory: String) -> String {
     let mark = "…/"
-    guard directory.count > mark.count, key.trimmingPrefix("'").hasPrefix(directory) else { return key }
+    guard directory.count > mark.count, key.hasPrefix(directory) else { return key }
     return key.replacing(directory, with: mark, maxReplacements: 1)
   }
 

@@ -1,47 +1,76 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellCore
 import ShellOutput
 
 /// Completes keys and directories.
 extension Completer {
   private static let separator = DirectoryPath.separator
 
-  private var hasQuorum: Bool { session.node.lab?.quorum.isReached ?? (session.outage == nil) }
+  /// The names that an argument accepts.
+  enum NameKind: Sendable {
+    case keys, directories, locks
+    /// Also the keys that were deleted last.
+    case pastKeys
+  }
 
-  func keys(_ typed: [UInt8], directoriesOnly: Bool = false) async -> Matches {
-    await search("key \(typed) \(directoriesOnly)") { [self] query in
-      try await listKeys(typed, directoriesOnly: directoriesOnly, for: query)
+  var hasQuorum: Bool { session.node.lab?.quorum.isReached ?? (session.outage == nil) }
+
+  /// Completes a name that is only a part of the word.
+  func keys(_ typed: [UInt8]) async -> Matches {
+    await search("key \(typed)") { [self] query in try await listKeys(typed, for: query) }
+  }
+
+  func names(_ kind: NameKind, in line: TypedLine) async -> Matches {
+    await search("\(kind) \(line.typed) \(line.rest) \(line.isBare)") { [self] query in
+      if !line.rest.isEmpty, kind != .locks {
+        let fitting = try await names(around: line, directoriesOnly: kind == .directories)
+        if !fitting.isEmpty {
+          return query.learn {
+            $0 = Matches(words: Array(fitting.prefix(KeyLister.limit)), hasMore: fitting.count > KeyLister.limit)
+          }
+        }
+      }
+      try await listKeys(line.typed, kind, in: line, for: query)
+      guard kind == .locks else { return }
+      let locks = try await locks(among: query.found.words)
+      query.learn { $0.words = locks }
     }
   }
 
   /// Searches inexactly only if nothing has the typed prefix, so that the usual case needs no extra requests.
-  func listKeys(_ typed: [UInt8], directoriesOnly: Bool = false, for query: CompletionQuery) async throws {
+  func listKeys(
+    _ typed: [UInt8], _ kind: NameKind = .keys, in line: TypedLine? = nil, for query: CompletionQuery
+  ) async throws {
     var denial: EtcdError?
     do throws(EtcdError) {
-      if try await listByPrefix(typed, directoriesOnly: directoriesOnly, for: query) { return }
+      try await listByPrefix(typed, kind, for: query)
     } catch {
       // The user may still have access to the path that the text abbreviates.
       guard error.code == .permissionDenied else { throw error }
       denial = error
     }
-    let found = try await inexactKeys(typed, directoriesOnly: directoriesOnly)
+    let listed = query.found
+    if listed.hasMore, kind != .locks, line?.isInsideWord != true {
+      let start = await commonStart(ofAllKeys: typed, listed: listed.words)
+      query.learn { $0.certainStart = start }
+    }
+    if listed.hasMore || !listed.words.isEmpty { return }
+    if let line, let matches = try await names(afterPatternIn: line) { return query.learn { $0 = matches } }
+    let found = try await inexactKeys(typed, directoriesOnly: kind == .directories)
     if let denial, found.words.isEmpty { throw denial }
     query.learn { $0 = found }
   }
 
-  /// - Returns: false if there is certainly no match.
-  private func listByPrefix(
-    _ typed: [UInt8], directoriesOnly: Bool, for query: CompletionQuery
-  ) async throws(EtcdError) -> Bool {
+  private func listByPrefix(_ typed: [UInt8], _ kind: NameKind, for query: CompletionQuery) async throws(EtcdError) {
     let viewpoint = session.viewpoint
     let prefix = viewpoint.key(typed)
     // Only `.` and `..` don't end like the key they stand for: its slash is still missing.
     let typed = typed.isEmpty || typed.last == prefix.last ? typed : typed + [Self.separator]
-    var hasMatch = false
+    var seen: Set<[UInt8]> = []
     func show(_ entry: [UInt8]) {
-      if directoriesOnly, entry.last != Self.separator { return }
-      hasMatch = true
+      guard kind != .directories || entry.last == Self.separator, seen.insert(entry).inserted else { return }
       query.learn { $0.words.append(word(for: entry, below: prefix, typedAs: typed)) }
     }
     let etcd = session.permittedEtcd
@@ -50,7 +79,11 @@ extension Completer {
       ? try await listings.list(prefix, on: etcd, show)
       : try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum, show).hasMore
     query.learn { $0.hasMore = hasMore }
-    return hasMatch || hasMore
+    guard kind == .pastKeys, !hasMore,
+      let earlier = session.lastWrite?.revisionBefore ?? session.revisionTimes.newest.map({ $0 - 1 }), earlier > 0
+    else { return }
+    // The revision may have been compacted.
+    _ = try? await KeyLister.list(prefix, on: etcd, at: earlier, hasQuorum: hasQuorum, show)
   }
 
   private func inexactKeys(_ typed: [UInt8], directoriesOnly: Bool) async throws(EtcdError) -> Matches {

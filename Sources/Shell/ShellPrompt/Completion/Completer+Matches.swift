@@ -13,6 +13,8 @@ extension Completer {
     var failure: String?
     /// The number of keys that an inexact search had read, if it stopped at its limit.
     var stoppedAfter: Int64?
+    /// The text with which all words begin, even those that are missing from the list.
+    var certainStart: [UInt8]?
 
     /// How a word is compared with the typed text.
     enum Rule: Sendable {
@@ -32,6 +34,12 @@ extension Completer {
       /// The key or file that the word names, from which its label is taken.
       var path: [UInt8]?
       var preview: Candidate.Preview?
+      /// The text to insert, if the word contains a pattern or a revision.
+      var source: String?
+      /// True if the word already ends with the text after the cursor.
+      var hasRest = false
+
+      var insertion: String { source ?? (path == nil ? Quoting.quoted(bytes) : Quoting.name(bytes, isKey: isWhole)) }
 
       init(_ bytes: [UInt8], _ description: String? = nil, isWhole: Bool = true, rule: Rule = .inexact) {
         self.bytes = bytes
@@ -48,6 +56,28 @@ extension Completer {
         self.init(path, isWhole: isWhole, rule: .alreadyMatched)
         self.path = path
       }
+
+      /// The word followed by the text after the cursor; nil unless it ends with that text's first segment.
+      fileprivate func fitted(to line: TypedLine) -> Word? {
+        if hasRest { return self }
+        let slash = DirectoryPath.separator
+        var segment = line.rest[...]
+        if path != nil, let end = line.rest.firstIndex(of: slash) { segment = line.rest[...end] }
+        var name = bytes[...]
+        if !isWhole, name.last == slash, segment.last != slash { name.removeLast() }
+        let added = name.dropFirst(name.starts(with: line.typed) ? line.typed.count : 0)
+        // Every directory ends with a slash, but none belongs before an absolute path.
+        let isAbsolute = line.typed.isEmpty && segment.first == slash
+        guard added.suffix(segment.count) == segment, !isAbsolute else { return nil }
+        var word = self
+        let remainder = line.rest[segment.endIndex...]
+        word.bytes = Array(name + remainder)
+        if let source {
+          let kept = String(source.dropLast(bytes.count - name.count))
+          word.source = remainder.isEmpty ? kept : kept + Quoting.name(remainder)
+        }
+        return word
+      }
     }
 
     mutating func keepBest(for typed: [UInt8]) {
@@ -59,13 +89,20 @@ extension Completer {
       }
     }
 
+    /// Keeps the words that fit around the cursor, or else those that continue the whole word.
+    mutating func keepFitting(_ line: TypedLine) {
+      var seen: Set<[UInt8]> = []
+      let fitting = words.compactMap { $0.fitted(to: line) }.filter { seen.insert($0.bytes).inserted }
+      words = fitting.isEmpty ? words.filter { $0.bytes.starts(with: line.typed + line.rest) } : fitting
+    }
+
     /// The menu's label for each word. Paths omit the directory that they all share.
     var labels: [String] {
       let shared = Completer.commonPrefix(of: words.compactMap { $0.path?.dropLast() })
       let start = shared.lastIndex(of: DirectoryPath.separator).map { $0 + 1 } ?? 0
       return words.map { word in
-        guard let path = word.path else { return Quoting.quoted(word.bytes) }
-        return Quoting.quoted(Array(path[start...]))
+        guard let path = word.path else { return word.insertion }
+        return Quoting.name(path[start...])
       }
     }
 

@@ -6,10 +6,11 @@ import ShellOutput
 
 extension Completer {
   /// Suggests the revisions at which the previous word's key changed, or another key at a revision.
-  func revisions(_ typed: [UInt8], of key: Word?) async -> Matches {
+  func revisions(in line: TypedLine, of key: Word?) async -> Matches {
+    let typed = line.typed
     let now = Matches.Word("now", "the newest revision")
     guard let key else { return Matches(words: [now]) }
-    guard typed.isEmpty || TypedRevision(typed) != nil else { return await pastKeys(typed) }
+    guard typed.isEmpty || TypedRevision(typed) != nil else { return await pastKeys(in: line) }
     var found = await search("changes \(key.bytes)") { [self] query in try await listChanges(of: key.bytes, for: query)
     }
     found.words.append(now)
@@ -17,31 +18,36 @@ extension Completer {
   }
 
   /// Suggests keys, and after an `@` the revisions at which the key changed.
-  func pastKeys(_ typed: [UInt8]) async -> Matches {
-    guard let sign = typed.lastIndex(of: UInt8(ascii: "@")) else { return await keys(typed) }
+  func pastKeys(in line: TypedLine) async -> Matches {
+    let typed = line.typed
+    guard let sign = typed.lastIndex(of: UInt8(ascii: "@")), !typed[sign...].contains(DirectoryPath.separator) else {
+      return await names(.pastKeys, in: line)
+    }
     return await search("past \(typed)") { [self] query in
       // The key's name may contain the `@`, and the user may have no right to read what comes before it.
-      let count = try? await listChanges(of: Array(typed[..<sign]), after: Array(typed[...sign]), for: query)
-      if count ?? 0 == 0 { try await listKeys(typed, for: query) }
+      try? await listChanges(of: Array(typed[..<sign]), asLabels: true, for: query)
+      if !query.found.words.contains(where: { $0.bytes.starts(with: typed) }) {
+        query.learn { $0 = Matches() }
+        try await listKeys(typed, .pastKeys, for: query)
+      }
     }
   }
 
   /// Lists the newest changes of a key first, each with the value that was written.
   ///
-  /// - Parameter lead: the text before each revision.
-  /// - Returns: the number of changes.
-  @discardableResult
-  private func listChanges(of key: [UInt8], after lead: [UInt8] = [], for query: CompletionQuery) async throws -> Int {
+  /// - Parameter asLabels: puts the key and an `@` before each revision.
+  private func listChanges(of key: [UInt8], asLabels: Bool = false, for query: CompletionQuery) async throws {
     let viewpoint = session.viewpoint
     let history = KeyHistory(
       range: KeyRange(key: Data(viewpoint.key(key))), etcd: session.etcd, last: viewpoint.revision)
-    var count = 0
     var values: [Data?] = []
     _ = try await history.read { entry in
-      count += 1
+      let lead = asLabels ? key + [UInt8(ascii: "@")] : []
+      var word = Matches.Word(lead + "\(entry.revision)".utf8, entry.type.name, rule: .prefixOnly)
+      if asLabels { word.source = Quoting.name(key, at: entry.revision) }
       values.insert(entry.type == .put ? entry.kv.value : nil, at: 0)
       query.learn { found in
-        found.words.insert(.init(lead + "\(entry.revision)".utf8, entry.type.name, rule: .prefixOnly), at: 0)
+        found.words.insert(word, at: 0)
         guard found.words.count > KeyLister.limit else { return }
         found.words.removeLast()
         values.removeLast()
@@ -53,6 +59,5 @@ extension Completer {
       let text = ValuePreview.text(of: value, named: viewpoint.key(key))
       query.learn { $0.words[index].description = text }
     }
-    return count
   }
 }

@@ -15,7 +15,7 @@ import Synchronization
 /// Finds completions for the word at the cursor: commands, flags, their values, keys, members, leases, watches, files,
 /// variables.
 ///
-/// Waits only briefly for an answer from etcd, and remembers it, so that a second Tab is free. Lists of keys are
+/// Returns what is known after a moment, so that the editor can show it, and remembers the answer, so that a second Tab is free. Lists of keys are
 /// remembered for as long as the store doesn't change.
 final class Completer: Sendable {
   typealias Candidate = Completion.Candidate
@@ -26,7 +26,7 @@ final class Completer: Sendable {
   let listings = KnownListings()
   private let lastPoll = Mutex<(connection: Connection, observation: Observation)?>(nil)
 
-  /// - Parameter timeout: how long a Tab waits for etcd.
+  /// - Parameter timeout: how long to wait for etcd before returning a partial answer.
   init(session: Session, timeout: Duration = .milliseconds(150)) {
     self.session = session
     self.timeout = timeout
@@ -53,38 +53,62 @@ final class Completer: Sendable {
   }
 
   func complete(_ line: String, cursor: Int) async -> Completion {
-    let head = String(decoding: Array(line.utf8.prefix(cursor)), as: UTF8.self)
-    if session.transactionPart == .comparisons { return await completeComparison(Array(head.utf8)) }
-    guard let typed = TypedLine(head, rule: session.systemLineRule) else {
-      return Completion(replacing: cursor..<cursor, candidates: [])
+    let nothing = Completion(replacing: cursor..<cursor, candidates: [])
+    let next = line.utf8.dropFirst(cursor)
+    if session.transactionPart == .comparisons {
+      return next.isEmpty ? await completeComparison(Array(line.utf8)) : nothing
     }
-    if let completion = completeVariable(typed, cursor) { return completion }
+    guard let typed = TypedLine(line, cursor: cursor, rule: session.systemLineRule) else { return nothing }
+    if let completion = completeVariable(typed, cursor, before: Array(next)) { return completion }
     let translator = session.translator
     let expectation = translator.expectsFile(at: typed) ? .file : translator.expectation(at: typed)
-    var found = await find(expectation, typed)
-    var prefix = typed.typed
-    if case .flagValue(_, let before) = expectation { prefix = Array(prefix.dropFirst(before.utf8.count)) }
-    found.keepBest(for: prefix)
-    var completion = Completion(
-      replacing: typed.start..<cursor, candidates: Self.candidates(found, expectation, isQuoted: typed.quote != nil),
-      isPartial: found.isPartial, failure: found.failure, note: found.note)
-    if typed.quote == nil {
-      switch expectation {
-      case .parameter, .file: completion.shared = Self.shared(found.words)
-      default: break
+    var value = typed
+    var flag = ""
+    if case .flagValue(_, let prefix) = expectation {
+      flag = prefix
+      value.typed.removeFirst(prefix.utf8.count)
+    }
+    var found = await find(expectation, value)
+    found.keepBest(for: value.typed)
+    var range = typed.start..<typed.end
+    var suffix = typed.suffix
+    if typed.isInsideWord {
+      let all = found
+      found.keepFitting(value)
+      // Directly before a word, Tab may also insert another argument.
+      if found.words.isEmpty, typed.start == cursor, typed.rest.first == UInt8(ascii: "-") {
+        found = all
+        range = cursor..<cursor
+        suffix = " "
       }
     }
+    // The requests that `txn` asks for are split as in etcdctl, which knows quotes but no backslashes.
+    let takesEscapes = session.transactionPart == nil
+    let candidates = zip(found.words, found.labels).map { word, label in
+      Candidate(
+        insertion: flag + (takesEscapes ? word.insertion : Quoting.quoted(word.bytes)) + suffix, display: label,
+        description: word.description,
+        isWhole: word.isWhole, preview: word.preview)
+    }
+    var completion = Completion(
+      replacing: range, candidates: candidates, isPartial: found.isPartial, failure: found.failure, note: found.note)
+    completion.isWorthWaitingFor = session.outage == nil
+    completion.shared = Self.sharedText(of: found).map { flag + $0 }
+    if typed.isInsideWord || (!takesEscapes && completion.shared?.contains("\\") == true) { completion.shared = "" }
     return completion
   }
 
   /// Nil if no variable matches the end of the word.
-  private func completeVariable(_ line: TypedLine, _ cursor: Int) -> Completion? {
+  private func completeVariable(_ line: TypedLine, _ cursor: Int, before next: [UInt8]) -> Completion? {
     guard let typed = line.variable else { return nil }
     let isBraced = line.typed.dropLast(typed.count).last == UInt8(ascii: "{")
-    let found = NameMatcher.best(of: variables.values.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
+    let rest = next.prefix { Word.isVariableName(typed + [UInt8(ascii: "_"), $0]) }
+    let hasBrace = isBraced && next.dropFirst(rest.count).first == UInt8(ascii: "}")
+    let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }
+    let found = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
     if found.isEmpty { return nil }
     return Completion(
-      replacing: (cursor - typed.count)..<cursor,
+      replacing: (cursor - typed.count)..<(cursor + rest.count + (hasBrace ? 1 : 0)),
       candidates: found.map { name, value in
         Candidate(
           insertion: isBraced ? name + "}" : name, display: "$" + name,
@@ -93,12 +117,15 @@ final class Completer: Sendable {
       })
   }
 
-  /// The common start of all words, if it needs no quotes. Some of the words may need them, so that their insertions
-  /// begin differently.
-  private static func shared(_ words: [Matches.Word]) -> String? {
-    commonStart(of: words).flatMap {
-      $0 == Quoting.quoted(Array($0.utf8)) && !$0.utf8.contains(where: Word.isWildcard) ? $0 : nil
+  /// The text that Tab inserts for several paths. The common start of their insertions could end inside an escape.
+  private static func sharedText(of found: Matches) -> String? {
+    let isComplete = !found.hasMore && found.note == nil
+    guard found.words.allSatisfy({ $0.path != nil && $0.source == nil }), isComplete || found.certainStart != nil else {
+      return nil
     }
+    var start = found.certainStart ?? Array(commonPrefix(of: found.words.map { $0.bytes[...] }))
+    while let last = start.last, last >= 0x80, String(validating: start, as: UTF8.self) == nil { start.removeLast() }
+    return start.isEmpty ? "" : Quoting.name(start)
   }
 
   /// Nil unless there are several words, and their common start is text.
@@ -113,43 +140,24 @@ final class Completer: Sendable {
     return start
   }
 
-  private static func candidates(_ found: Matches, _ expectation: Expectation, isQuoted: Bool) -> [Candidate] {
-    var before = ""
-    if case .flagValue(_, let prefix) = expectation { before = prefix }
-    return zip(found.words, found.labels).map { word, label in
-      // Without quotes, these would make a key's name a pattern, a revision or a directory.
-      let hasSymbols =
-        word.bytes.contains(where: Word.isSymbol) || (word.isWhole && word.bytes.last == UInt8(ascii: "/"))
-      let isQuoted = isQuoted || (word.path != nil && hasSymbols)
-      let shown = Quoting.quoted(word.bytes)
-      var insertion = Quoting.quoted(word.bytes, always: isQuoted)
-      // Leave the quote open, because the word continues.
-      if !word.isWhole, isQuoted || shown != String(decoding: word.bytes, as: UTF8.self) { insertion.removeLast() }
-      return Candidate(
-        insertion: before + insertion, display: label, description: word.description, isWhole: word.isWhole,
-        preview: word.preview)
-    }
-  }
-
   private func find(_ expectation: Expectation, _ line: TypedLine) async -> Matches {
     switch expectation {
     case .nothing: return Matches()
     case .command where session.transactionPart == .requests:
       return await find(.keyword(OneLineTransaction.requests), line)
     // At the prompt, a path on its own reads the key.
-    case .command where line.typed.first == DirectoryPath.separator: return await keys(line.typed)
+    case .command where line.typed.first == DirectoryPath.separator: return await names(.keys, in: line)
     case .command: return commands(line.typed)
     case .member(let family):
       return Matches(words: family.map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
     case .flag(let command): return flags(of: command, line.typed)
-    case .flagValue(let flag, let prefix):
-      let typed = Array(line.typed.dropFirst(prefix.utf8.count))
+    case .flagValue(let flag, _):
       switch flag.kind {
       case .choice(let words): return Matches(words: words.map { .init($0) })
       case .bool: return Matches(words: [.init("true"), .init("false")])
-      case .lease: return await leases(typed)
-      case .key: return await keys(typed)
-      case .file: return FileLister.list(typed)
+      case .lease: return await leases(line.typed)
+      case .key: return await names(.keys, in: line)
+      case .file: return FileLister.list(line.typed)
       case .integer, .duration, .text: return Matches()
       }
     case .parameter(let parameter, let command, let words):
@@ -162,10 +170,13 @@ final class Completer: Sendable {
 
   private func find(_ parameter: Parameter, _ command: Command, _ words: [Word], _ line: TypedLine) async -> Matches {
     switch parameter.kind {
-    case .key: return await keys(line.typed)
-    case .pastKey: return await pastKeys(line.typed)
-    case .revision: return await revisions(line.typed, of: words.first)
-    case .directory: return await keys(line.typed, directoriesOnly: true)
+    case .key: return await names(parameter.subject == .lock ? .locks : .keys, in: line)
+    case .pastKey: return await pastKeys(in: line)
+    case .revision: return await revisions(in: line, of: words.first)
+    // The commands that list a directory also accept a single key.
+    case .directory: return await names(parameter.use == .reads ? .keys : .directories, in: line)
+    case .text where parameter.subject == .keyPattern && line.typed.first == DirectoryPath.separator:
+      return await names(.keys, in: line)
     case .member: return await members(withAllIDs: !line.typed.isEmpty)
     case .node: return Matches(words: nodes())
     case .nodeGroups: return nodeGroups(line.typed)
@@ -259,7 +270,7 @@ final class Completer: Sendable {
   private static func description(of lease: LeaseTimeToLiveResponse) -> String {
     let shownMax = 2
     let keys = lease.keys.sorted { $0.lexicographicallyPrecedes($1) }.prefix(shownMax)
-      .map { Quoting.quoted($0) }.joined(separator: ", ")
+      .map { Quoting.name($0, isKey: true) }.joined(separator: ", ")
     let rest = lease.keys.count - shownMax
     return "\(lease.ttl)s left, " + (keys.isEmpty ? "no keys" : keys) + (rest > 0 ? " and \(rest) more" : "")
   }

@@ -38,6 +38,8 @@ final class CompletionQuery: Sendable {
 
   func learn(_ change: (inout Completer.Matches) -> Void) { state.withLock { change(&$0.found) } }
 
+  var found: Completer.Matches { state.withLock { $0.found } }
+
   var isCurrent: Bool { state.withLock { $0.end.map { .now - $0 < Self.memory } ?? true } }
 
   /// Returns the results when all have arrived, or when the time is up.

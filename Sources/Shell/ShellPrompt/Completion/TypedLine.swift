@@ -1,40 +1,110 @@
+import ShellFlags
 import ShellLanguage
 
-/// The line up to the cursor, split into words.
+/// A line that is being typed, split at the word under the cursor.
+///
+///     get /app/st▏/port@3 --hex
+///     words    get
+///     typed    /app/st
+///     rest     /port
+///     suffix   @3
 struct TypedLine: Sendable {
   /// The complete words of the statement at the cursor.
   var words: [Word]
   /// The part of the current word before the cursor.
   var typed: [UInt8]
-  /// The start of that word, as a UTF-8 offset into the line.
-  var start: Int
+  /// The part of the name that follows the cursor.
+  private(set) var rest: [UInt8] = []
+  /// The source of what follows that name in the same word, from the first wildcard, revision or variable on.
+  private(set) var suffix = ""
+  /// The start and the end of the word, as UTF-8 offsets into the line.
+  let start: Int
+  private(set) var end: Int
+  /// True if the part before the cursor has no quotes or backslashes.
+  let isBare: Bool
+  /// True if the word's last character is in quotes, so that a slash there doesn't stand for a directory.
+  private(set) var endsQuoted = false
   /// The start of a variable's name at the end of that part.
   var variable: [UInt8]?
   /// The quote that is open at the cursor.
   var quote: Character?
 
+  var isInsideWord: Bool { !rest.isEmpty || !suffix.isEmpty }
+
   /// Nil if there is nothing to complete: in a comment, a here-document, or after an error.
-  init?(_ text: some StringProtocol, rule: SystemLineRule = .firstWordOnly) {
+  ///
+  /// - Parameter cursor: a UTF-8 offset; nil for the end of the text.
+  init?(_ text: some StringProtocol, cursor: Int? = nil, rule: SystemLineRule = .firstWordOnly) {
+    let line = Array(text.utf8)
+    let head = line.prefix(cursor ?? line.count)
     var tokenizer = Tokenizer(rule: rule)
-    let bytes = Array(text.utf8)
-    var position = 0
-    do {
-      try bytes.withUnsafeBufferPointer { buffer throws(ShellError) in
-        while try tokenizer.next(buffer, &position) != nil {}
-      }
-    } catch {
-      return nil
-    }
-    guard let found = tokenizer.unfinished else { return nil }
+    guard tokenizer.accepts(head), let found = tokenizer.unfinished else { return nil }
     words = found.words
     typed = found.typed.bytes
+    isBare = found.typed.origin == .bare
     // After a closing quote, the name is complete.
-    if let name = found.typed.typedVariable, bytes.suffix(name.count + 1) == typed.suffix(name.count + 1) {
+    if let name = found.typed.typedVariable, head.suffix(name.count + 1) == typed.suffix(name.count + 1) {
       variable = Array(name)
     }
     quote = found.quote
     var lineStart = 0
-    for _ in 1..<found.typed.line { lineStart = bytes[lineStart...].firstIndex(of: UInt8(ascii: "\n"))! + 1 }
+    for _ in 1..<found.typed.line { lineStart = line[lineStart...].firstIndex(of: UInt8(ascii: "\n"))! + 1 }
     start = lineStart + found.typed.column - 1
+    end = head.count
+    if end < line.count { readRestOfWord(in: line, after: tokenizer) }
+  }
+
+  private mutating func readRestOfWord(in line: [UInt8], after tokenizer: Tokenizer) {
+    let cursor = end
+    var tokenizer = tokenizer
+    var openQuote = quote
+    while end < line.count, tokenizer.accepts(line[end...end]), tokenizer.place != .gap {
+      openQuote = tokenizer.unfinished?.quote
+      end += 1
+    }
+    // A quote that is never closed doesn't make the later arguments a part of this one.
+    if openQuote != nil { end = line[cursor...].firstIndex(where: RequestLine.isBlank) ?? line.count }
+    guard var word = Self.word(line[start..<end], closedBy: openQuote) else { return end = cursor }
+    if end > cursor, word.endsBare, word.bytes.last == UInt8(ascii: ";") {
+      end -= 1
+      word.rewrite(to: word.bytes.dropLast())
+    }
+    // Within an escape sequence, the bytes before the cursor are not final.
+    typed = zip(typed, word.bytes).prefix { $0 == $1 }.map(\.0)
+    endsQuoted = !word.endsBare
+    let nameEnd = word.bytes.indices.dropFirst(typed.count).first(where: word.endsName) ?? word.bytes.count
+    rest = Array(word.bytes[typed.count..<nameEnd])
+    if nameEnd < word.bytes.count { suffix = word.part(nameEnd..<word.bytes.count).sourceText }
+  }
+
+  private static func word(_ source: ArraySlice<UInt8>, closedBy quote: Character?) -> Word? {
+    let text = "- " + String(decoding: source, as: UTF8.self) + (quote.map(String.init) ?? "")
+    // A final `&` would be taken for the operator.
+    guard let words = try? Tokenizer.firstStatement(in: text + " -")?.words, words.count == 3 else { return nil }
+    return words[1]
+  }
+}
+
+extension Tokenizer {
+  /// Reads more input, and returns false after an error.
+  fileprivate mutating func accepts(_ bytes: ArraySlice<UInt8>) -> Bool {
+    var position = 0
+    return bytes.withUnsafeBufferPointer { buffer in
+      do {
+        while try next(buffer, &position) != nil {}
+        return true
+      } catch {
+        return false
+      }
+    }
+  }
+}
+
+extension Word {
+  /// True if a wildcard, a revision or a variable begins at this position.
+  fileprivate func endsName(at index: Int) -> Bool {
+    if bytes[index] == UInt8(ascii: "$") { return variableParts.contains { $0.contains(index) } }
+    guard activeSymbols.contains(index) else { return false }
+    return Self.isWildcard(bytes[index]) || TypedRevision(bytes[(index + 1)...], withTimes: true) != nil
   }
 }

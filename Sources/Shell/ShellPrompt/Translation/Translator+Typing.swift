@@ -21,6 +21,10 @@ extension Translator {
   /// Translates the complete words before the cursor, so that the next word can be completed: `ll` becomes `ls -l`,
   /// and `sudo etcdctl get` becomes `get`. Other words are returned unchanged.
   func wordsForCompletion(_ line: [Word]) -> [Word] {
+    if let pipe = line.lastIndex(where: { $0.sign == .pipe }), line.dropFirst(pipe + 1).first?.isKeyword("put") == true
+    {
+      return Array(line[(pipe + 1)...])
+    }
     // After a pipe or redirection, separators are for the system shell.
     let hasTail = line.contains { $0.sign != nil }
     let typed = hasTail ? line : CommandList(Statement(words: line), table, settings).last.words

@@ -48,7 +48,9 @@ struct Translator: Sendable {
       translation.reasons.append(misread.reason)
       return translation
     }
-    if isExact(translation) { return translation }
+    // Where the semicolon is a part of the syntax, as in `txn`, it causes no warning.
+    let hasStraySemicolon = statement != translation.statement && !translation.line.warnings.isEmpty
+    if isExact(translation), !hasStraySemicolon { return translation }
     if statement != translation.statement {
       translation.line = parse(statement)
       translation.reasons.append("the trailing semicolon was removed; to keep it, put the argument in quotes")

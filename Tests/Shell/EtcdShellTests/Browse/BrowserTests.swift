@@ -33,7 +33,7 @@ struct BrowserTests {
     let screen = try await BrowsedScreen("/app", of: session, rows: 12)
     #expect(
       screen.text == """
-        test  /app/                                                        3 entries  @6
+        test  /app/                                                     3 entries  rev 6
         > db/                       2    12 B │ /app/db/
           port                            4 B │ 2 keys, 12 B
           web.json                       93 B │
@@ -49,7 +49,7 @@ struct BrowserTests {
     await screen.type("jj")
     #expect(
       screen.text == """
-        test  /app/                                                        3 entries  @6
+        test  /app/                                                     3 entries  rev 6
           db/                       2    12 B │ /app/web.json
           port                            4 B │ 93 B  revision 5  version 1
         > web.json                       93 B │
@@ -66,7 +66,7 @@ struct BrowserTests {
     await wide.type("G")
     #expect(
       wide.lines.prefix(14).joined(separator: "\n") == """
-        test  /app/                                                                                                                                        3 entries  @6
+        test  /app/                                                                                                                                     3 entries  rev 6
           db/                                                 2    12 B │ /app/web.json
           port                                                      4 B │ 93 B  revision 5  version 1
         > web.json                                                 93 B │
@@ -155,7 +155,7 @@ struct BrowserTests {
     let (etcd, session) = try await node([("/a", "one\ntwo"), ("/a", "one\n2"), ("/a", "one\n2\nthree")])
     let screen = try await BrowsedScreen("", of: session)
     await screen.type("h")
-    #expect(screen.lines.contains { $0.hasPrefix("> @4  version 3") })
+    #expect(screen.lines.contains { $0.hasPrefix("> rev 4  version 3") })
     #expect(screen.lines.contains { $0.hasSuffix("│ +three") })
     await screen.type("j")
     #expect(screen.lines.contains { $0.hasSuffix("│ -two") } && screen.lines.contains { $0.hasSuffix("│ +2") })
@@ -163,6 +163,15 @@ struct BrowserTests {
     _ = try await etcd.compact(.with { $0.revision = 4 })
     await screen.type("qh")
     #expect(screen.text.contains("older revisions were compacted"))
+  }
+
+  @Test("The history of a structured value begins with the fields that changed")
+  func pastSummary() async throws {
+    func value(_ image: String) -> String { #"{"a":1,"b":2,"c":3,"d":4,"image":"\#(image)"}"# }
+    let (_, session) = try await node([("/a", value("v1")), ("/a", value("v2"))])
+    let screen = try await BrowsedScreen("", of: session)
+    await screen.type("h")
+    #expect(screen.lines.first { $0.contains("image") }?.hasSuffix("│ image v1 → v2") == true, "\(screen.text)")
   }
 
   @Test("Deleting asks first, and copying asks for the new name")
@@ -260,7 +269,7 @@ struct BrowserTests {
     let (etcd, session) = try await node(Self.app)
     session.viewpoint.revision = 3
     let past = try await BrowsedScreen("/app", of: session)
-    #expect(past.lines[0].hasSuffix("1 entry  @3"))
+    #expect(past.lines[0].hasSuffix("1 entry  rev 3"))
     await past.type("d")
     #expect(past.text.contains("del cannot write while viewing past revision 3"))
     session.viewpoint.revision = 0

@@ -159,7 +159,7 @@ struct ConsentTests {
   @Test("A key with its directory's name is listed, and find names directories")
   func directories() async throws {
     let prompt = try await Prompt(keys: ["/t/", "/app/svc/a/port", "/app/svc/b/port", "/web/svc/x"])
-    #expect(try await prompt.type("ls /t") == "/t/\n")
+    #expect(try await prompt.type("ls /t") == "'/t/'\n")
     #expect(try await prompt.type("tree /t\ntree /t -L 2") == "/t/\n  .\n/t/\n  .\n")
     #expect(try await prompt.type("find svc") == "2 directories match: /app/svc/ /web/svc/\n")
     #expect(try await prompt.type("find /web") == "1 directory matches: /web/\n  run: ls -r /web/\n")

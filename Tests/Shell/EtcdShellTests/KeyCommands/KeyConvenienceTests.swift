@@ -75,7 +75,7 @@ struct KeyConvenienceTests {
   @Test("Neither a quoted name nor the current directory is a pattern")
   func literals() async throws {
     let prompt = try await Prompt(keys: ["/?/x", "/b/", "/b/*", "/b/x"])
-    #expect(try await prompt.type("get '/b/'") == "/b/\n1\n")
+    #expect(try await prompt.type("get '/b/'") == "'/b/'\n1\n")
     try await prompt.type("rm '/b/*'\ncd '/?'\nrm *", answering: "y", "y")
     #expect(try await prompt.contents == ["/b/=1", "/b/x=1"])
   }

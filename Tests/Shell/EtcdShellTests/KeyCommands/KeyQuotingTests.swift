@@ -9,7 +9,7 @@ import Testing
 struct KeyQuotingTests {
   @Test(
     "etch quotes keys on a terminal so that they can be pasted back, and prints etcdctl's text under that name",
-    arguments: [(ProgramName.etch, "'a b'"), (.etcdctl, "a b")])
+    arguments: [(ProgramName.etch, #"a\ b"#), (.etcdctl, "a b")])
   func keysUnderEachName(program: ProgramName, key: String) async throws {
     let captured = CapturedSession(try EtcdNode.boot(), isTerminal: true, program: program)
     let lines = """

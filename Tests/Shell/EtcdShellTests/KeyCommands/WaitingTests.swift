@@ -36,7 +36,7 @@ struct WaitingTests {
     try await server.restart()
     try terminal.wait(for: "the cluster's history went back: the revision fell from 3 to 1")
     _ = try await RemoteEtcd(.init(endpoints: [server.clientURL])).put(PutRequest("/app/port", "80\n81"))
-    try terminal.wait(for: #"PUT /app/port = $'80\n81' @2"#)
+    try terminal.wait(for: #"PUT /app/port@2 = $'80\n81'"#)
   }
 
   @Test("After a wipe, `undo` leaves another client's key alone, even without a watch")
@@ -205,8 +205,8 @@ struct WaitingTests {
     let lines = captured.sink.output.replacing(/\d\d:\d\d:\d\d/, with: "TIME").split(separator: "\n")
     #expect(
       lines == [
-        "[1] replayed PUT /b = '' @3", "[1] TIME PUT /a @4  lease removed  value unchanged",
-        "[1] TIME DELETE /b @5  had lease 0000000000000007",
+        "[1] replayed PUT /b@3 = ''", "[1] TIME PUT /a@4  lease removed  value unchanged",
+        "[1] TIME DELETE /b@5  had lease 0000000000000007",
       ])
   }
 

@@ -35,9 +35,9 @@ struct CompletionTests {
   @Test(
     "Keys are completed one segment at a time",
     arguments: [
-      ("get /a", ["/app/", "/apple"]), ("get /app/", ["/app/db", "/app/db/", "\"/app/it's\"", "/app/port"]),
-      ("get /app/d", ["/app/db", "/app/db/"]), ("get /app/db/h", ["/app/db/host"]), ("get '/app/p", ["'/app/port'"]),
-      ("get tw", ["'two words'"]), ("get nothing", []), ("get --prefix to", ["top"]), ("put to", ["top"]),
+      ("get /a", ["/app/", "/apple"]), ("get /app/", ["/app/db", "/app/db/", #"/app/it\'s"#, "/app/port"]),
+      ("get /app/d", ["/app/db", "/app/db/"]), ("get /app/db/h", ["/app/db/host"]), ("get '/app/p", ["/app/port"]),
+      ("get tw", [#"two\ words"#]), ("get nothing", []), ("get --prefix to", ["top"]), ("put to", ["top"]),
       ("get \u{1}", ["$'\\x01'"]), ("get a to", ["top"]),
     ])
   func keys(_ line: String, _ expected: [String]) async {
@@ -45,11 +45,11 @@ struct CompletionTests {
   }
 
   @Test(
-    "Only a key that needs quotes gets them, and the common start of all is inserted",
+    "Only a key that needs escapes gets them, and the common start of all is inserted",
     arguments: [
       (["漢字", "/app"], "get ", ["/app", "漢字"], ""), (["ünï", "über"], "get ", ["über", "ünï"], "ü"),
-      (["/a b", "/apple", "/apply"], "get /", ["'/a b'", "/apple", "/apply"], "/a"),
-      (["/a b", "/a c"], "get /", ["'/a b'", "'/a c'"], "'/a "),
+      (["/a b", "/apple", "/apply"], "get /", [#"/a\ b"#, "/apple", "/apply"], "/a"),
+      (["/a b", "/a c"], "get /", [#"/a\ b"#, #"/a\ c"#], #"/a\ "#),
     ])
   func quotes(keys: [String], line: String, expected: [String], shared: String) async {
     let found = await Self.complete(line, on: StubEtcd(keys: keys))
@@ -85,7 +85,7 @@ struct CompletionTests {
     "A transaction on one line is completed",
     arguments: [
       ("txn if v", ["version(", "value("]), ("txn if mod(/app/d", ["mod(/app/db)", "mod(/app/db/"]),
-      ("txn if mod('/app/p", ["'mod(/app/port)'"]), ("txn if mod(/a) ", ["=", "!=", "<", ">"]),
+      ("txn if mod('/app/p", ["mod(/app/port)"]), ("txn if mod(/a) ", ["=", "!=", "<", ">"]),
       ("txn if mod(/a) = ", []), ("txn if mod(/a) = 3 a", ["and"]), ("txn if mod(/a)=3 ", ["and", "then"]),
       ("txn if mod(/a) = 3 and val", ["value("]), ("txn if mod(/a) = 3 then ", ["put", "get", "del"]),
       ("txn if mod(/a) = 3 then put /app/p", ["/app/port"]), ("txn put /a 1 ; del /app/p", ["/app/port"]),
@@ -108,7 +108,7 @@ struct CompletionTests {
     let found = await completer.complete(line, cursor: line.utf8.count)
     #expect(found.candidates.count == 1)
     let description = try #require(found.candidates.first?.description)
-    #expect(description.wholeMatch(of: /(1000|99\d)s left, \/a, '\/b c' and 1 more/) != nil, "\(description)")
+    #expect(description.wholeMatch(of: /(1000|99\d)s left, \/a, \/b\\ c and 1 more/) != nil, "\(description)")
     await etcd.close()
   }
 
@@ -174,7 +174,7 @@ struct CompletionTests {
     terminal.type("backu\t")
     try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> snapshot status ~/backup.db" }
     terminal.type("\u{15}source '~/back \t")
-    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> source '~/back up.db'" }
+    try terminal.waitForScreen { $0.lines[$0.cursorRow] == #"etch:memory> source ~/back\ up.db"# }
   }
 
   @Test("Members are completed by name and ID, and connect offers their addresses")
@@ -193,7 +193,7 @@ struct CompletionTests {
     let completer = Completer(waitingFor: CapturedSession(etcd, mode: .prompt).session)
     for (line, expected) in [
       ("diff a@", ["a@3", "a@2"]), ("revert a@", ["a@3", "a@2"]), ("diff a ", ["3", "2", "now"]), ("at ", ["now"]),
-      ("diff a@2 a@", ["a@3", "a@2"]), ("diff b@", ["'b@c'"]), ("diff b@c@", ["b@c@4"]),
+      ("diff a@2 a@", ["a@3", "a@2"]), ("diff b@", ["b@c"]), ("diff b@c@", ["b@c@4"]),
     ] {
       #expect(await completer.complete(line, cursor: line.utf8.count).candidates.map(\.insertion) == expected)
     }
@@ -284,7 +284,7 @@ struct CompletionTests {
       if found.isPartial { found = await completer.complete("diff mail@", cursor: 10) }
       return !found.isPartial
     }
-    #expect(found.candidates.map(\.insertion) == ["'mail@home'"])
+    #expect(found.candidates.map(\.insertion) == ["mail@home"])
   }
 
   @Test("A second Tab sends no new request")

@@ -55,10 +55,10 @@ struct PromptScreenTests {
     try display.expect(
       """
       watching the prefix /registry/ from revision 2; press Ctrl-C to stop
-      replayed PUT /registry/deployments/shop/web new Deployment @2  278 B, by helm
-      replayed PUT /registry/deployments/shop/web @3
+      replayed PUT /registry/deployments/shop/web@2 new Deployment  278 B, by helm
+      replayed PUT /registry/deployments/shop/web@3
         spec.replicas 3 → 5  by kubectl, 2 bookkeeping fields
-      replayed PUT /registry/deployments/shop/web @4  by helm, 2 bookkeeping fields
+      replayed PUT /registry/deployments/shop/web@4  by helm, 2 bookkeeping fields
         spec.template.spec.containers[web].image nginx:1.25 → nginx:1.27
       """)
     try display.type("\u{3}", until: "etch:memory")
