@@ -50,6 +50,9 @@ final class Authenticator: Sendable {
     }
   }
 
+  /// True if the server has given the user a token.
+  var hasToken: Bool { user != nil && metadata?.fields.isEmpty == false }
+
   /// Requests a token over this connection, unless another call has already received one after `generation`.
   func renew(after generation: Int, over live: Connector.Live, timeout: Duration) async throws(EtcdError) {
     guard let user else { return }

@@ -170,6 +170,12 @@ extension RemoteEtcd {
     let failure = EtcdError(status, facts)
     switch failure.code {
     case .deadlineExceeded:
+      // A wiped cluster doesn't refuse an old token, but waits for the Raft index in it. The next call gets a new one.
+      if authenticator.hasToken, let generation = authenticator.metadata?.generation {
+        Task {
+          try await logIn(after: generation, over: live, of: connector, until: .now + configuration.commandTimeout)
+        }
+      }
       return await explained(timeout: failure, facts, over: live, of: connector)
     case .unavailable:
       connector.leave(live)

@@ -11,7 +11,7 @@ extension ResumingWatch: RemoteWatch {
   private static let catchUpPausesMax = 20
   private static let stalled = EtcdError(.unavailable, "the server does not respond, or is behind its cluster")
 
-  var nextRevision: Int64 { state.withLock { $0.position.request.startRevision } }
+  var nextRevision: Int64 { state.withLock { $0.position.nextRevisionIfQuiet } }
   var lastLateRevision: Int64 { state.withLock { $0.lastLateRevision } }
 
   /// Sends one message per interval: a progress request and, while the watch is quiet, a read in turn.
@@ -34,6 +34,18 @@ extension ResumingWatch: RemoteWatch {
       }
     }
     state.withLock { $0.poller = task }
+  }
+
+  /// Gives a watch that a command waits on something to compare a later history with.
+  func takeSample() {
+    guard observer != nil, state.withLock({ $0.mark.sample == nil }) else { return }
+    Task { [weak self] in
+      // A short wait ends before the server has to do anything for this.
+      try await Task.sleep(for: .milliseconds(100))
+      guard let self, let request = state.withLock({ $0.isOver ? nil : $0.position.request }) else { return }
+      let sample = try await HistoryMark.Sample(of: request, on: etcd)
+      state.withLock { $0.mark.note(sample) }
+    }
   }
 
   func catchUp() async throws(EtcdError) {
@@ -80,7 +92,7 @@ extension ResumingWatch: RemoteWatch {
   private func readRevision() async throws(EtcdError) -> Int64? {
     let stream = state.withLock { $0.stream }
     do throws(EtcdError) {
-      let (header, change) = try await compareHistory(comparesValue: false)
+      let (header, change) = try await compareHistory(isThorough: false)
       if change != nil, let stream { drop(stream) }
       return header.revision
     } catch  where !error.isSilence && error.code != .cancelled {
@@ -91,7 +103,7 @@ extension ResumingWatch: RemoteWatch {
   /// Accepts a stream that was opened again, unless the history went back in the meantime.
   func verify(_ stream: GRPCStream, created: WatchResponse) async throws(EtcdError) {
     do throws(EtcdError) {
-      let (header, change) = try await compareHistory(comparesValue: true)
+      let (header, change) = try await compareHistory(isThorough: true)
       if let change { return restart(after: header, dropping: stream, because: change) }
     } catch {
       if error.code == .cancelled {
@@ -106,17 +118,19 @@ extension ResumingWatch: RemoteWatch {
       state.isEstablished = state.stream === stream
       return state.isEstablished
     }
-    if isEstablished { outage.end() }
+    guard isEstablished else { return }
+    outage.end()
+    takeSample()
   }
 
   private func compareHistory(
-    comparesValue: Bool
+    isThorough: Bool
   ) async throws(EtcdError) -> (header: ResponseHeader, change: HistoryChange?) {
     let (mark, key) = state.withLock { ($0.mark, $0.position.request.key) }
     // The command that has opened the watch may have no time limit.
     let result = await CommandTimeout.$current.withValue(etcd.configuration.commandTimeout) {
       await outcome { () async throws(EtcdError) in
-        try await mark.compare(with: etcd, reading: key, comparesValue: comparesValue)
+        try await mark.compare(with: etcd, reading: key, isThorough: isThorough)
       }
     }
     let (header, change) = try result.get()

@@ -90,6 +90,7 @@ final class ResumingWatch: Sendable {
           state.lastLateRevision = response.header.revision
         }
         watch.startPolling()
+        watch.takeSample()
         if etcd.roster != nil {
           etcd.openWatches.withLock { $0 = $0.filter { $0.watch != nil } + [Reference(watch: watch)] }
         }
@@ -337,6 +338,11 @@ final class ResumingWatch: Sendable {
         do { try await Task.sleep(for: .milliseconds(25 << min(failures - 1, 6))) } catch { throw .cancelled }
       }
       let live = try await connection()
+      // A wiped cluster doesn't refuse an old token, but waits for the Raft index in it.
+      if etcd.authenticator.hasToken {
+        try? await etcd.authenticator.renew(
+          after: state.withLock { $0.generation }, over: live, timeout: etcd.configuration.commandTimeout)
+      }
       do throws(GRPCStatus) {
         return use(try await openStream(over: live, etcd.authenticator.metadata?.fields ?? []), live)
       } catch {

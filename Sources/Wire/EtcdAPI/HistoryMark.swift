@@ -6,10 +6,36 @@ import Essentials
 ///     seen        … 29  30  31 (put /a)
 ///     wiped       1  2  3                      the revision is lower
 ///     refilled    1  …  30  31 (put /b)  32    revision 31 is another write
+///
+/// A watch that has seen no event can only notice the second case by a ``Sample`` of its keys.
 package struct HistoryMark: Sendable {
+  /// The first keys of a range at one revision. Reading them again must give the same result.
+  package struct Sample: Sendable {
+    private static let size: Int64 = 100
+
+    fileprivate var request: RangeRequest
+    fileprivate let response: RangeResponse
+    /// The newest of them, with its value. A new cluster may have been filled with the same names in the same order.
+    fileprivate var newest: KeyValue?
+
+    package init(of watch: WatchCreateRequest, on etcd: any Etcd) async throws(EtcdError) {
+      request = .with {
+        $0.key = watch.key.isEmpty ? Data([0]) : watch.key
+        $0.rangeEnd = watch.rangeEnd
+        $0.keysOnly = true
+        $0.limit = Self.size
+      }
+      response = try await etcd.range(request)
+      request.revision = response.header.revision
+      guard let key = response.kvs.max(by: { $0.modRevision < $1.modRevision })?.key else { return }
+      newest = try await etcd.range(.reading(key, at: request.revision)).kvs.first
+    }
+  }
+
   private var clusterID: UInt64 = 0
   private var revision: Int64 = 0
   private var lastPut: KeyValue?
+  package private(set) var sample: Sample?
 
   package init() {}
 
@@ -25,6 +51,13 @@ package struct HistoryMark: Sendable {
     if let put = response.events.last(where: { $0.type == .put }) { lastPut = put.kv }
   }
 
+  package mutating func note(_ sample: Sample) {
+    guard sample.response.header.clusterID != 0, !isAhead(of: sample.response.header) else { return }
+    note(sample.response.header)
+    self.sample = sample
+    lastPut = lastPut ?? sample.newest
+  }
+
   /// True if the header is from another history, or else from a member that lags.
   package func isAhead(of header: ResponseHeader) -> Bool {
     guard clusterID != 0, header.clusterID != 0 else { return false }
@@ -36,10 +69,10 @@ package struct HistoryMark: Sendable {
   ///
   /// - Parameters:
   ///   - key: one that the user may read.
-  ///   - comparesValue: also reads the last put again, which takes a second request.
+  ///   - isThorough: also reads the last put and the sample again, which takes two more requests.
   /// - Returns: the cluster's current header, and the change if there was one.
   package func compare(
-    with etcd: any Etcd, reading key: Data, comparesValue: Bool
+    with etcd: any Etcd, reading key: Data, isThorough: Bool
   ) async throws(EtcdError) -> (header: ResponseHeader, change: HistoryChange?) {
     let current = try await etcd.range(
       .with {
@@ -52,23 +85,35 @@ package struct HistoryMark: Sendable {
         header, header.clusterID == clusterID ? .lowerRevision(from: revision, to: header.revision) : .otherCluster
       )
     }
-    guard let lastPut, header.clusterID != 0 else { return (header, nil) }
-    var isLost = current.kvs.contains { $0.modRevision < lastPut.modRevision }
-    if !isLost, comparesValue { isLost = try await Self.isLost(lastPut, on: etcd) }
-    return (header, isLost ? .otherWrite(at: lastPut.modRevision) : nil)
-  }
-
-  private static func isLost(_ put: KeyValue, on etcd: any Etcd) async throws(EtcdError) -> Bool {
-    do throws(EtcdError) {
-      let stored = try await etcd.range(
-        .with {
-          $0.key = put.key
-          $0.revision = put.modRevision
-        })
-      return stored.kvs != [put]
-    } catch  where error.is(.compacted) {
-      return false
+    if header.clusterID == 0 { return (header, nil) }
+    if let lastPut, current.kvs.contains(where: { $0.modRevision < lastPut.modRevision }) {
+      return (header, .otherContents(at: lastPut.modRevision))
     }
+    guard isThorough else { return (header, nil) }
+    if let lastPut, let stored = try await etcd.rangeUnlessCompacted(.reading(lastPut.key, at: lastPut.modRevision)),
+      stored.kvs != [lastPut]
+    {
+      return (header, .otherContents(at: lastPut.modRevision))
+    }
+    if let sample, let stored = try await etcd.rangeUnlessCompacted(sample.request), stored.kvs != sample.response.kvs {
+      return (header, .otherContents(at: sample.request.revision))
+    }
+    return (header, nil)
+  }
+}
+
+extension RangeRequest {
+  fileprivate static func reading(_ key: Data, at revision: Int64) -> RangeRequest {
+    .with {
+      $0.key = key
+      $0.revision = revision
+    }
+  }
+}
+
+extension Etcd {
+  fileprivate func rangeUnlessCompacted(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse? {
+    do throws(EtcdError) { return try await range(request) } catch  where error.is(.compacted) { return nil }
   }
 }
 
@@ -76,16 +121,16 @@ package struct HistoryMark: Sendable {
 package enum HistoryChange: Sendable, Equatable {
   case otherCluster
   case lowerRevision(from: Int64, to: Int64)
-  case otherWrite(at: Int64)
+  case otherContents(at: Int64)
 
   package var text: String {
     let evidence =
       switch self {
       case .otherCluster: "the cluster ID has changed"
       case .lowerRevision(let old, let new): "the revision fell from \(old) to \(new)"
-      case .otherWrite(let revision): "revision \(revision) is now a different write"
+      case .otherContents(let revision): "the keys at revision \(revision) are no longer the same"
       }
-    return "\(EtcdError.historyWentBack.message): \(evidence)"
+    return "\(EtcdError.historyWentBack.message) (wiped or restored): \(evidence)"
   }
 }
 

@@ -47,6 +47,9 @@ public struct WatchPosition: Sendable {
     reportedEarlier = reported.take() ?? reportedEarlier
   }
 
+  /// The first revision that a watch still has to deliver, if no events are on their way.
+  public var nextRevisionIfQuiet: Int64 { max(request.startRevision, (reported ?? 0) + 1) }
+
   /// Continues after this revision of another history.
   public mutating func restart(after revision: Int64) {
     request.startRevision = revision + 1

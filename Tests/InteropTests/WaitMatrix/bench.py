@@ -31,7 +31,7 @@ def parser(description):
     parser.add_argument("--etch", required=True)
     parser.add_argument("--etcd-dir", type=pathlib.Path, required=True, help="has etcd, etcdctl and etcdutl")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--rounds", type=int, default=9)
+    parser.add_argument("--rounds", type=int, default=10)
     parser.add_argument("--judge-times", action="store_true", help="use the default TTL and fail on delays; needs idle cores")
     return parser
 

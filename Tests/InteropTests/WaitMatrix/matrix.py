@@ -121,6 +121,19 @@ class Wipe(Fault):
         self.bench.replace_data(self.restore_flags)
 
 
+class Refill(Wipe):
+    """The new history has passed the old revision when the clients return."""
+
+    def begin(self):
+        for client in self.bench.clients:
+            client.process.send_signal(signal.SIGSTOP)
+        super().begin()
+        for _ in range(200):
+            self.bench.put("/other")
+        for client in self.bench.clients:
+            client.process.send_signal(signal.SIGCONT)
+
+
 class Restore(Wipe):
     restore_flags = []
 
@@ -167,7 +180,7 @@ def is_listening(port):
     return subprocess.run(["ss", "-Hltn", f"sport = {port}"], capture_output=True, check=True).stdout != b""
 
 
-FAULTS = [Restart, NewLeader, CutOff, PacketLoss, Lag, Wipe, Restore, BumpedRestore, Compaction]
+FAULTS = [Restart, NewLeader, CutOff, PacketLoss, Lag, Wipe, Refill, Restore, BumpedRestore, Compaction]
 
 
 def verdict(case, fault, delay):

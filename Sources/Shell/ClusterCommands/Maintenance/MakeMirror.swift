@@ -16,7 +16,8 @@ extension Command {
       seconds, prints the total number of keys and changes copied. Other keys in the destination cluster are not
       affected, and leases are not copied.
 
-      If either cluster becomes unavailable, etch says so and waits. It stops if either was wiped or restored.
+      If either cluster becomes unavailable, etch says so and waits. It stops when it notices that either was wiped
+      or restored; see `help shell` for the limits.
 
       With --rev, etch skips the initial copy and mirrors only the changes starting at that revision. When it ends, etch
       prints the command that resumes it. A new initial copy deletes nothing, so keys that were deleted in the meantime
@@ -56,6 +57,12 @@ extension Command {
     } catch {
       failure = error
     }
+    // In its own task, because this one may have been cancelled.
+    await Task {
+      await CommandTimeout.$current.withValue(.seconds(1)) {
+        if mirror.count > 0 { try? await mirror.checkDestination() }
+      }
+    }.value
     await destination.close()
     let advice = adviceForRestart(of: mirror, invocation)
     // The error of an interrupted command isn't shown.
@@ -177,6 +184,12 @@ private func adviceForRestart(
 private func follow(_ mirror: Mirror, _ invocation: Invocation) async throws {
   try await withThrowingTaskGroup(of: Void.self) { group in
     group.addTask { try await mirror.run() }
+    group.addTask {
+      while true {
+        try await Task.sleep(for: .seconds(5))
+        try await mirror.checkDestination()
+      }
+    }
     group.addTask {
       while true {
         try await Task.sleep(for: .seconds(30))

@@ -26,10 +26,9 @@ final class Mirror: Sendable {
   private struct Progress {
     var count = 0
     var resumeRevision: Int64?
-    /// The destination's revision after the previous write, and the lowest that it has reported since.
+    /// The newest revision that the destination has reported, and the lowest in the answers to the current write.
     var destinationRevision: Int64 = 0
     var lowestNewRevision = Int64.max
-    var hasReachedDestination = false
   }
 
   /// - Parameter outage: is told while the mirror waits for its destination.
@@ -58,10 +57,7 @@ final class Mirror: Sendable {
     defer { outage.end(hasRecovered: false) }
     // Before revision 1 there is nothing.
     if start > 1 { progress.withLock { $0.resumeRevision = start } }
-    // Only a destination that has answered is waited for, because the address may be wrong.
-    if (try? await destination.memberList(MemberListRequest())) != nil {
-      progress.withLock { $0.hasReachedDestination = true }
-    }
+    try await checkDestination()
     var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] _, revision in
       progress.withLock { $0.lowestNewRevision = min($0.lowestNewRevision, revision) }
     }
@@ -72,6 +68,17 @@ final class Mirror: Sendable {
       progress.withLock { $0.resumeRevision = nil }
       throw error
     }
+  }
+
+  /// Throws if the destination was wiped or restored, which only the next write would show otherwise.
+  func checkDestination() async throws(EtcdError) {
+    let known = progress.withLock { $0.destinationRevision }
+    guard let revision = try? await destination.currentRevision() else { return }
+    progress.withLock { progress in
+      if revision < known { progress.resumeRevision = nil }
+      if known == 0 { progress.destinationRevision = revision }
+    }
+    if revision < known { throw .destinationWentBack }
   }
 
   /// Copies the existing keys.
@@ -98,7 +105,7 @@ final class Mirror: Sendable {
         events = try await watch.next().events[...]
       } catch {
         // While no key changes, the watch advances by itself, which keeps it ahead of compaction.
-        if let next = watch.remote?.nextRevision { progress.withLock { $0.resumeRevision = next } }
+        if let next = watch.remote?.nextRevision { progress.withLock { $0.resumeRevision? = next } }
         throw error
       }
       while let revision = events.first?.kv.modRevision {
@@ -118,7 +125,8 @@ final class Mirror: Sendable {
         try await writer.flush()
         break
       } catch let error as EtcdError where error.isSilence || error.is(.tooManyRequests, .proposalDropped) {
-        guard count > 0 || progress.withLock({ $0.hasReachedDestination }) else { throw error }
+        // Only a destination that has answered is waited for, because the address may be wrong.
+        guard progress.withLock({ $0.destinationRevision > 0 }) else { throw error }
         outage.note(error, reportingAfter: .zero)
         try await Task.sleep(for: .milliseconds(500))
       }
@@ -126,7 +134,7 @@ final class Mirror: Sendable {
     outage.end()
     try progress.withLock { progress in
       if progress.lowestNewRevision < progress.destinationRevision { throw EtcdError.destinationWentBack }
-      progress.destinationRevision = writer.revisions?.upperBound ?? 0
+      progress.destinationRevision = max(progress.destinationRevision, writer.revisions?.upperBound ?? 0)
       progress.lowestNewRevision = .max
       progress.count += steps.count
     }

@@ -34,7 +34,7 @@ extension Command {
       throw ShellError(
         "this session has no write to take back" + (others.isEmpty ? "" : " on this cluster"),
         plainly: "there is nothing to undo \(others.isEmpty ? "in this session" : "on this cluster")",
-        cause: cause, remedy: "use `revert KEY` to restore a key's previous value")
+        cause: cause, remedy: log.hasForgottenWrites ? nil : "use `revert KEY` to restore a key's previous value")
     }
     if let obstacle = write.obstacle, !invocation[isPartial] {
       let remedy =

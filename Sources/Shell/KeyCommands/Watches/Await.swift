@@ -71,8 +71,14 @@ extension Command {
         response.events = Array(response.events.prefix(count - seen))
         seen += response.events.count
         if response.startsNewHistory { hasHistoryChanged = true }
-        if response.canceled || response.startsNewHistory || !response.events.isEmpty {
-          try await printer.show(response)
+        do {
+          if response.canceled || response.startsNewHistory || !response.events.isEmpty {
+            try await printer.show(response)
+          }
+        } catch var error as ShellError where response.canceled {
+          // The usual status would say that nothing has changed.
+          error.status = ExitStatus.error
+          throw error
         }
         console.flush()
       }

@@ -42,11 +42,30 @@ struct HistoryMarkTests {
         _ = try await later.compact(.with { $0.revision = revision })
       }
       let mark = try await mark(on: original, through: Int64(seen.count + 1))
-      let change = try await mark.compare(with: later, reading: "/".data, comparesValue: true).change
+      let change = try await mark.compare(with: later, reading: "/".data, isThorough: true).change
       #expect((change == nil) == isContinued, "\(keptCount) of \(seen.count) writes were kept")
       await original.close()
       await later.close()
     }
+  }
+
+  @Test(
+    "A watch without events notices a cluster that was refilled differently",
+    arguments: [
+      (old: "a=1 b=1", new: "a=1 b=1 c=1", isSame: true), ("a=1 b=1", "a=2 b=2 c=2", false),
+      ("a=1 b=1", "b=1 a=1 c=1", false),
+      ("x=1 x=1", "a=1 x=1 x=1", false), ("x=1 x=1", "x=2 x=2 a=1", true), ("a=1 b=1", "x=1 b=1 a=1", false),
+    ])
+  func refilled(old: String, new: String, isSame: Bool) async throws {
+    // `x` is outside the watched prefix.
+    func node(_ writes: String) async throws -> EtcdNode {
+      try await self.node(
+        with: writes.split(separator: " ").map { ($0.first == "x" ? "x" : "/\($0.first!)", String($0)) })
+    }
+    var mark = HistoryMark()
+    mark.note(try await HistoryMark.Sample(of: WatchCreateRequest(prefix: "/"), on: try await node(old)))
+    let change = try await mark.compare(with: try await node(new), reading: "/".data, isThorough: true).change
+    #expect((change == nil) == isSame)
   }
 
   @Test("Another cluster ID counts, but a header without one is no evidence")

@@ -34,7 +34,7 @@ struct WaitingTests {
     try terminal.wait(for: "not receiving changes, retrying")
     try FileManager.default.removeItem(atPath: server.dataDirectory)
     try await server.restart()
-    try terminal.wait(for: "the cluster's history went back: the revision fell from 3 to 1")
+    try terminal.wait(for: "history went back (wiped or restored)")
     _ = try await RemoteEtcd(.init(endpoints: [server.clientURL])).put(PutRequest("/app/port", "80\n81"))
     try terminal.wait(for: #"PUT /app/port@2 = $'80\n81'"#)
   }
@@ -55,6 +55,45 @@ struct WaitingTests {
     _ = try await other.put(PutRequest("/a", "theirs"))
     #expect(try terminal.run("undo").contains("nothing to undo"))
     #expect(try await other.range(RangeRequest("/a")).kvs.count == 1)
+  }
+
+  @Test("A watch logs in again after a wipe, because its old token would make the new cluster wait")
+  func login() async throws {
+    let server = try await RealEtcd.start(.etch)
+    func fill(_ count: Int) async throws {
+      let lines = String(repeating: "put /x 1\n", count: count) + "user add root:secret\nauth enable\n"
+      #expect(try await etch("--endpoints", server.clientURL, input: lines).status == 0)
+    }
+    try await fill(50)
+    let terminal = try PromptTests.start(["--endpoints", server.clientURL, "--user", "root:secret"])
+    _ = try terminal.run("watch /a &")
+    try await wipe(server)
+    try await fill(0)
+    try terminal.wait(for: "continuing on the new history")
+    #expect(try terminal.run("put /a 1").contains("OK"))
+  }
+
+  @Test("`await` doesn't exit as for a timeout if a compaction may hide the change")
+  func awaitCompacted() async throws {
+    let captured = CapturedSession(try EtcdNode.boot())
+    #expect(await run("put /a 1\nput /a 2\ncompaction 3\nawait /a --rev 2 --timeout 1m", in: captured).value == 1)
+  }
+
+  @Test("A mirror stops if its destination is wiped while no key changes")
+  func wipedDestination() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try await RealEtcd.start(.etch))
+    _ = try await source.put(PutRequest("/a", "1"))
+    let reader = try RemoteEtcd(.init(endpoints: [destination.clientURL]))
+    let captured = CapturedSession(source)
+    let script = run("make-mirror \(destination.clientURL)", in: captured)
+    // The mirror has had the answer to its first write once it makes the second.
+    for value in ["1", "2"] {
+      _ = try await source.put(PutRequest("/a", value))
+      try await eventually { try await reader.range(RangeRequest("/a")).values == [value] }
+    }
+    try await wipe(destination)
+    #expect(await script.value == 1)
+    #expect(captured.sink.errors.contains("destination's history went back") && !captured.sink.errors.contains("run: "))
   }
 
   @Test("`await` says \"no change\" only if it could have seen one", arguments: [false, true])
