@@ -393,6 +393,7 @@ final class ResumingWatch: Sendable {
 
   private static let tokenErrors: Set<String> = [
     EtcdError.permissionDenied.message, EtcdError.invalidAuthToken.message, EtcdError.authOldRevision.message,
+    EtcdError.userEmpty.message,
   ]
 
   private func refusal(_ response: WatchResponse) -> EtcdError {

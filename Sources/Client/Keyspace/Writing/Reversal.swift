@@ -52,6 +52,23 @@ package struct Reversal: Sendable {
     }
   }
 
+  /// Compares the newest commit with the cluster, whose history may have been replaced without anyone noticing.
+  package func historyChange() async throws(EtcdError) -> HistoryChange? {
+    guard let commit = commits.first else { return nil }
+    var isSame = true
+    if let hash = commit.firstValueHash, let key = commit.puts.all.first {
+      let now = try await etcd.pairs(of: [key])[key]
+      if let now, now.modRevision == commit.revision { isSame = HashedKey(now.value).hashValue == hash }
+    } else if let old = saved[commit.revision]?.values.first {
+      do throws(EtcdError) {
+        isSame = try await etcd.pairs(of: [old.key], at: commit.revision - 1)[old.key] == old
+      } catch  where error.is(.compacted, .futureRevision) {
+        isSame = error.is(.compacted)
+      }
+    }
+    return isSame ? nil : .otherContents(at: commit.revision)
+  }
+
   package var changes: ChangeSet {
     ChangeSet { take in
       var leases = LeaseCache(etcd: etcd)

@@ -121,7 +121,7 @@ extension RecordedWrite {
     switch response?.response {
     case .responsePut(let put):
       commits = [Commit(revision: put.header.revision)]
-      commits[0].puts.append(operation.key)
+      commits[0].add(operation.requestPut)
     case .responseDeleteRange(let deletion):
       if deletion.deleted == 0 { return nil }
       commits = [Commit(revision: deletion.header.revision)]

@@ -8,11 +8,18 @@ package struct RecordedWrite: Sendable {
   /// The writes of one revision.
   package struct Commit: Sendable {
     package var revision: Int64
-    var puts = KeyList()
+    private(set) var puts = KeyList()
+    /// Tells this write from another at the same revision, after a wipe or a restore.
+    private(set) var firstValueHash: Int?
     var deletions = KeyList()
     var deletedRanges: [KeyRange] = []
     /// The previous values, if the response had them all.
     package internal(set) var replaced: [KeyValue]?
+
+    mutating func add(_ request: PutRequest) {
+      if puts.count == 0, !request.ignoreValue { firstValueHash = HashedKey(request.value).hashValue }
+      puts.append(request.key)
+    }
   }
 
   /// Keys in one buffer, because a command may write millions.
@@ -150,7 +157,7 @@ package final class WriteRecorder: EtcdWrapper {
 
 extension RecordedWrite.Commit {
   fileprivate mutating func add(_ request: PutRequest, _ response: PutResponse) {
-    puts.append(request.key)
+    add(request)
     if request.prevKv { replaced = response.hasPrevKv ? [response.prevKv] : [] }
   }
 

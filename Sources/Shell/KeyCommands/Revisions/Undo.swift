@@ -79,6 +79,10 @@ extension Command {
 private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: Invocation) async throws {
   let journal = log.journal
   let reversal = Reversal(of: write, in: journal, on: invocation.etcd, isPartial: invocation[Command.isPartial])
+  if let change = try await reversal.historyChange() {
+    invocation.session.forgetHistory()
+    throw ShellError("`\(write.title)` cannot be undone", cause: change.text)
+  }
   let changes = ChangeSet { take in
     do {
       try await reversal.changes.walk { step in

@@ -57,6 +57,22 @@ struct WaitingTests {
     #expect(try await other.range(RangeRequest("/a")).kvs.count == 1)
   }
 
+  @Test("`undo` notices a new history that has reached the same revision", arguments: ["put /a mine", "del /a"])
+  func undoAfterRefill(line: String) async throws {
+    let server = try await RealEtcd.start(.etch)
+    let stage = try Stage(on: try RemoteEtcd(.init(endpoints: [server.clientURL])), mode: .prompt)
+    await stage.run("put /a old")
+    await stage.run(line)
+    try await wipe(server)
+    let other = try RemoteEtcd(.init(endpoints: [server.clientURL]))
+    for key in ["/b", line.hasPrefix("put") ? "/a" : "/c"] { _ = try await other.put(PutRequest(key, "theirs")) }
+    // The session reconnects with a read.
+    await stage.run("get /b")
+    #expect(await stage.run("undo").errors.contains("history went back"))
+    #expect(try await other.range(RangeRequest("/b")).header.revision == 3)
+    await stage.session.end()
+  }
+
   @Test("A watch logs in again after a wipe, because its old token would make the new cluster wait")
   func login() async throws {
     let server = try await RealEtcd.start(.etch)
