@@ -39,7 +39,7 @@ import Testing
     #expect(events.count == 3)
     for (number, event) in zip(1..., events) {
       // The line may be wider than this screen.
-      let form = try Regex("\\[1\\] \\d\\d:\\d\\d:\\d\\d PUT /app/\(number) = value-\(number) @\\d+")
+      let form = try Regex("\\[1\\] \\d\\d:\\d\\d:\\d\\d PUT /app/\(number)@\\d+ = value-\(number)")
       #expect(event.wholeMatch(of: form) != nil, "\(event)")
     }
 

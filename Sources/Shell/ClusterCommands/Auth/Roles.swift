@@ -58,8 +58,8 @@ extension Command {
   package static let roleGrantPermission = Command(
     "role grant-permission", group: .auth, summary: "Grants a role permission to read or write keys",
     parameters: [
-      Parameter("role", .role), Parameter("permission", .text), Parameter("key", .key).naming(.permission),
-      Parameter("endkey", .key, optional: true),
+      Parameter("role", .role), Parameter("permission", .text).naming(.access),
+      Parameter("key", .key).naming(.permission), Parameter("endkey", .key, optional: true),
     ],
     flags: [prefix, fromKey],
     details: """

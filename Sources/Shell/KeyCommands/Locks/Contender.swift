@@ -44,7 +44,7 @@ struct Contender: Sendable {
       await lease.revoke()
     }
     guard invocation.isBackground else { return try await run() }
-    let jobTitle = "\(title) \(invocation.words[0].shown)" + invocation.jobSuffix(running: program)
+    let jobTitle = "\(title) \(Quoting.name(invocation.words[0].bytes))" + invocation.jobSuffix(running: program)
     invocation.session.jobs.start(jobTitle, as: use.role) { _ in try await run() }
   }
 

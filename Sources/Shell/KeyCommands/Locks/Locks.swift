@@ -51,6 +51,10 @@ extension Command {
       }
     }
     try invocation.show(records)
+    if names.contains(where: { invocation.viewpoint.key(Array($0)) != Array($0) }) {
+      invocation.hint(
+        "in this directory, a name without a leading slash means another lock; run `cd` to use it as listed")
+    }
     if records.rows.isEmpty { invocation.noteEmpty("no locks or elections found", under: given) }
   }
 }

@@ -11,7 +11,7 @@ extension Command {
     details: """
       After `cd /app`, the key `port` means /app/port. A key that begins with a slash is always absolute. Use `cd ..`
       to go to the parent directory and `cd -` to return to the previous one. Without an argument, cd returns to the
-      top level, where keys are used exactly as typed.
+      top level, where keys are used exactly as typed. At the prompt, so does `cd ..` in /app, unless you came from /.
       """,
     examples: ["put /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in
@@ -21,6 +21,7 @@ extension Command {
       return session.changeDirectory(to: session.previousDirectory)
     }
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
+    if directory.isEmpty, session.isAttended { return session.changeDirectory(to: []) }
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).0) != nil {
         invocation.console.writeErrorLine("\(Quoting.name(word.bytes)) is a key, and there are no keys below it")

@@ -115,9 +115,13 @@ extension Invocation {
     if parameter.kind != .pastKey, parameter.kind != .revision {
       // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
       let isLabel = session.expandsPatterns || (audience == .person && command.effects.subtracting(.readsKeys).isEmpty)
-      guard isLabel, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange,
-        await exists(word.data, as: parameter, at: viewpoint.revision) != true
-      else { return (word.data, nil) }
+      guard isLabel, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange else { return (word.data, nil) }
+      if await exists(word.data, as: parameter, at: viewpoint.revision) == true {
+        if session.isAttended, await exists(Data(key), as: parameter, at: viewpoint.revision) == true {
+          note("using the key \(Quoting.name(word.bytes)); for a revision of \(Quoting.name(key)), use --rev")
+        }
+        return (word.data, nil)
+      }
     } else if isFromVariable, !word.isOneVariable {
       return (word.data, nil)
     } else if isFromVariable, await exists(word.data, as: parameter, at: viewpoint.revision) == true {

@@ -190,8 +190,9 @@ extension CommandTable.Parsed {
       let name = (mayHaveRevision ? word.splitAtRevision(withTimes: withTimes)?.key : nil) ?? word.bytes
       let isDirectory = kind == .directory && !flags[Scope.prefix]
       var resolved = isDirectory ? viewpoint.directory(name) : viewpoint.key(name)
-      // For a person, the parent of /app/ is the top level, where keys are used as typed.
-      if withTimes, isDirectory, resolved == [DirectoryPath.separator], name.starts(with: "..".utf8) { resolved = [] }
+      // A person who has entered /app/ from the top level, where keys are used as typed, expects to return there.
+      let isParent = isDirectory && resolved == [DirectoryPath.separator] && name.starts(with: "..".utf8)
+      if withTimes, isParent, !viewpoint.cameFromSlash { resolved = [] }
       word.rewrite(to: resolved + word.bytes[name.count...])
       return word
     }

@@ -11,7 +11,11 @@ import ShellLanguage
 ///     /app/       ../web      /web
 package struct Viewpoint: Sendable, Equatable {
   /// The current directory with its slash; empty at the top level.
-  package var directory: [UInt8] = []
+  package var directory: [UInt8] = [] {
+    didSet { if directory.count <= 1 { cameFromSlash = !directory.isEmpty } }
+  }
+  /// True if the session has been in `/` since it left the top level.
+  private(set) var cameFromSlash = false
   /// The revision to read; 0 for the newest.
   package var revision: Int64 = 0
 

@@ -13,7 +13,7 @@ package enum LaunchAdvice {
     if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
     if word.text == "all" { return "a flag's optional value needs an equals sign, as in `--warnings-as-errors=all`" }
     if ["shell", "repl"].contains(word.text) { return "to open the prompt, run `etch` without a command" }
-    if Int(word.text) != nil { return "to start an embedded cluster of that size, use `etch --nodes \(word.text)`" }
+    if Int(word.text) != nil { return "to start an embedded cluster of N nodes, use `etch --nodes N`" }
     let meansProgram =
       ["run", "exec", "make"].contains(word.text) || !resemblesCommand && ChildProcess.isInstalled(word.text)
     return meansProgram

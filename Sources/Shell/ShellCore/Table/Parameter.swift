@@ -74,6 +74,8 @@ package struct Parameter: Sendable {
     case lock
     /// The range of a permission, which is a single key unless a flag or another argument extends it.
     case permission
+    /// What a permission allows.
+    case access
     /// A pattern that the command matches against keys.
     case keyPattern
   }

@@ -27,6 +27,8 @@ struct TerminalForm: KeyLines {
     case .endpointHealth, .endpointStatus, .endpointHashKV, .snapshotStatus, .fileHash:
       if let table = OutputTable(output) { write(table.forTerminal, to: &out) }
     case .moveLeader(let from, let to, _) where from == to: out.line("Member \(memberText(to)) is already the leader")
+    case .userList(let response): for user in response.users { out.line(Quoting.name(user.utf8)) }
+    case .roleList(let response): for role in response.roles { out.line(Quoting.name(role.utf8)) }
     case .roleGet(let name, let response):
       RolePage(name: name.escapingControls, permissions: response.perm, terminal: style).write(to: &out)
     default:

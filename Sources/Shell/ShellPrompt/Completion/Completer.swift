@@ -150,7 +150,7 @@ final class Completer: Sendable {
     case .command: return commands(line.typed)
     case .member(let family):
       return Matches(words: family.map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
-    case .flag(let command): return flags(of: command, line.typed)
+    case .flag(let command): return line.isBare ? flags(of: command, line.typed) : Matches()
     case .flagValue(let flag, _):
       switch flag.kind {
       case .choice(let words): return Matches(words: words.map { .init($0) })
@@ -177,6 +177,7 @@ final class Completer: Sendable {
     case .directory: return await names(parameter.use == .reads ? .keys : .directories, in: line)
     case .text where parameter.subject == .keyPattern && line.typed.first == DirectoryPath.separator:
       return await names(.keys, in: line)
+    case .text where parameter.subject == .access: return await find(.keyword(["read", "write", "readwrite"]), line)
     case .member: return await members(withAllIDs: !line.typed.isEmpty)
     case .node: return Matches(words: nodes())
     case .nodeGroups: return nodeGroups(line.typed)

@@ -51,7 +51,9 @@ struct TypedLine: Sendable {
     for _ in 1..<found.typed.line { lineStart = line[lineStart...].firstIndex(of: UInt8(ascii: "\n"))! + 1 }
     start = lineStart + found.typed.column - 1
     end = head.count
-    if end < line.count { readRestOfWord(in: line, after: tokenizer) }
+    guard end < line.count else { return }
+    let isBeforeOperator = quote == nil && head.last != UInt8(ascii: "\\") && "|<>&".utf8.contains(line[end])
+    if !isBeforeOperator { readRestOfWord(in: line, after: tokenizer) }
   }
 
   private mutating func readRestOfWord(in line: [UInt8], after tokenizer: Tokenizer) {

@@ -170,6 +170,8 @@ struct EveryCompletionTests {
       ("ls -l /app/ti▏", ["ls -l /app/timeout"]), ("cd /app/ti▏", []), ("find /app/ti▏", ["find /app/timeout"]),
       ("get /a | cat | put /app/ti▏", ["get /a | cat | put /app/timeout"]), ("revert /app/g▏", ["revert /app/gone"]),
       ("lock /locks/r▏ -- ./job", ["lock /locks/report -- ./job"]), ("elect /locks/r▏", ["elect /locks/report"]),
+      ("get /app/ti▏|cat", ["get /app/timeout|cat"]), (#"get \-▏"#, []),
+      ("role grant-permission r w▏", ["role grant-permission r write"]),
       ("locks /lo▏", ["locks /locks/"]), ("lock /locks/report/▏", []), ("get /locks/r▏", ["get /locks/report/"]),
     ])
   func examples(line: String, expected: [String]) async throws {
@@ -207,7 +209,9 @@ struct EveryCompletionTests {
       ("diff /app/ @2", "run: diff --rev 2 /app/"), ("diff /app/ /ap/", "there are no keys under /ap/"),
       ("diff /app/timeout /x", "there is no key /x"), ("diff /app/ /etc/passwd", "--with /etc/passwd"),
       ("get /app/timeout;", "port /app/timeout"), ("cd /app; cd ..; put top 1", "created top"),
-      ("ls -l /locks/report", "TTL"),
+      ("cd /; cd app; cd ..; put top 1", "created /top"), ("ls -l /locks/report", "TTL"),
+      ("put job/abc '' --lease abc; cd /app; locks", "means another lock"),
+      (#"put /h/i\@2 1; get /h/i@2"#, #"using the key /h/i\@2"#), ("role add 'a b'; role list", #"a\ b"#),
     ])
   func hints(line: String, text: String) async throws {
     let stage = try await lockedStage()
