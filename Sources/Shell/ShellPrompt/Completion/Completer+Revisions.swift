@@ -20,9 +20,10 @@ extension Completer {
   /// Suggests keys, and after an `@` the revisions at which the key changed.
   func pastKeys(in line: TypedLine) async -> Matches {
     let typed = line.typed
-    guard let sign = typed.lastIndex(of: UInt8(ascii: "@")), !typed[sign...].contains(DirectoryPath.separator) else {
-      return await names(.pastKeys, in: line)
-    }
+    // If the name goes on after the cursor, the `@` is a part of it.
+    guard line.rest.isEmpty, let sign = typed.lastIndex(of: UInt8(ascii: "@")),
+      !typed[sign...].contains(DirectoryPath.separator)
+    else { return await names(.pastKeys, in: line) }
     return await search("past \(typed)") { [self] query in
       // The key's name may contain the `@`, and the user may have no right to read what comes before it.
       try? await listChanges(of: Array(typed[..<sign]), asLabels: true, for: query)
