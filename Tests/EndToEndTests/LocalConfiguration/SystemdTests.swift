@@ -66,6 +66,41 @@ struct SystemdTests {
     }
   }
 
+  /// The expected values are those that systemd 252 passes to a service.
+  @Test(
+    "Environment files follow systemd's rules",
+    arguments: [
+      ("a", "a"), ("it's here", "it's here"), ("a;b", "a;b"), ("a # b", "a # b"), ("  a  b  ", "a  b"),
+      ("$OTHER", "$OTHER"),
+      (#""a" 'b' c"d""#, #"abc"d""#), (#""a\"\b""#, #"a"\b"#), (#"'a\b'"#, #"a\b"#), (#"a\b\ "#, "ab "),
+      ("a\\\nb", "ab"),
+      ("'a\nb'", "a\nb"), ("a\r", "a"),
+    ])
+  func environmentSyntax(written: String, expected: String) async throws {
+    try machine.write("no assignment\nOTHER=1\nETCD_NAME = \(written)\n;ETCD_NAME=x\n", to: "/etc/default/etcd")
+    for file in [nil, "/etc/default/etcd"] {
+      #expect(try await cluster(in: file).installation?.settings["name"] == expected)
+    }
+  }
+
+  @Test("A drop-in for all services applies, but doesn't receive etcd's settings")
+  func genericDropIn() async throws {
+    try machine.write(
+      "[Service]\nUnsetEnvironment=ETCD_NAME\nEnvironmentFile=", to: "/etc/systemd/system/service.d/a.conf")
+    let found = try #require(try await cluster().installation)
+    #expect(found.name == nil && found.settingsFile?.path.hasSuffix("/etcd.service") == true)
+  }
+
+  @Test("etch's own service is used if only it is enabled")
+  func ownService() async throws {
+    try machine.write("ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:7", to: "/etc/default/etcd")
+    try machine.write("[Service]\nExecStart=/usr/bin/etch serve", to: "/lib/systemd/system/etch.service")
+    for (enabled, expected) in [("other", "etcd"), ("etch", "etch"), ("etcd", "etcd")] {
+      try machine.write("", to: "/etc/systemd/system/multi-user.target.wants/\(enabled).service")
+      #expect(try await cluster().installation?.manager == .systemd(unit: "\(expected).service"))
+    }
+  }
+
   @Test("An untouched package doesn't hide a static pod, and a copy of the pod's manifest is noticed")
   func staticPod() async throws {
     try Distribution.kubeadm.stage(on: machine, url: "https://127.0.0.1:7")

@@ -56,6 +56,9 @@ package struct Installation: Sendable, Equatable {
     }
   }
 
+  /// Begins the names of the directories, inside the data directory, into which etch moves old data.
+  package static let oldDataPrefix = "old-data-"
+
   package var manager: Manager
   /// The directory that stands for `/`.
   package var root = ""
@@ -69,6 +72,10 @@ package struct Installation: Sendable, Equatable {
   /// The member's certificates, keys and CA bundles.
   package var tlsFiles: [String] = []
   package var settingsFile: SettingsFile?
+  /// etcd's settings as they are written, by the name of the flag.
+  package var settings: [String: String] = [:]
+  /// The settings that are flags although the file has variables, or the reverse. etcd refuses to get one in both ways.
+  package var settingsElsewhere: Set<String> = []
   /// The account that runs the member, if its unit names one.
   package var user: String?
   /// True if the member would join a running cluster, and not create one, if it had no data.

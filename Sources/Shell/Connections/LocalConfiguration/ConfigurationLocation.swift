@@ -23,6 +23,8 @@ struct ConfigurationLocation {
     let hostPath: String
   }
 
+  static let etcdUnit = "etcd.service"
+  static let etchUnit = "etch.service"
   private static let openShiftCertificates = "/etc/kubernetes/static-pod-resources/etcd-certs"
   private static let kubeadmCertificates = "/etc/kubernetes/pki/etcd"
   private static let kineSocket = "/var/lib/rancher/k3s/server/kine.sock"
@@ -70,9 +72,9 @@ struct ConfigurationLocation {
     Self(distribution: "Debian package", path: "/etc/default/etcd", isEnvironmentFile: true),
   ]
 
-  /// The places of etcd's unit, in order of precedence.
-  static func units(under root: String) -> [Self] {
-    SystemdUnit.searchPath.map { Self(distribution: "systemd", path: "\(root)\($0)/etcd.service") }
+  /// The places of a unit, in order of precedence.
+  static func units(named name: String = etcdUnit, under root: String) -> [Self] {
+    SystemdUnit.searchPath.map { Self(distribution: "systemd", path: "\(root)\($0)/\(name)") }
   }
 
   static func all(under root: String) -> [Self] {

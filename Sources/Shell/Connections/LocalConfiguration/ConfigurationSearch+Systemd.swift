@@ -1,18 +1,40 @@
 import DiskIO
 import GoText
 
-// Finds etcd's unit, and follows it to its files, as systemd does.
+// Finds the server's unit, and follows it to its files, as systemd does.
 extension ConfigurationSearch {
-  var unitLocations: [ConfigurationLocation] { ConfigurationLocation.units(under: root) }
+  var unitLocations: [ConfigurationLocation] {
+    [ConfigurationLocation.etcdUnit, ConfigurationLocation.etchUnit].flatMap {
+      ConfigurationLocation.units(named: $0, under: root)
+    }
+  }
 
   /// Nil if there is no unit, or if it is masked by an empty file or a link to /dev/null.
   ///
   /// - Parameter files: the contents of ``unitLocations``.
   mutating func service(in files: [HostFile]) async throws -> ConfiguredCluster? {
-    guard let (location, file) = zip(unitLocations, files).first(where: { !$1.isMissing }),
-      case .regular(let bytes, _) = file, !bytes.isEmpty
-    else { return nil }
+    func unit(named name: String) -> (ConfigurationLocation, HostFile)? {
+      guard let found = zip(unitLocations, files).first(where: { $0.path.hasSuffix(name) && !$1.isMissing }),
+        case .regular(let bytes, _) = found.1, !bytes.isEmpty
+      else { return nil }
+      return found
+    }
+    var chosen = unit(named: ConfigurationLocation.etcdUnit)
+    if let etch = unit(named: ConfigurationLocation.etchUnit), try await isEtchInUse(besideEtcd: chosen != nil) {
+      chosen = etch
+    }
+    guard let (location, file) = chosen else { return nil }
     return try await cluster(at: location, in: file)
+  }
+
+  /// etch's package always has the unit, but systemd creates its data directory only when it first starts.
+  private func isEtchInUse(besideEtcd: Bool) async throws -> Bool {
+    let signs = try await reader.paths(matching: [
+      "\(root)/etc/systemd/system/*.wants/etc[dh].service", "\(root)/var/lib/etch",
+    ])
+    let names = signs.map(Self.fileName)
+    guard besideEtcd else { return names.contains { $0 != ConfigurationLocation.etcdUnit } }
+    return names.contains(ConfigurationLocation.etchUnit) && !names.contains(ConfigurationLocation.etcdUnit)
   }
 
   mutating func configuration(of unit: SystemdUnit, at path: String) async throws -> ConfigurationFile {
@@ -43,14 +65,17 @@ extension ConfigurationSearch {
     }
     var file = try unit.configuration(with: environments)
     file.sources = sources
-    file.settingsPath = unit.command.contains("-initial-cluster") ? commandSource : sources.last
+    file.settingsPath =
+      unit.command.contains("-initial-cluster") ? commandSource : sources.last { !$0.contains("/service.d/") }
     return file
   }
 
   /// They apply in order of name, whatever their directory. Of two with one name, the first in the search path wins.
   private func dropIns(ofUnitAt path: String) async throws -> [String] {
     let directories = SystemdUnit.searchPath.map { root + $0 } + [PosixDisk.folder(of: path)]
-    let paths = try await reader.paths(matching: directories.map { "\($0)/\(Self.fileName(of: path)).d/*.conf" })
+    // Those in service.d apply to all services.
+    let patterns = [Self.fileName(of: path), "service"].flatMap { name in directories.map { "\($0)/\(name).d/*.conf" } }
+    let paths = try await reader.paths(matching: patterns)
     return Dictionary(grouping: paths, by: Self.fileName).sorted { $0.key < $1.key }.map { $0.value[0] }
   }
 

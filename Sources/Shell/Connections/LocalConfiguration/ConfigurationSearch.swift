@@ -15,31 +15,36 @@ struct ConfigurationSearch {
     let locations = ConfigurationLocation.all(under: root)
     guard case .file(let path) = source else { return try await onlyCluster(among: locations) }
     let location = locations.first { $0.path == path } ?? ConfigurationLocation(path: path)
-    let named = try await cluster(at: location, in: reader.read([path])[0])
-    // If the service reads this file, the unit has the rest of the settings.
-    guard named.installation == nil || named.installation?.manager == .plain,
-      let service = try? await service(in: reader.read(unitLocations.map(\.path))), service.files.contains(path)
-    else { return named }
-    return service
+    let file = try await reader.read([path])[0]
+    let named = try? await cluster(at: location, in: file)
+    if let named, let manager = named.installation?.manager, manager != .plain { return named }
+    // If the service reads this file, the unit has the rest of the settings, and systemd's syntax applies.
+    if let service = try? await service(in: reader.read(unitLocations.map(\.path))), service.files.contains(path) {
+      return service
+    }
+    return try await cluster(at: location, in: file)
   }
 
   private mutating func onlyCluster(among locations: [ConfigurationLocation]) async throws -> ConfiguredCluster {
     let files = try await reader.read((locations + unitLocations).map(\.path))
     let found = zip(locations, files).filter { !$1.isMissing }
+    var service: ConfiguredCluster?
+    var unitFailure: (any Error)?
+    do { service = try await self.service(in: files.suffix(unitLocations.count)) } catch { unitFailure = error }
+    let runsEtch = service?.installation?.manager == .systemd(unit: ConfigurationLocation.etchUnit)
     var clusters: [ConfiguredCluster] = []
     for (location, file) in found where !found.contains(where: { $0.0.path == location.runningPath }) {
-      clusters.append(try await cluster(at: location, in: file))
+      if runsEtch, location.isEnvironmentFile { continue }
+      let isReadBySystemd = location.isEnvironmentFile && service?.files.contains(location.path) == true
+      clusters.append(try await cluster(at: location, in: file, isReadBySystemd: isReadBySystemd))
     }
-    do {
-      if let service = try await service(in: files.suffix(unitLocations.count)) { service.add(to: &clusters) }
-    } catch {
-      // A unit that can't be read must not hide a file that leads to a cluster.
-      if clusters.allSatisfy(\.isFallback) { throw error }
-    }
+    // A unit that can't be read must not hide a file that leads to a cluster.
+    if let unitFailure, clusters.allSatisfy(\.isFallback) { throw unitFailure }
+    service?.add(to: &clusters)
     if !clusters.allSatisfy(\.isFallback) { clusters.removeAll(where: \.isFallback) }
     clusters = ConfiguredCluster.merging(clusters)
     if clusters.isEmpty {
-      let places = locations.map(\.path) + ["etcd.service, in any of systemd's directories"]
+      let places = locations.map(\.path) + ["etcd.service or an enabled etch.service, in any of systemd's directories"]
       throw ShellError.badArguments(
         "found no etcd configuration on \(reader.hostName)",
         cause: "none of these files exists:" + places.map { Self.listIndent + $0 }.joined(),
@@ -69,7 +74,8 @@ struct ConfigurationSearch {
     return duplicates
   }
 
-  mutating func cluster(at location: ConfigurationLocation, in found: HostFile) async throws
+  mutating func cluster(at location: ConfigurationLocation, in found: HostFile, isReadBySystemd: Bool = false)
+    async throws
     -> ConfiguredCluster
   {
     var path = location.path
@@ -79,7 +85,12 @@ struct ConfigurationSearch {
         file = ConfigurationFile(flags: flags)
       } else {
         let remedy = "pass a pod manifest, etcd's YAML file or an environment file to --local"
-        file = try ConfigurationFile(reader.trustedContents(of: found, at: path, remedy: remedy))
+        let bytes = try reader.trustedContents(of: found, at: path, remedy: remedy)
+        if isReadBySystemd {
+          file = ConfigurationFile(variables: SystemdEnvironment(String(decoding: bytes, as: UTF8.self)).variables)
+        } else {
+          file = try ConfigurationFile(bytes)
+        }
       }
       file.sources = [path]
       if let unit = file.unit { file = try await configuration(of: unit, at: path) }

@@ -26,11 +26,16 @@ extension Installation {
     root = values.root
     user = file.unit?.user
     settingsFile = Self.settingsFile(of: file, at: file.settingsPath ?? values.path)
+    settings = file.flags.merging(file.flagsFromVariables) { flag, _ in flag }
+    let takesVariables = [.variables, .unitVariables].contains(settingsFile?.syntax)
+    settingsElsewhere = Set(takesVariables ? file.flags.keys : file.flagsFromVariables.keys)
     joinsExistingCluster = file[etcdFlag: "initial-cluster-state"] == "existing"
     isPodStopped = location.runningPath != nil
     forcesNewCluster = file[etcdFlag: "force-new-cluster"].flatMap(GoValue.bool) == true
     disablesGateway = file[etcdFlag: "enable-grpc-gateway"].flatMap(GoValue.bool) == false
     name = try? values.literal(file[etcdFlag: "name"])
+    // Another unit may run a script that passes the name.
+    if file.unit?.name == ConfigurationLocation.etchUnit, settings["name"] == nil { name = "default" }
     if var path = file[etcdFlag: "data-dir"], file[etcdFlag: "wal-dir"] == nil {
       if !path.hasPrefix("/"), let unit = file.unit { path = "\(unit.workingDirectory)/\(path)" }
       if path.hasPrefix("/") { dataDirectory = try? values.hostPath(path) }

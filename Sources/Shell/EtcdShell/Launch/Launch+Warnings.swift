@@ -76,6 +76,8 @@ extension Launch {
       warnings.append(.filesAreLocal(for: parsed.command, insteadOfOn: host))
     } else if let flag = (GlobalFlags.remote + GlobalFlags.embedded).first(where: flags.isGiven) {
       let name = parsed.command.name
+      // A restore reads the member's installation from there.
+      if name == "snapshot restore", flag.name == GlobalFlags.local.flag.name { return }
       let isAlsoOwnFlag = parsed.command.flags.contains { $0.name == flag.name }
       warnings.append(
         Warning(

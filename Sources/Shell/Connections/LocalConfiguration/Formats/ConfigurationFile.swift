@@ -19,8 +19,16 @@ struct ConfigurationFile {
 
   /// The value of one of etcd's flags, which can also come from an environment variable.
   subscript(etcdFlag name: String) -> String? {
-    let variable = "ETCD_" + name.uppercased().replacing("-", with: "_")
-    return [flags[name], variables[variable]].compactMap(\.self).first { !$0.isEmpty }
+    [flags[name], flagsFromVariables[name]].compactMap(\.self).first { !$0.isEmpty }
+  }
+
+  /// etcd's environment variables, by the name of their flag.
+  var flagsFromVariables: [String: String] {
+    var flags: [String: String] = [:]
+    for (name, value) in variables where name.hasPrefix("ETCD_") && name == name.uppercased() && !value.isEmpty {
+      flags[name.trimmingPrefix("ETCD_").lowercased().replacing("_", with: "-")] = value
+    }
+    return flags
   }
 
   /// The value of the first of these environment variables of etcdctl that is set.

@@ -10,9 +10,10 @@ struct SystemdUnit {
 
   /// Where systemd looks for units and their drop-ins, in order of precedence; see systemd.unit(5).
   static let searchPath = [
-    "/etc/systemd/system.control", "/run/systemd/system.control", "/run/systemd/transient", "/etc/systemd/system",
-    "/run/systemd/system", "/run/systemd/generator", "/usr/local/lib/systemd/system", "/lib/systemd/system",
-    "/usr/lib/systemd/system",
+    "/etc/systemd/system.control", "/run/systemd/system.control", "/run/systemd/transient",
+    "/run/systemd/generator.early", "/etc/systemd/system", "/etc/systemd/system.attached", "/run/systemd/system",
+    "/run/systemd/system.attached", "/run/systemd/generator", "/usr/local/lib/systemd/system", "/lib/systemd/system",
+    "/usr/lib/systemd/system", "/run/systemd/generator.late",
   ]
 
   var name = "etcd.service"
@@ -55,11 +56,9 @@ struct SystemdUnit {
         if parts.count == 2 { file.variables[String(parts[0])] = String(parts[1]) }
       }
     }
-    for text in environments {
-      // systemd ignores `export`, but people who source the file use it for etcdctl's variables.
-      let environment = try ConfigurationFile(Array(text.replacing(/export\s+ETCD_.*/, with: "").utf8))
-      file.variables.merge(environment.variables) { _, new in new }
-    }
+    for text in environments { file.variables.merge(SystemdEnvironment(text).variables) { _, new in new } }
+    let unset = try ShellWordReader.words(in: values(of: "UnsetEnvironment").joined(separator: " "), variables: [:])
+    file.variables = file.variables.filter { !unset.contains($0.key) && !unset.contains("\($0.key)=\($0.value)") }
     let command = command.replacing(/\$\{(\w+)\}/) {
       file.variables[String($0.1)] == nil ? "" : $0.0
     }
