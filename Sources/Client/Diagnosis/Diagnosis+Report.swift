@@ -3,31 +3,27 @@ import EtcdAPI
 extension Diagnosis {
   /// Says how many more failures the cluster can tolerate; nil if it is unhealthy, or if a voter's state is unknown.
   package var faultToleranceText: String? {
-    guard verdict != .unhealthy, let bestCase = observation.faultTolerance(assumingUncheckedLinksWork: true) else {
+    guard verdict != .unhealthy, !observation.isBehindProxy, !observation.isKine,
+      let bestCase = observation.faultTolerance(assumingUncheckedLinksWork: true)
+    else {
       return nil
     }
     let areAllVotersWorking = observation.voters?.working == observation.voterCount
-    let tolerance =
-      switch bestCase {
-      case 0 where areAllVotersWorking: "the cluster cannot tolerate any member failure"
-      case 0: "the cluster cannot tolerate another member failure"
-      case 1: "the cluster can tolerate 1 more failure"
-      default: "the cluster can tolerate \(bestCase) more failures"
-      }
-    if faultTolerance != nil { return tolerance }
-    let names = Set(observation.uncheckedLinks.joined()).map(observation.name(of:)).sorted()
-    return "\(tolerance) only if \(proseList(names)) can reach each other, which cannot be checked from this machine"
+    // Members and links that are out of reach may be broken.
+    let bound = faultTolerance == nil ? "at most " : ""
+    return switch bestCase {
+    case 0 where observation.isLoneMemberOnNetwork && observation.host == nil:
+      "the cluster has only one member; if you expect more, pass all their endpoints"
+    case 0 where observation.members.count == 1: "the cluster has only one member, so it cannot tolerate a failure"
+    case 0 where areAllVotersWorking: "the cluster cannot tolerate any member failure"
+    case 0: "the cluster cannot tolerate another member failure"
+    case 1: "the cluster can tolerate \(bound)1 more failure"
+    default: "the cluster can tolerate \(bound)\(bestCase) more failures"
+    }
   }
 
   /// Says that the verdict covers only one machine. It precedes the verdict, which scripts expect on the last line.
   package var scopeText: String? { omissions.filter { $0.check == .peers }.sentences.first }
-
-  /// Says what a healthy verdict and its count of spare members assume, if a longer check could find out.
-  package var depthText: String? {
-    guard verdict == .healthy, observation.mayHaveSilentLink else { return nil }
-    if observation.window == nil { return "not checked: data, disks and traffic between followers: run `health`" }
-    return "not checked: traffic between followers: this takes 5 seconds"
-  }
 
   package var text: String { text(withEndpoints: false, formatter: \.plainLine) }
 
@@ -41,7 +37,10 @@ extension Diagnosis {
       let similar = remaining.prefix(while: finding.canBeGrouped(with:))
       remaining = remaining.dropFirst(similar.count)
       var text = finding.text
-      if !similar.isEmpty, let groupText = finding.groupText {
+      if let sharedText = finding.sharedText {
+        text = sharedText
+        remaining.removeAll { $0.sharedText == sharedText }
+      } else if !similar.isEmpty, let groupText = finding.groupText {
         let names = ([finding] + similar).compactMap(\.member)
         text = groupText.beforeNames + proseList(names) + groupText.afterNames
       } else if withEndpoints, let probe = observation.probes.first(where: { $0.name == finding.member }),
@@ -56,7 +55,9 @@ extension Diagnosis {
       if remaining.first?.hasSameAdvice(as: finding) == true { continue }
       lines += finding.advice(formatter: formatter).map { "    \($0)" }
     }
-    lines += omissions.filter { $0.check != .peers }.sentences.map { "  \($0)" }
+    // Where members are out of reach, so are their certificates.
+    let implied: [Omission.Check] = omissions.contains { $0.check == .member } ? [.peers, .certificates] : [.peers]
+    lines += omissions.filter { !implied.contains($0.check) }.sentences.map { "  \($0)" }
     return lines.joined(separator: "\n")
   }
 

@@ -10,13 +10,13 @@ package struct Diagnosis: Sendable {
 
   /// Rules that need only the current state of the cluster. Their thresholds are in ``Limits``.
   private static let stateRules: [@Sendable (Observation) -> [Finding]] = [
-    Rules.access, Rules.proxy, Rules.foreignClusters, Rules.splitBrain, Rules.members, Rules.defragmentations,
+    Rules.access, Rules.proxy, Rules.foreignClusters, Rules.rivalClusters, Rules.splitBrain, Rules.members,
     Rules.snapshots, Rules.closedLinks, Rules.missedHeartbeats, Rules.lag, Rules.corruption, Rules.differingData,
     Rules.fullDatabase, Rules.quotaUsage, Rules.fragmentation, Rules.descriptors, Rules.certificateValidity,
     Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.incompleteChains, Rules.differingCAs, Rules.peerPorts,
     Rules.storageFailures, Rules.peerSchemes, Rules.peerURLsAtClientPorts, Rules.lastMember, Rules.backups,
     Rules.deletedData, Rules.movedData, Rules.diskSpace, Rules.riskyFlags, Rules.differingFlags, Rules.streamLimits,
-    Rules.writeBacklog,
+    Rules.writeBacklog, Rules.defragmentations,
     Rules.splitOffMember, Rules.emptyKubernetesCluster, Rules.removedLocalMember, Rules.unfinishedRestore,
     Rules.missingConfiguredMembers, Rules.configuration, Rules.repeatedShutdowns,
   ]
@@ -61,7 +61,7 @@ package struct Diagnosis: Sendable {
   }()
 
   package let observation: Observation
-  /// Failures come before warnings and notes. Within each group, causes come before their effects.
+  /// Failures come before warnings and notes. The host's own member comes first, and causes precede their effects.
   package let findings: [Finding]
   package let omissions: [Omission]
 
@@ -79,11 +79,10 @@ package struct Diagnosis: Sendable {
       omissions += window.omissions
     }
     for rule in Self.symptomRules { all += rule(observation, all) }
-    let reported = Self.removingEffects(from: all, observation)
+    var reported = Self.removingEffects(from: all, observation).sorted(by: Self.isReportedBefore)
+    reported = observation.showingSeparateClusters(in: observation.explainingLocalMember(in: reported))
     self.observation = observation
-    self.findings = reported.sorted(by: Self.isReportedBefore).map {
-      observation.addingEndpoints(to: observation.explainingLocalMember(in: $0), among: reported)
-    }
+    self.findings = reported.map { observation.addingEndpoints(to: $0, among: reported) }
     self.omissions = omissions
   }
 

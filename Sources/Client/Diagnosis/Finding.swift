@@ -55,13 +55,15 @@ package struct Finding: Sendable, Equatable {
   /// The wording for an error. `cluster-health` fails with it if its lines about the members don't explain the verdict.
   /// Scripts may match that error, so a clearer ``text`` for such a finding is passed as `plainly`.
   package let message: String
-  /// What the member's machine shows, one sentence each.
+  /// What the machines show, line by line.
   package var evidence: [String] = []
   package var measure: Measure?
   package var remedy: String?
   /// The commands that carry out the remedy, in order. They are safe to run in the observed state.
   package var commands: [SuggestedCommand]
   var groupText: GroupText?
+  /// A report prints this once, in place of all findings that share it.
+  var sharedText: String?
 
   init(
     _ code: Code, _ severity: Severity, of member: (any FindingSubject)? = nil, _ message: String,

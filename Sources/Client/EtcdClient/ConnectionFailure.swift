@@ -57,7 +57,7 @@ extension IOError {
 }
 
 private enum Remedy {
-  static let start = "start etcd at this address, or use --endpoints to connect to a running cluster"
+  static let start = "check that etcd is running and listens at this address, or pass another with --endpoints"
   static let reach = "check that the host is up and no firewall blocks it, or use another endpoint"
   static let clientURL =
     "use etcd's client URL (usually port 2379), not its peer URL (2380) or metrics URL"

@@ -28,7 +28,7 @@ struct PageRequest {
     return try await target.dial(on: dialer.loop, timeout: timeout).flatMap { channel in
       let body = channel.eventLoop.makePromise(of: PageResponse.self)
       let timer = channel.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
-        body.fail(Failure(description: "the request timed out before the response was complete"))
+        body.fail(Failure(description: "the request timed out before the response was complete", isTimeout: true))
       }
       do {
         let pipeline = channel.pipeline.syncOperations
@@ -47,8 +47,9 @@ struct PageRequest {
     }.get()
   }
 
-  private struct Failure: Error, CustomStringConvertible {
+  struct Failure: Error, CustomStringConvertible {
     let description: String
+    var isTimeout = false
   }
 
   /// Collects the body of a successful response. Only the first outcome completes the promise.

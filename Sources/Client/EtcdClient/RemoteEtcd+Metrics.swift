@@ -20,7 +20,9 @@ extension RemoteEtcd: MetricsSource {
       throw ConnectionFailure.combined([(endpoint, ConnectionFailure(.unreachable(error), endpoint, dialer.tls))])
     } catch {
       let cause = (error as? IOError)?.plainReason ?? "\(error)"
-      throw EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: cause)
+      var failure = EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: cause)
+      if (error as? PageRequest.Failure)?.isTimeout == true { failure.connectionProblem = .unresponsive }
+      throw failure
     }
   }
 }

@@ -42,6 +42,27 @@ struct ServerIdentity {
     return try await position()?.header
   }
 
+  /// Nil if the server refuses to identify itself.
+  func summary() async -> ServerSummary? {
+    var summary = ServerSummary(endpoint: endpoint.text)
+    do throws(ConnectionFailure) {
+      guard let position = try await position() else { return nil }
+      summary.header = position.header
+      summary.members = try await response(to: RPCs.memberList)?.members ?? []
+    } catch {
+      return summary
+    }
+    do throws(GRPCStatus) {
+      _ = try await connection.unary(
+        path: RPCs.status.path, metadata: RemoteEtcd.requireLeaderMetadata, message: ByteBuffer(), timeout: timeout)
+      summary.hasLeader = true
+    } catch {
+      // A member checks that it has a leader before it checks the user.
+      summary.hasLeader = error.isResponse && error.message != EtcdError.noLeader.message
+    }
+    return summary
+  }
+
   /// The one of these members whose ID is in the server's metrics.
   func memberInMetrics(among members: [Member]) async -> Member? {
     guard !members.isEmpty, let process = await process() else { return nil }

@@ -9,7 +9,8 @@ extension Connection {
   /// The cluster ID is not known yet, so a certificate from the configured CA has to identify the member.
   ///
   /// - Parameters:
-  ///   - onlyChecksHealth: if true, it is enough that the other member lists the host's own.
+  ///   - onlyChecksHealth: if true, any failure of the host's member counts, and it is enough that the other member
+  ///     lists one of the configured members.
   ///   - storedMembers: lists the members in a database file.
   package mutating func fallBackToAnotherMember(
     onlyChecksHealth: Bool = false, storedMembers: (String) -> [Member], reportingTo console: Console
@@ -19,15 +20,19 @@ extension Connection {
     }
     let verifiesServers = localConfiguration?.ca != nil && !skipsVerification && serverName == nil
     let own = endpoints[0]
-    guard verifiesServers || onlyChecksHealth, await probe(own, console) == .down else { return }
+    guard verifiesServers || onlyChecksHealth else { return }
+    let result = await probe(own, console)
+    guard result == .down || (result == .unknown && onlyChecksHealth) else { return }
     if tunnel == nil, let directory = installation.dataDirectory {
       localConfiguration?.storedMembers = storedMembers("\(directory)/member/snap/db")
     }
-    let others = (localConfiguration?.otherMemberURLs ?? []).filter { onlyChecksHealth || $0.hasPrefix("https://") }
+    let others = (localConfiguration?.otherMemberURLs() ?? []).filter { onlyChecksHealth || $0.hasPrefix("https://") }
     let results = await askAll(others) { [self] in await probe($0, console) }
     for case (let other, .responding(let members)) in zip(others, results) {
       let isVerified = verifiesServers && other.hasPrefix("https://")
-      guard isVerified || installation.hasAddress(among: members.flatMap(\.peerUrls)) else { continue }
+      let peerURLs = members.flatMap(\.peerUrls)
+      let isConfigured = installation.initialMembers.flatMap(\.peerURLs).contains(where: peerURLs.contains)
+      guard isVerified || isConfigured || installation.hasAddress(among: peerURLs) else { continue }
       console.writeErrorLine("\(own) is not responding; using \(other) instead")
       endpoints = [other]
       localConfiguration?.fallbackEndpoints = endpoints
@@ -59,7 +64,7 @@ extension Connection {
       switch error.connectionProblem {
       case .refused, .network, .handshakeTimeout, .unresponsive: result = .down
       case nil where error.code == .deadlineExceeded: result = .down
-      case nil where error.isDenial: break
+      case nil where error.isRefusedAccess: break
       default: result = .unknown
       }
     }

@@ -1,3 +1,4 @@
+import EtcdAPI
 import Diagnosis
 import EtcdClient
 import Keyspace
@@ -101,18 +102,48 @@ extension Connection {
   }
 
   /// How etcd is installed on the machine that etch runs on, even without `--local`; nil if that can't be read.
-  package func installationOnThisMachine() async -> Installation? {
+  package func installationOnThisMachine() async -> Installation? { await clusterOnThisMachine()?.installation }
+
+  private func clusterOnThisMachine() async -> ConfiguredCluster? {
     var search = ConfigurationSearch(reader: LocalFileReader(), root: localRoot)
     let source = sshDestination == nil ? expandedLocalSource : nil
-    return try? await search.cluster(in: source ?? .knownLocations).installation
+    return try? await search.cluster(in: source ?? .knownLocations)
+  }
+
+  /// Briefly asks the members in this machine's configuration, and some others, without sending a password.
+  package func serversOfThisMachine(including members: [Member], reportingTo console: Console) async -> [ServerSummary]
+  {
+    var connection = Connection()
+    guard let cluster = await clusterOnThisMachine(),
+      let configuration = try? await LocalConfiguration(cluster, for: connection, reader: LocalFileReader())
+    else { return [] }
+    connection.localConfiguration = configuration
+    connection.endpoints = configuration.endpoints.prefix(1) + configuration.otherMemberURLs(including: members)
+    guard let etcd = try? connection.makeClient(console) else { return [] }
+    let servers = await askAll(connection.endpoints) { await etcd.summary(ofServerAt: $0, dialTimeout: .seconds(1)) }
+    await etcd.close()
+    return servers.compactMap(\.self)
+  }
+
+  /// True if the endpoint is just one machine's member, and the cluster may have others.
+  package var knowsOnlyOneMember: Bool {
+    usesConfiguredEndpoints && endpoints.count == 1 && localConfiguration?.storedMembers.count != 1
   }
 
   /// The machine of `--local`; nil if the endpoints may lead to another cluster.
-  package var localHost: LocalHost? {
+  ///
+  /// - Parameter storedMembers: lists the members in a database file.
+  package func localHost(storedMembers: @escaping @Sendable (String) -> [Member]) -> LocalHost? {
     guard let configuration = localConfiguration,
       usesConfiguredEndpoints || endpoints == configuration.fallbackEndpoints
     else { return nil }
     var host = LocalHost(configuration.installation, clientURLs: configuration.urls)
+    host.isBypassed = !usesConfiguredEndpoints
+    let directory = tunnel == nil ? configuration.installation?.dataDirectory : nil
+    host.otherMemberURLs = {
+      let files = directory.map { SystemCalls.paths(matching: "\($0)/\(Installation.oldDataPrefix)*/member/snap/db") }
+      return configuration.otherMemberURLs(including: (files ?? []).flatMap(storedMembers))
+    }
     if let tunnel {
       let sudo = configuration.usesSudo ? ["sudo", "-n"] : []
       host.runOverSSH = { words in

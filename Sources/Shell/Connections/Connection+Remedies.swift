@@ -27,7 +27,7 @@ extension Connection {
 
   private func remedyForStoppedMember(at endpoint: String) -> String? {
     let start = "start etcd on \(hostName) after checking its log and that its unit or manifest is in place"
-    if let url = localConfiguration?.otherMemberURLs.first {
+    if let url = localConfiguration?.otherMemberURLs().first {
       let action = isAtPrompt ? "type `connect \(url)`" : "add `--endpoints \(url)`"
       return "\(start), or \(action) to try another member"
     }

@@ -46,10 +46,6 @@ struct FaultToleranceTests {
       }
     }
     #expect(scene(heard: 6).findings == ["link-down"] && scene(heard: 6).diagnosis.faultTolerance == 0)
-    #expect(scene(heard: 10).diagnosis.depthText == nil)
-    var unsampled = scene(heard: 6).observation
-    unsampled.window = nil
-    #expect(Diagnosis(unsampled).depthText?.contains("traffic between followers") == true)
     #expect(scene(heard: 10).findings == [] && scene(heard: 10).diagnosis.faultTolerance == 1)
   }
 
@@ -58,11 +54,7 @@ struct FaultToleranceTests {
     var scene = scene(of: 3)
     for name in ["b", "c"] { scene.stop(name, isGiven: false) }
     #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.faultTolerance == nil)
-    #expect(
-      scene.diagnosis.faultToleranceText
-        == "the cluster can tolerate 1 more failure only if b and c can reach each other, "
-        + "which cannot be checked from this machine"
-    )
+    #expect(scene.diagnosis.faultToleranceText == "the cluster can tolerate at most 1 more failure")
   }
 
   @Test("Links that could not reconnect leave no fault tolerance, and only the member at fault may be stopped")

@@ -57,7 +57,9 @@ struct HostRuleTests {
       ([#"{"log":"panic: lost\n","stream":"stderr"}"#], "panic: lost"),
       ([start, full, start, entry("info", "ready to serve client requests")], nil),
     ]
-    for (lines, message) in cases { #expect(MemberLog(lines.joined(separator: "\n")).fatalMessage == message) }
+    for (lines, message) in cases {
+      #expect(MemberLog(lines.joined(separator: "\n"), at: .distantPast).fatalEntry?.text == message)
+    }
   }
 
   @Test("Only damaged data leads to a replacement")
@@ -71,6 +73,7 @@ struct HostRuleTests {
     #expect(commands(after: "walpb: crc mismatch") == ["member replace c"])
     for error in [
       "wal: no space left on device", "open /data/member/wal: permission denied", "something new",
+      "member c has already been bootstrapped",
       "couldn't find local name database1 in the initial cluster configuration", "open /page/ca.crt: no such file",
     ] {
       #expect(commands(after: error) == [])
@@ -139,7 +142,7 @@ struct HostRuleTests {
       $0["c"].header?.clusterID = 2
       for name in ["a", "b"] { $0[name].metrics = Scene.page(name, Scene.connections(to: ["a", "b"])) }
     }
-    #expect(scene.commands.contains { $0.hasPrefix("member replace c") })
+    #expect(scene.commands == [] && scene.advice.contains("snapshot of each cluster"))
     scene.ports = [MemberPort(url: "http://c:2380", use: .peer, member: "c", state: .refused)]
     #expect(scene.commands == [] && scene.advice.contains("existing data directory"))
   }
@@ -150,8 +153,81 @@ struct HostRuleTests {
     let shutdown = entry("info", "received signal; shutting down")
     let foreign = #"time="2026-01-31T12:00:00Z" level=fatal msg="starting failed""#
     let crashed = diagnosis(scene, log: [shutdown, entry("info", "Running: "), foreign]).text
-    #expect(crashed.contains(foreign) && !crashed.contains("liveness probe"))
-    for state in [scene, Scene()] { #expect(diagnosis(state, log: [shutdown]).text.contains("liveness probe")) }
+    #expect(crashed.contains(foreign) && !crashed.contains("shutting down"))
+    let stopped = diagnosis(scene, log: [shutdown]).text
+    #expect(stopped.contains("it logged: received signal") && stopped.contains("systemctl status kubelet"))
+    #expect(diagnosis(Scene(), log: [shutdown]).findings == [])
+    #expect(diagnosis(Scene(), log: [shutdown, shutdown, shutdown]).findings.map(\.code) == [.memberRestarted])
+  }
+
+  @Test("An earlier attempt counts only in the moment after it has failed")
+  func earlierAttempt() {
+    let start = entry("info", "Running: ")
+    let text = [start, entry("fatal", "failed to open database", error: "invalid database"), start].joined(
+      separator: "\n")
+    #expect(MemberLog(text, at: .distantPast).showsDamagedData)
+    #expect(MemberLog(text, at: .now + 10).fatalEntry == nil)
+    let old = #"{"PRIORITY":"2","MESSAGE":"cannot open database at /data/db (invalid database)"}"#
+    #expect(MemberLog(old).showsDamagedData)
+  }
+
+  @Test("systemd's state and its own lines are shown instead of an earlier shutdown")
+  func systemd() async {
+    let outputs = [
+      "systemctl": "MainPID=0\nResult=exit-code\nActiveState=failed\nSubState=failed\n",
+      "sh": """
+      {"_SYSTEMD_INVOCATION_ID":"1","PRIORITY":"5","MESSAGE":"received terminated signal, shutting down..."}
+      {"INVOCATION_ID":"2","PRIORITY":"6","MESSAGE":"Starting etcd.service"}
+      {"INVOCATION_ID":"2","PRIORITY":"5","MESSAGE":"Main process exited, code=exited, status=203/EXEC"}
+      """,
+    ]
+    var service = installation
+    service.manager = .systemd(unit: "etcd.service")
+    var observation = diagnosis(Scene().with { $0.stop("c") }).observation
+    observation.hostInspection = await HostInspection(of: service, isStopped: true) { outputs[$0[0]] ?? "" }
+    #expect(
+      Diagnosis(observation).findings.first?.evidence == [
+        "etcd.service: failed (exit-code)", "systemd logged: Main process exited, code=exited, status=203/EXEC",
+      ])
+  }
+
+  @Test("Whichever rule notices that the member doesn't serve, its log comes first")
+  func logComesFirst() {
+    var scenes = [Scene().with { $0.cutOff("c") }, Scene().with { $0["c"].read = .failure(.timeout) }]
+    for problem in [EtcdError.ConnectionProblem.refused, .handshakeTimeout, .protocolMismatch, .certificate] {
+      scenes.append(
+        Scene().with {
+          $0.stop("c")
+          $0["c"].failure?.connectionProblem = problem
+        })
+    }
+    let withoutQuorum = scenes.map { scene in scene.with { for name in ["a", "b"] { $0.stop(name) } } }
+    let noise = [entry("info", "pre-vote"), entry("warn", "rejected connection", error: "EOF")]
+    let warnings = (1...5).flatMap {
+      [entry("warn", "rejected connection", error: "tls: bad certificate \($0)")] + noise + noise
+    }
+    let fatal = #"{"level":"fatal","msg":"failed to open","path":"/data/db","size":1,"stacktrace":"main"}"#
+    for scene in scenes + withoutQuorum {
+      let warned = diagnosis(scene, log: warnings).findings.first?.evidence.first
+      #expect(warned?.hasSuffix("logged 5 times: rejected connection: tls: bad certificate 5") == true)
+      let exited = diagnosis(scene, log: warnings + [fatal]).findings.first?.evidence.joined()
+      #expect(exited?.hasSuffix("exited with: failed to open  path=/data/db") == true)
+    }
+  }
+
+  @Test("A member that finds no WAL is replaced only if there is none", arguments: [true, false])
+  func unreadableWAL(isMissing: Bool) async {
+    var outputs = ["sh": entry("fatal", "member c has already been bootstrapped")]
+    if isMissing {
+      outputs["env"] = "ls: /data/member/wal: No such file"
+    } else {
+      outputs["find"] = "/data/member/wal\n"
+    }
+    var owned = installation
+    owned.user = "etcd"
+    let found = await HostInspection(of: owned, isStopped: true) { [outputs] in outputs[$0[0]] ?? "" }
+    #expect(found.showsDamagedData == isMissing)
+    #expect(found.problems.contains("/data/member/wal does not belong to the user etcd") != isMissing)
   }
 
   @Test("A failed first start is not lost data")

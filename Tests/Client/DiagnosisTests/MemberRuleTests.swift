@@ -40,7 +40,7 @@ struct MemberRuleTests {
     var scene = Scene()
     scene.stop("c", isGiven: false)
     #expect(scene.findings == ["member-down c"])
-    scene["a"].metrics = Scene.page("a", linked)
+    scene["a"].metrics = Scene.page("a", "etcd_server_is_leader 1\n" + linked)
     #expect(
       scene.diagnosis.text
         == "cluster is healthy\n  not checked: c: not reachable from here, but connected to the cluster")
@@ -73,7 +73,7 @@ struct MemberRuleTests {
     var scene = Scene()
     scene["c"].isGiven = isGiven
     scene["c"].header?.clusterID = 2
-    #expect(scene.commands == ["member replace c" + (isGiven ? " --endpoints a:2379,b:2379" : "")])
+    #expect(scene.commands == [] && scene.findings == ["foreign-cluster c"])
     scene["a"].metrics = Scene.page("a", linked)
     #expect(scene.commands == [] && scene.findings == (isGiven ? ["foreign-cluster c"] : []))
   }
@@ -280,7 +280,7 @@ struct MemberRuleTests {
     #expect(verdict { _ in } == .healthy)
     #expect(verdict { $0.metrics = Scene.page("a", "process_start_time_seconds 101") } == .unhealthy)
     #expect(verdict { $0.members[0].name = "other" } == .unhealthy)
-    #expect(Diagnosis(Observation(given: [first])).scopeText?.hasPrefix("not checked: other machines") == true)
+    #expect(Diagnosis(Observation(given: [first])).faultToleranceText?.contains("only one member") == true)
   }
 
   @Test("A side without quorum doesn't advise stopping the other side")
@@ -289,6 +289,6 @@ struct MemberRuleTests {
       $0.cutOff("a")
       for name in ["b", "c"] { $0[name].header?.clusterID = 2 }
     }
-    #expect(scene.advice.contains("snapshot of each side") && !scene.advice.contains("stop b"))
+    #expect(scene.advice.contains("snapshot of each cluster") && !scene.advice.contains("stop b"))
   }
 }

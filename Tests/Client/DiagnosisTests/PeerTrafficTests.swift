@@ -40,6 +40,30 @@ struct PeerTrafficTests {
     }
   }
 
+  @Test("A follower vouches for the leader of its read, and for no other voter")
+  func oneFollower() {
+    var scene = Scene().with {
+      for name in ["a", "c"] { $0.stop(name, isGiven: false) }
+      $0["b"].metrics = Scene.page("b", Scene.connections(to: ["a", "c"]))
+      $0["b"].read = .success(.init(latency: .zero, revision: 50, term: 2))
+    }
+    #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.text.hasSuffix("shows only that c is running"))
+    #expect(scene.members.map { scene.observation.doubt(aboutStopping: $0) != nil } == [true, true, false])
+    scene["b"].read = .success(.init(latency: .zero, revision: 50, term: 3))
+    #expect(scene.observation.unverifiedVoters.map(\.name) == ["a", "c"])
+  }
+
+  @Test("Once the leader's metrics are known, what a follower hears doesn't count")
+  func leaderDecides() {
+    var traffic = PeerTraffic()
+    for (count, isLater) in [(1, false), (9, true)] {
+      traffic.record(Scene.page("b", Scene.connections(to: ["c"]) + bytes(from: "c", count, sent: 0), isLater: isLater))
+    }
+    #expect(traffic.heardIDs == [Scene.id("c")])
+    traffic.record(Scene.page("a", "etcd_server_is_leader 1"))
+    #expect(traffic.heardIDs == [])
+  }
+
   @Test("A member that is cut off doesn't take the others for stopped")
   func isolatedObserver() {
     var scene = Scene().with {

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import Diagnosis
+@testable import EtcdClient
 
 @Suite("The diagnosis during and after a recovery")
 struct RecoveryRuleTests {
@@ -35,6 +36,25 @@ struct RecoveryRuleTests {
 
     scene.probes[2].endpoint = "elsewhere:2379"
     #expect(Observation(given: scene.probes).probes[2].member == nil)
+  }
+
+  @Test("A cluster on a former member's machine is a failure only if it serves, and lists one of these members")
+  func formerMachine() {
+    func diagnosis(listing names: [String], hasLeader: Bool) -> Diagnosis {
+      var observation = Scene().observation
+      observation.servers = [
+        ServerSummary(
+          endpoint: "a:2379", header: Scene.probe("a").header, members: observation.members, hasLeader: true),
+        ServerSummary(
+          endpoint: "d:2379", header: .with { $0.clusterID = 2 }, members: names.map(Scene.member), hasLeader: hasLeader
+        ),
+      ]
+      #expect(Diagnosis(observation).text.contains("at d:2379: cluster 2"))
+      return Diagnosis(observation)
+    }
+    #expect(diagnosis(listing: ["a", "d", "e"], hasLeader: true).verdict == .unhealthy)
+    #expect(diagnosis(listing: ["a", "d", "e"], hasLeader: false).severity == .note)
+    #expect(diagnosis(listing: ["d"], hasLeader: true).severity == .note)
   }
 
   @Test("One small quota is to be raised, instead of deleting keys")

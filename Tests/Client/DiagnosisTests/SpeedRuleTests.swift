@@ -54,17 +54,17 @@ struct SpeedRuleTests {
     scene.grow("b", histogram(.fsync, [0.001, 0.001]))
     #expect(scene.findings == ["slow-answers b"] && scene.diagnosis.verdict == .degraded)
     #expect(scene.diagnosis.text.contains("requests to b are slow: a write takes 800 ms, and a read takes 600 ms"))
-    #expect(scene.advice.contains("the cause is unknown. WAL fsyncs are fast on b.") && scene.commands == [])
+    #expect(scene.advice.contains("the measurements show no cause. WAL fsyncs are fast on b.") && scene.commands == [])
     scene.grow("b", histogram(.fsync, [0.4, 0.4]))
     #expect(scene.findings == ["slow-disk b"])
   }
 
-  @Test("A backlog of writes is the suspected cause of slow requests, and a warning before a rolling operation")
+  @Test("A backlog of writes is reported beside slow requests, and is a warning before a rolling operation")
   func backlog() {
     var scene = sampled(1, 1, 1)
     scene.time("b", read: 300...900, write: 500...1100)
     scene.grow("b", "etcd_server_proposals_pending 900")
-    #expect(scene.findings == ["slow-answers b", "write-backlog b"] && scene.advice.contains("the client load"))
+    #expect(scene.findings == ["slow-answers b", "write-backlog b"] && scene.advice.contains("other findings"))
     scene.window = nil
     #expect(scene.diagnosis.rollingWarnings.map(\.code) == [.writeBacklog])
     scene["b"].metrics = Scene.page("b", "etcd_server_proposals_pending 20")
@@ -109,7 +109,7 @@ struct SpeedRuleTests {
     #expect(scene(sent: 5000, synced: 20).findings == ["one-way-link c"])
     #expect(scene(sent: 180, synced: 0).findings == ["hung-disk c"])
     #expect(scene(sent: 5000, synced: 20, heard: 5000).findings == ["member-stalled c"])
-    #expect(scene(sent: 5000, synced: 20, heard: 5000).advice.contains("the cause is unknown"))
+    #expect(scene(sent: 5000, synced: 20, heard: 5000).advice.contains("the measurements show no cause"))
     #expect(scene(sent: 180, synced: 0).with { $0["c"].metrics = nil }.findings == ["member-stalled c"])
   }
 
@@ -256,6 +256,6 @@ struct SpeedRuleTests {
     scene.time("b", read: 300...900, write: 500...1100)
     scene.grow("b", "grpc_server_handled_total{grpc_method=\"Authenticate\"} 100")
     #expect(scene.findings == ["slow-answers b", "frequent-logins b"])
-    #expect(scene.advice.contains("frequent logins reported below") && !scene.advice.contains("unknown"))
+    #expect(scene.advice.contains("other findings") && !scene.advice.contains("unknown"))
   }
 }

@@ -41,17 +41,9 @@ struct SymptomRuleTests {
     #expect(scene.advice.contains("log in again"))
   }
 
-  @Test("The advice for invalid requests omits the causes that can't apply")
+  @Test("The advice for invalid requests points to the clients' logs, which alone have the error")
   func invalidRequests() {
-    func causes(_ method: String, bytes: Int, authRevision: Int) -> [String] {
-      let scene = growing(
-        requests(20, method, "InvalidArgument"), "etcd_network_client_grpc_received_bytes_total \(bytes)\n",
-        "etcd_debugging_auth_revision \(authRevision)\n")
-      return ["max-request-bytes", "max-txn-ops", "credentials"].filter { scene.advice.contains($0) }
-    }
-    #expect(causes("Put", bytes: 40_000_000, authRevision: 1) == ["max-request-bytes"])
-    #expect(causes("Txn", bytes: 40_000, authRevision: 1) == ["max-txn-ops"])
-    #expect(causes("Put", bytes: 400, authRevision: 5) == ["credentials"])
+    #expect(growing(requests(20, "Put", "InvalidArgument")).advice.hasPrefix("check the clients' logs for the error"))
   }
 
   @Test("A revision above the Raft index reveals a restore, which matters only to earlier watchers")
@@ -106,7 +98,7 @@ struct SymptomRuleTests {
 
   @Test("One earlier failure of a defragmentation or a backup gets a note")
   func earlierMaintenance() {
-    for (method, type, advice) in [("Defragment", "unary", "data directory"), ("Snapshot", "server_stream", "backup")] {
+    for (method, type, advice) in [("Defragment", "unary", "defrag"), ("Snapshot", "server_stream", "backup")] {
       let successes = uptime(600) + requests(5, method, "OK", type: type)
       #expect(steady(["b": successes]).ratings == [])
       let scene = steady(["b": successes + requests(1, method, "Unknown", type: type)])
@@ -168,7 +160,7 @@ struct SymptomRuleTests {
     #expect(scene.ratings == ["warning: advertised-url c"])
     scene.stop("b", isGiven: false)
     scene["a"].endpoint = "127.0.0.1:9999"
-    #expect(scene.ratings == ["note: advertised-url"])
+    #expect(scene.ratings == [] && scene.diagnosis.text.contains("b and c: not reachable from here"))
   }
 
   @Test("A member that advertises localhost to other machines gets a warning")

@@ -17,7 +17,7 @@ struct ErrorTests {
     #expect(error?.code == .unavailable)
     #expect(error?.message == "cannot reach etcd at 127.0.0.1:\(port)")
     #expect(error?.cause == "connection refused: no server is listening there")
-    #expect(error?.remedy == "start etcd at this address, or use --endpoints to connect to a running cluster")
+    #expect(error?.remedy == "check that etcd is running and listens at this address, or pass another with --endpoints")
     #expect(error?.connectionProblem == .refused)
   }
 

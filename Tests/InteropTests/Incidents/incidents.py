@@ -369,7 +369,8 @@ def two_clusters():
     expect("status", "foreign-cluster", stranger, "unhealthy")
     cluster.endpoints = [chance.choice(others(stranger)).url]
     finding = expect("status", "foreign-cluster", stranger, "unhealthy")
-    replace(stranger, finding)
+    assert not finding["commands"] and finding["text"].count("has quorum") == 2, finding
+    replace(stranger, {"commands": [f"member replace {stranger.name}"]})
     is_mended("foreign-cluster")
 
 

@@ -8,6 +8,7 @@ import concurrent.futures
 import json
 import pathlib
 import random
+import re
 import subprocess
 import sys
 import time
@@ -70,9 +71,9 @@ def judge(view: View, seconds: int) -> bool:
     alarms = {each["code"] for each in report["findings"] if each["severity"] != "note"} - {"faulty-release"}
     expected_alarms = OF_THE_MACHINE | ({"advertised-url"} if victims else set())
     problems = {
-        "called healthy": any(claims) and not is_sound and not (is_hidden and "not checked: other" in status.stdout),
+        "called healthy": any(claims) and not is_sound and not (is_hidden and "has only one member" in status.stdout),
         "overstated the spare members": report.get("spare_members", 0) > max(spare, 0)
-        or any(f"can tolerate {count}" in status.stdout for count in range(max(spare, 0) + 1, size)),
+        or any(int(count) > max(spare, 0) for count in re.findall(r"can tolerate (?:at most )?(\d+)", status.stdout)),
         "passed a preflight": any(each.returncode == 0 for each in preflights),
         "false alarm": is_sound and not options.busy and (status.returncode != 0 or alarms - expected_alarms),
     }

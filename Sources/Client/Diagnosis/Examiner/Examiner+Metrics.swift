@@ -5,10 +5,6 @@ import Keyspace
 
 extension Examiner {
   private static let metricsAttemptsMax = 7
-  private static let trafficPollInterval = Duration.milliseconds(120)
-  /// One more reading from the leader shows every running member, which is worth a short delay after the deadline.
-  private static let listeningTimeMin = Duration.seconds(1)
-  private static let listeningTimeMax = MetricsPage.heartbeatWindow + .seconds(1)
 
   /// Fetches metrics, and assigns each page to the member whose ID it contains.
   func addMetrics(to observation: inout Observation) async {
@@ -37,33 +33,7 @@ extension Examiner {
       }
       observation.probes[index] = probe
     }
-    let assignedIDs = observation.probes.compactMap(\.metrics?.memberID)
-    let unassignedIDs = Set(observation.members.map(\.id)).subtracting(assignedIDs)
-    observation.otherMetrics = pages.filter { $0.memberID.map(unassignedIDs.contains) == true }
-  }
-
-  /// Reads the metrics again until they show traffic from each member that has not responded, or until they would have.
-  func addPeerTraffic(to observation: inout Observation, after earlier: Observation?) async {
-    let witnesses = observation.witnesses
-    let absent = observation.members.filter { observation.probe(of: $0) == nil }
-    // What was heard earlier says nothing about a member that has stopped responding since.
-    let isUnchanged = absent.allSatisfy { earlier?.probe(of: $0) == nil }
-    observation.traffic = PeerTraffic(continuing: isUnchanged ? earlier?.traffic : nil)
-    for page in witnesses { observation.traffic.record(page) }
-    let end = ContinuousClock.now + Self.listeningTimeMax
-    var listener = self
-    if let timeLimit, witnesses.contains(where: \.isLeader) {
-      listener = limited(to: timeLimit.perRequest, until: max(timeLimit.deadline, .now + Self.listeningTimeMin))
-    }
-    while absent.contains(where: { observation.isHeardByPeers($0) == nil }), .now < end, listener.hasTimeLeft {
-      if witnesses.allSatisfy(observation.traffic.hasListenedEnough) { return }
-      guard (try? await Task.sleep(for: Self.trafficPollInterval)) != nil else { return }
-      let pages = await askAll(witnesses) { [listener] in await listener.metrics(at: $0.url).value }.compactMap(\.self)
-      if pages.isEmpty { return }
-      for page in pages where witnesses.contains(where: { $0.memberID == page.memberID }) {
-        observation.traffic.record(page)
-      }
-    }
+    observation.addOtherMetrics(pages)
   }
 
   /// A load balancer sends each connection to a different member, so this retries until the right member responds.

@@ -5,6 +5,27 @@ import Keyspace
 import TransportSecurity
 
 extension Examiner {
+  /// Members that can be reached have usually responded by then.
+  private static let earlyCheckDelay = Duration.milliseconds(500)
+  private static let earlyCheckTimeout = Duration.seconds(1)
+
+  /// Firewalls often drop connections from clients to peer ports. That must not delay the check of a healthy cluster.
+  static func briefTimeout(for observation: Observation) -> Duration {
+    let roundTrip = observation.reached.compactMap(\.latencyRange?.lowerBound).max() ?? .zero
+    let handshakeRoundTrips = 4
+    return .milliseconds(400) + roundTrip * handshakeRoundTrips
+  }
+
+  /// The advertised URLs at which a connection attempt gets no response. Empty if the task is cancelled.
+  func silentPorts(of members: [Member]) async -> [String] {
+    guard let remote, (try? await Task.sleep(for: Self.earlyCheckDelay)) != nil else { return [] }
+    let urls = members.flatMap { $0.peerUrls.prefix(1) + $0.clientUrls.filter(remote.usesTLS) }
+    let silent = await askAll(urls) { url -> String? in
+      if case .silent = await remote.state(ofPort: url, within: Self.earlyCheckTimeout) { url } else { nil }
+    }
+    return Task.isCancelled ? [] : silent.compactMap(\.self)
+  }
+
   /// Opens a new connection to every peer port, and to every client port that uses TLS. Existing connections survive
   /// an expired certificate or a changed address, so only a new one shows what would happen after a restart.
   func checkPorts(of observation: Observation, within timeout: Duration) async -> [MemberPort] {
@@ -20,7 +41,7 @@ extension Examiner {
       guard let url = mainPeerURL(of: member, in: observation) else { continue }
       ports.append(MemberPort(url: url, use: .peer, member: member.title))
     }
-    return await check(ports, within: timeout)
+    return await check(ports, within: timeout, except: timeout <= Self.earlyCheckTimeout ? observation.silentURLs : [])
   }
 
   /// Nil for a single member without TLS, whose peer port has neither peers nor a certificate.
@@ -47,9 +68,12 @@ extension Examiner {
     return await check(ports, within: timeout)
   }
 
-  private func check(_ ports: [MemberPort], within timeout: Duration) async -> [MemberPort] {
+  private func check(_ ports: [MemberPort], within timeout: Duration, except silentURLs: [String] = []) async
+    -> [MemberPort]
+  {
     guard let remote else { return [] }
     return await askAll(ports) { port in
+      if silentURLs.contains(port.url) { return port }
       var port = port
       port.state = await remote.state(ofPort: port.url, within: timeout)
       return port

@@ -55,6 +55,15 @@ extension Examiner {
     return probe
   }
 
+  /// Brings only the Raft indexes up to date.
+  func refreshingIndexes(of probe: Probe) async -> Probe {
+    guard let status = await status(at: probe.endpoint).value, status.header.memberID == probe.id else { return probe }
+    var probe = probe
+    probe.status?.raftIndex = status.raftIndex
+    probe.status?.raftAppliedIndex = status.raftAppliedIndex
+    return probe
+  }
+
   private func status(at endpoint: String) async -> Result<StatusResponse, EtcdError> {
     await withTimeLimit { () async throws(EtcdError) in try await etcd.status(StatusRequest(), at: endpoint) }
   }
@@ -73,7 +82,8 @@ extension Examiner {
     let result = await withTimeLimit { () async throws(EtcdError) in try await etcd.range(request, at: endpoint) }
     let latency = ContinuousClock.now - start
     switch result {
-    case .success(let response): return .success(Probe.Read(latency: latency, revision: response.header.revision))
+    case .success(let response):
+      return .success(Probe.Read(latency: latency, revision: response.header.revision, term: response.header.raftTerm))
     case .failure(let error):
       // etcd contacts the leader before it checks alarms or permissions, so these errors still prove quorum.
       if error.code == .dataLoss { return .success(Probe.Read(latency: latency, revision: nil)) }
@@ -82,7 +92,8 @@ extension Examiner {
       let transaction = await withTimeLimit { () async throws(EtcdError) in
         try await etcd.call(RPCs.txn, TxnRequest(), at: endpoint)
       }
-      return .success(Probe.Read(latency: latency, revision: transaction.value?.header.revision, wasDenied: true))
+      let header = transaction.value?.header
+      return .success(Probe.Read(latency: latency, revision: header?.revision, term: header?.raftTerm, wasDenied: true))
     }
   }
 

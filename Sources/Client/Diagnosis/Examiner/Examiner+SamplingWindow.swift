@@ -52,6 +52,7 @@ extension Examiner {
     async let otherPorts = retryingSilent(
       checkOtherPorts(of: first, within: min(timeout, duration)), until: start + duration)
     async let processes = processes(in: first)
+    async let servers = surveyServers(around: first)
     // Leave time for sampling even if the first observation was slow.
     let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
     // Heartbeats are counted from the first metrics, so the time for fetching those must not shorten the window.
@@ -90,6 +91,7 @@ extension Examiner {
       await withDataChecks(observation, window)
     }
     observation.window?.loggedWarnings = await warnings
+    observation.servers = await servers
     await inspectHost(in: &observation)
     if Task.isCancelled { throw CancellationError() }
     return observation

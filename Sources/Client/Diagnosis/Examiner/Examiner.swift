@@ -78,24 +78,33 @@ package struct Examiner: Sendable {
       observation = await observe()
     }
     let settled = observation
-    async let ports = checkPorts(of: settled, within: Self.portTimeout(for: settled))
+    let portTimeout = settled.mayHaveCertificateProblem ? .seconds(5) : Self.briefTimeout(for: settled)
+    async let ports = checkPorts(of: settled, within: portTimeout)
+    async let servers = surveyServers(around: settled)
     observation.probes = await askAll(observation.probes) { await confirmingSlowness(of: $0) }
     add(await ports, to: &observation)
     await inspectHost(in: &observation)
+    observation.servers = await servers
     return observation
   }
 
   /// Asks each member for its status, without waiting long for members that don't respond.
-  package func observeBriefly() async -> Observation {
-    await limited(to: .seconds(2), until: .now + .seconds(5)).observe(.statusOnly)
-  }
-
-  /// Firewalls often drop connections from clients to peer ports. That must not delay the check of a healthy cluster.
-  private static func portTimeout(for observation: Observation) -> Duration {
-    if observation.mayHaveCertificateProblem { return .seconds(5) }
-    let roundTrip = observation.reached.compactMap(\.latencyRange?.lowerBound).max() ?? .zero
-    let handshakeRoundTrips = 4
-    return .milliseconds(400) + roundTrip * handshakeRoundTrips
+  ///
+  /// - Parameter mayBeForwarded: true if nothing suggests that the advertised URLs work from here. Unless one of them
+  ///   works promptly, the other members then stay unknown.
+  package func observeBriefly(mayBeForwarded: Bool) async -> Observation {
+    let start = ContinuousClock.now
+    let patient = limited(to: .seconds(2), until: start + .seconds(5))
+    guard mayBeForwarded else { return await patient.observe(.statusOnly) }
+    let given = await askAll(givenEndpoints) { await patient.probe($0, as: nil, .statusOnly, readsMetrics: true) }
+    // Each of those probes has made a new connection, and waited for the status.
+    let timeout = Self.timeoutMin + ((given.map(\.time).max() ?? start) - start) * 2
+    var observation = await limited(to: timeout, until: .now + timeout)
+      .discoverCluster(from: given, .statusOnly, reusing: [], readsMetrics: false)
+    let isAnyInReach = observation.canReachAdvertisedURLs || observation.probes.contains(where: \.mayRespondLater)
+    if isAnyInReach, !observation.absentMembers.isEmpty { return await patient.observe(.statusOnly) }
+    await patient.addMetrics(to: &observation)
+    return observation
   }
 
   /// Probes every member once.
@@ -110,7 +119,9 @@ package struct Examiner: Sendable {
     let readsMetrics = earlier == nil || depth == .statusOnly
     let given = await askAll(givenEndpoints) { await probe($0, as: nil, depth, readsMetrics: readsMetrics) }
     let unreachable = earlier?.probes(.unreachable, .unknown) ?? []
-    var observation = await discoverCluster(from: given, depth, reusing: unreachable, readsMetrics: readsMetrics)
+    let discover = { await discoverCluster(from: given, depth, reusing: unreachable, readsMetrics: readsMetrics) }
+    let overlaps = remote != nil && earlier == nil && [.full, .preliminary].contains(depth)
+    var observation = await overlaps ? overlappingWaits(after: given, with: discover) : discover()
     if let earlier, !readsMetrics, earlier.probes.map(\.summary) == observation.probes.map(\.summary) {
       for (index, probe) in earlier.probes.enumerated() { observation.probes[index].metrics = probe.metrics }
       observation.otherMetrics = earlier.otherMetrics
@@ -188,6 +199,7 @@ package struct Examiner: Sendable {
   private func completed(_ observation: Observation, _ depth: Depth) async -> Observation {
     var observation = observation
     if depth != .preliminary, hasTimeLeft { await compareRevisions(in: &observation) }
+    if depth == .full, hasTimeLeft { await compareIndexes(in: &observation) }
     observation.alarms = await alarms(of: observation, depth)
     observation.labQuorum = lab?.quorum
     observation.storageFailures = etcd.embeddedStorageFailures
@@ -208,6 +220,18 @@ package struct Examiner: Sendable {
       probe.read = secondRead
       probe.revisionSeenBefore = newest
       return probe
+    }
+  }
+
+  /// The members were probed at different times, with test writes in between, so lag needs one parallel round.
+  private func compareIndexes(in observation: inout Observation) async {
+    // A follower learns of the last test write a moment after the leader.
+    for pause in [Duration.zero, .milliseconds(25)] {
+      guard observation.probes(.serving).contains(where: { observation.lag(of: $0) ?? 0 > 0 }) else { return }
+      try? await Task.sleep(for: pause)
+      observation.probes = await askAll(observation.probes) { [observation] probe in
+        observation.condition(of: probe) == .serving ? await refreshingIndexes(of: probe) : probe
+      }
     }
   }
 

@@ -1,24 +1,40 @@
 import EtcdAPI
 import GoText
 
-/// What a member's machine shows about a member that doesn't respond. A check whose program is missing is skipped.
+/// What a member's machine shows about a member that doesn't serve. A check whose program is missing is skipped.
 struct HostInspection: Sendable {
+  /// systemd's view of the member's unit.
+  struct UnitState {
+    /// As `systemctl status` shows it, such as `etcd.service: failed (exit-code)`.
+    let text: String
+    let hasProcess: Bool
+  }
+
+  var unit: UnitState?
   var log = MemberLog("")
   /// Sentences about what would keep etcd from starting.
   var problems: [String] = []
   /// True if the data directory has no WAL, so that etcd would start as a new member.
   var lacksData = false
 
+  var hasExited: Bool { unit?.hasProcess == false || log.fatalEntry != nil || log.shutdownMessage != nil }
+
+  /// etcd also takes a WAL that it may not read for a missing one, so that message alone proves nothing.
+  var showsDamagedData: Bool {
+    log.showsDamagedData || (lacksData && log.fatalEntry?.text.hasSuffix("has already been bootstrapped") == true)
+  }
+
   /// Runs a program on the machine, and returns its output and errors.
   typealias Runner = @Sendable ([String]) async -> String
 }
 
 extension HostInspection {
-  /// - Parameter isStopped: false if a server listens at the member's address, so that only its log is of interest.
+  /// - Parameter isStopped: false if some server listens at the member's address.
   init(of installation: Installation, isStopped: Bool, run: Runner) async {
     self.init()
     if let command = installation.logCommand { log = MemberLog(await run(command)) }
-    guard isStopped else { return }
+    if let name = installation.loggingUnit { unit = await Self.state(ofUnit: name, run) }
+    guard isStopped || hasExited else { return }
     let urls = installation.listenURLs.compactMap { try? EtcdURL($0) }
     if let directory = installation.dataDirectory {
       problems += await Self.diskProblems(at: directory, run)
@@ -26,10 +42,30 @@ extension HostInspection {
       let missing = await Self.missingFiles(among: [wal, "\(directory)/member/snap/db"], run)
       lacksData = missing.contains(wal)
       problems += missing.count == 2 ? ["\(directory) contains no data"] : missing.map { "\($0) does not exist" }
+      if let user = installation.user, user != "root", log.fatalEntry != nil {
+        let output = await run(["find", "\(directory)/member", "!", "-user", user, "-print", "-quit"])
+        if output.hasPrefix(directory) { problems.append("\(output.dropLast()) does not belong to the user \(user)") }
+      }
     }
     problems += Self.addressProblems(urls, addresses: await run(["ip", "-o", "address"]))
-    problems += Self.portProblems(urls, listeners: await run(["ss", "-Hltnp"]))
+    // In a crash loop, the member itself has its ports for a moment.
+    let isPortTaken = log.fatalEntry?.text.contains("address already in use") == true
+    problems += Self.portProblems(
+      urls, listeners: await run(["ss", "-Hltnp"]), ignoring: isPortTaken ? [] : ["etcd", "etch"])
     problems += await Self.missingFiles(among: installation.tlsFiles, run).map { "\($0) does not exist" }
+  }
+
+  /// Nil if systemd isn't running.
+  private static func state(ofUnit name: String, _ run: Runner) async -> UnitState? {
+    let lines = await run(["systemctl", "show", "--property=ActiveState,SubState,Result,MainPID", name]).split(
+      separator: "\n")
+    func value(of property: String) -> Substring? {
+      lines.first { $0.hasPrefix("\(property)=") }?.dropFirst(property.count + 1)
+    }
+    guard let state = value(of: "ActiveState"), let detail = value(of: state == "failed" ? "Result" : "SubState") else {
+      return nil
+    }
+    return UnitState(text: "\(name): \(state) (\(detail))", hasProcess: value(of: "MainPID") != "0")
   }
 
   private static func diskProblems(at directory: String, _ run: Runner) async -> [String] {
@@ -65,15 +101,16 @@ extension HostInspection {
   }
 
   /// - Parameter listeners: lines such as `LISTEN 0 4096 10.0.0.1:2380 0.0.0.0:* users:(("nginx",pid=7,fd=3))`.
-  private static func portProblems(_ urls: [EtcdURL], listeners: String) -> [String] {
+  private static func portProblems(_ urls: [EtcdURL], listeners: String, ignoring programs: [Substring]) -> [String] {
     listeners.split(whereSeparator: \.isNewline).compactMap { line in
       let fields = line.split(separator: " ")
       let isNeeded = urls.contains { url in
         guard fields.count > 3, let port = url.port else { return false }
         return [url.address, "0.0.0.0:\(port)", "*:\(port)"].contains(String(fields[3]))
       }
-      // In a crash loop, etcd itself has its ports for a moment.
-      guard isNeeded, let (_, program, id) = line.firstMatch(of: /"(.+?)",pid=(\d+)/)?.output, program != "etcd" else {
+      guard isNeeded, let (_, program, id) = line.firstMatch(of: /"(.+?)",pid=(\d+)/)?.output,
+        !programs.contains(program)
+      else {
         return nil
       }
       return "\(fields[3]) is in use by \(program) (process \(id))"

@@ -41,10 +41,13 @@ extension Installation {
     return LogSource.output(of: command, until: .now + .seconds(5)).starts(with: "NeedDaemonReload=yes".utf8)
   }
 
+  /// The unit whose journal has the member's log.
+  var loggingUnit: String? { unit ?? distribution?.unit }
+
   /// The command that prints the end of the member's log, including its previous run.
   var logCommand: [String]? {
-    if let unit = unit ?? distribution?.unit {
-      let script = #"journalctl --unit="$0" --lines=\#(MemberLog.linesMax) --output=json --no-pager 2>/dev/null"#
+    if let unit = loggingUnit {
+      let script = #"journalctl --unit="$0" --lines=\#(MemberLog.linesMax) --output=json --all --no-pager 2>/dev/null"#
       return ["sh", "-c", script, unit]
     }
     if manager == .plain { return nil }
@@ -61,7 +64,7 @@ extension Installation {
     return names[use].map { .asRoot("kubeadm certs renew \($0)") }
   }
 
-  private var isKubeadm: Bool {
+  package var isKubeadm: Bool {
     guard case .staticPod = manager else { return false }
     return tlsFiles.contains { $0.hasSuffix("/kubernetes/pki/etcd/ca.crt") }
   }

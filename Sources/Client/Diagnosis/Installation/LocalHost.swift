@@ -5,7 +5,11 @@ import TransportSecurity
 package struct LocalHost: Sendable {
   /// Nil if the machine has only a client of the cluster.
   let installation: Installation?
-  private let clientURLs: [String]
+  let clientURLs: [String]
+  /// The likely client URLs of the other members in the configuration, and in data that was moved aside.
+  package var otherMemberURLs: @Sendable () -> [String] = { [] }
+  /// True if etch uses another member, because the host's own has failed to respond.
+  package var isBypassed = false
   /// Runs a program, and returns its output and errors. Nil for the machine that etch runs on.
   package var runOverSSH: (@Sendable ([String]) async -> String)?
   package var clientCertificateFile: String?
@@ -28,9 +32,18 @@ extension Observation {
   /// The probe of the member on the host; nil if there is none, or if the cluster doesn't list it.
   var localProbe: Probe? {
     guard let host, let installation else { return nil }
-    return probes.first { $0.member.map { installation.describes(name: $0.name, peerURLs: $0.peerUrls) } == true }
-      ?? probes.first {
-        host.hasEndpoint($0.endpoint) && (installation.name != nil || ClusterIdentity.isLocal($0.endpoint))
-      }
+    if let probe = probes.first(where: isOfLocalMember) { return probe }
+    // Another server may have the address of a member that has exited.
+    let mayBeDisplaced =
+      hostInspection?.log.fatalEntry != nil && !installation.peerURLs.allSatisfy(ClusterIdentity.isLocal)
+    return probes.first { probe in
+      if mayBeDisplaced, probe.member != nil { return false }
+      return host.hasEndpoint(probe.endpoint) && (installation.name != nil || ClusterIdentity.isLocal(probe.endpoint))
+    }
+  }
+
+  func isOfLocalMember(_ probe: Probe) -> Bool {
+    guard let member = probe.member, let installation else { return false }
+    return installation.describes(name: member.name, peerURLs: member.peerUrls)
   }
 }

@@ -1,6 +1,6 @@
 import Essentials
 
-/// The end of a member's log, which may cover several runs.
+/// The end of a member's log, which may cover several attempts to run it. Only the latest tells its present state.
 struct MemberLog: Sendable {
   static let linesMax = 2000
   private static let quotedLinesMax = 4
@@ -16,6 +16,8 @@ struct MemberLog: Sendable {
     "received interrupt signal, shutting down...",
   ]
   private static let readyMessage = "ready to serve client requests"
+  /// In seconds. An attempt that is younger may not have reached the cause of a crash loop yet.
+  private static let startupTime = 2.0
   /// One of these is among the first lines of each run.
   private static let startPrefixes = ["Running: ", "etcd Version: ", "flag provided but", "invalid value "]
   /// The errors with which etcd rejects damaged or incomplete data.
@@ -27,36 +29,56 @@ struct MemberLog: Sendable {
   ]
 
   private let entries: [LogEntry]
+  private let latestAttempt: ArraySlice<LogEntry>
 
-  init(_ text: String) {
+  init(_ text: String, at now: Date = .now) {
     let lines = text.utf8.split(separator: UInt8(ascii: "\n")).suffix(Self.linesMax)
     entries = lines.map { LogEntry(String(decoding: $0, as: UTF8.self)) }
+    let latest = Self.lastAttempt(in: entries[...])
+    let previous = Self.lastAttempt(in: entries[..<latest.startIndex])
+    let hasOutcome = latest.contains { Self.isFailure($0) || Self.isShutdown($0) || $0.message == Self.readyMessage }
+    let hasJustFailed = previous.contains { Self.isFailure($0) && ($0.time ?? .distantPast) > now - Self.startupTime }
+    latestAttempt = hasJustFailed && !hasOutcome ? previous : latest
   }
 
-  /// The message with which the member last exited; nil if it has worked, or was told to stop, since.
-  var fatalMessage: String? {
-    var messages: [String] = []
-    for entry in entries.reversed() {
-      if entry.message == Self.readyMessage || Self.isShutdown(entry) { break }
-      if Self.isFatal(entry) { messages.append(entry.text) }
-      if !messages.isEmpty, Self.isStart(entry) { break }
-    }
-    // The later messages of a run are only effects of the first.
-    return messages.last
+  private static func lastAttempt(in entries: ArraySlice<LogEntry>) -> ArraySlice<LogEntry> {
+    if let id = entries.last(where: { $0.attemptID != nil })?.attemptID { return entries.drop { $0.attemptID != id } }
+    return entries[(entries.lastIndex(where: isStart) ?? entries.startIndex)...]
   }
 
-  /// Go joins the errors that caused a failure with colons. Matching each from its start keeps names and paths out.
+  /// The message with which the member has exited. Later ones are only its effects, as are those after a signal.
+  var fatalEntry: LogEntry? { latestAttempt.prefix { !Self.isShutdown($0) }.first(where: Self.isFatal) }
+
+  /// The message about the signal that stopped the member.
+  var shutdownMessage: String? { latestAttempt.last(where: Self.isShutdown)?.text }
+
+  /// What systemd has found wrong, such as a program that it can't run, or one that was killed. Its later lines
+  /// only repeat that the unit has failed.
+  var systemdMessages: [String] {
+    latestAttempt.filter { $0.isFromSystemd && $0.level != .info }.prefix(2).map(\.text)
+  }
+
+  /// Go joins the errors that caused a failure with colons, or puts them in parentheses. Matching each from its start
+  /// keeps names and paths out.
   var showsDamagedData: Bool {
-    guard let fatalMessage else { return false }
-    if fatalMessage.wholeMatch(of: /member [0-9a-f]+ has already been bootstrapped/) != nil { return true }
-    return fatalMessage.split(separator: ": ").contains { error in Self.damagePrefixes.contains { error.hasPrefix($0) }
-    }
+    guard let message = fatalEntry?.text else { return false }
+    let errors = message.split(separator: ": ") + message.split(separator: " (")
+    return errors.contains { error in Self.damagePrefixes.contains { error.hasPrefix($0) } }
   }
 
-  /// The message about the signal that ended the last run; nil if there was none.
-  var shutdownMessage: String? {
-    let lastRun = entries.reversed().prefix { !Self.isStart($0) && $0.message != Self.readyMessage }
-    return lastRun.first(where: Self.isShutdown)?.text
+  /// The warning that the member has repeated most often towards the end of the log.
+  var frequentWarning: (text: String, count: Int)? {
+    let start = (latestAttempt.compactMap(\.time).last ?? .distantPast) - Limits.recentLog
+    let texts = latestAttempt.filter { entry in
+      guard let warning = LoggedWarning(entry) else { return false }
+      return warning.time >= start && !warning.isFromPortCheck
+    }.map(\.text)
+    // Repetitions differ in their ports, IDs and times.
+    let groups = Dictionary(grouping: texts) { $0.filter { !$0.isHexDigit } }.sorted { $0.key < $1.key }
+    guard let most = groups.map(\.value).max(of: \.count), let text = most.last,
+      Double(most.count) >= Limits.repeatedEvents
+    else { return nil }
+    return (text, most.count)
   }
 
   func shutdownCount(since start: Date) -> Int {
@@ -66,8 +88,8 @@ struct MemberLog: Sendable {
   /// The last lines, without the repetitions with which a member retries its peers.
   var lastLines: [String] {
     var lines: [String] = []
-    for entry in entries.reversed() where lines.count < Self.quotedLinesMax {
-      if !lines.contains(entry.text), LoggedWarning(entry)?.isRejectedConnection != true { lines.append(entry.text) }
+    for entry in latestAttempt.reversed() where lines.count < Self.quotedLinesMax {
+      if !lines.contains(entry.text), LoggedWarning(entry)?.isFromPortCheck != true { lines.append(entry.text) }
     }
     return lines.reversed()
   }
@@ -79,6 +101,10 @@ struct MemberLog: Sendable {
   private static func isStart(_ entry: LogEntry) -> Bool { startPrefixes.contains(where: entry.message.hasPrefix) }
 
   private static func isShutdown(_ entry: LogEntry) -> Bool { shutdownMessages.contains(entry.message) }
+
+  private static func isFailure(_ entry: LogEntry) -> Bool {
+    isFatal(entry) || (entry.isFromSystemd && entry.level != .info)
+  }
 
   private static func isFatal(_ entry: LogEntry) -> Bool {
     entry.level == .fatal || fatalPrefixes.contains(where: entry.message.hasPrefix)

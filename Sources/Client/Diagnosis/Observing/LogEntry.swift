@@ -14,6 +14,12 @@ struct LogEntry: Sendable {
   var remoteAddress: String?
   /// False if the message has its details mixed in, as in etcd 3.4.
   var isStructured = false
+  /// The other fields of a fatal message, as `NAME=VALUE`.
+  var details: [String] = []
+  /// systemd's ID for one attempt to run the unit.
+  var attemptID: String?
+  /// True for systemd's own lines about the unit.
+  var isFromSystemd = false
 
   /// The fields of etcd's own JSON, of Docker's, and of `journalctl --output=json`.
   private struct Fields: Decodable {
@@ -26,6 +32,8 @@ struct LogEntry: Sendable {
       case journalLine = "MESSAGE"
       case priority = "PRIORITY"
       case microseconds = "__REALTIME_TIMESTAMP"
+      case ownAttemptID = "_SYSTEMD_INVOCATION_ID"
+      case describedAttemptID = "INVOCATION_ID"
     }
 
     let level: String?
@@ -37,7 +45,17 @@ struct LogEntry: Sendable {
     let journalLine: String?
     let priority: String?
     let microseconds: String?
+    let ownAttemptID: String?
+    let describedAttemptID: String?
   }
+
+  /// A field of any type, of which only text is kept.
+  private struct Detail: Decodable {
+    let text: String?
+    init(from decoder: any Decoder) { text = try? String(from: decoder) }
+  }
+
+  private static let standardFields = ["level", "ts", "msg", "error", "caller", "logger", "stacktrace"]
 
   private static let levels: [String: Level] = [
     "warn": .warning, "error": .warning, "fatal": .fatal, "panic": .fatal, "W": .warning, "E": .warning, "C": .fatal,
@@ -47,6 +65,11 @@ struct LogEntry: Sendable {
     message = line
     if line.hasPrefix("{"), let fields = try? JSONDecoder().decode(Fields.self, from: Data(line.utf8)) {
       read(fields)
+      guard level == .fatal, fields.message != nil,
+        let all = try? JSONDecoder().decode([String: Detail].self, from: Data(line.utf8))
+      else { return }
+      details = all.compactMapValues(\.text).filter { !Self.standardFields.contains($0.key) }.map { "\($0)=\($1)" }
+        .sorted()
       return
     }
     let words = line.split(separator: " ", maxSplits: 3, omittingEmptySubsequences: false)
@@ -67,10 +90,14 @@ struct LogEntry: Sendable {
       self = LogEntry(String(line.prefix { !$0.isNewline }))
     } else if let line = fields.journalLine {
       self = LogEntry(line)
+      attemptID = fields.describedAttemptID ?? fields.ownAttemptID
+      isFromSystemd = fields.describedAttemptID != nil
       // Under systemd, etcd 3.4 leaves the time and the level to the journal.
       guard time == nil, let priority = Int32(fields.priority ?? "") else { return }
       time = Double(fields.microseconds ?? "").map { Date(timeIntervalSince1970: $0 / 1e6) }
       if priority <= LOG_WARNING { level = priority <= LOG_CRIT ? .fatal : .warning }
+      // systemd reports an exit status, or the OOM killer, as a mere notice.
+      if isFromSystemd, priority <= LOG_NOTICE { level = .warning }
     } else if let text = fields.message {
       time = try? Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(fields.time ?? "")
       level = Self.levels[fields.level ?? ""] ?? .info
@@ -82,7 +109,7 @@ struct LogEntry: Sendable {
   }
 
   var text: String {
-    guard let error else { return message }
+    guard let error, !message.hasSuffix(error) else { return message }
     // etcd gives this message to every error during startup, whether or not it uses discovery.
     return message == "discovery failed" ? error : "\(message): \(error)"
   }

@@ -9,6 +9,13 @@ struct LoggedWarning: Sendable, Equatable {
   var remoteAddress: String?
 
   var isRejectedConnection: Bool { message.hasPrefix("rejected connection") }
+
+  /// Port checks, such as etch's own or a load balancer's, send no certificate and close the connection.
+  var isFromPortCheck: Bool {
+    guard isRejectedConnection else { return false }
+    guard let error, error.contains("tls:") || error.contains("x509:") else { return true }
+    return error.contains("didn't provide a certificate")
+  }
 }
 
 extension LoggedWarning {

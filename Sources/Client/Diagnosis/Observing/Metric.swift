@@ -34,7 +34,6 @@ package enum Metric: String, CaseIterable, Sendable {
   case activePeers = "etcd_network_active_peers"
   case disconnections = "etcd_network_disconnected_peers_total"
   case bytesFromPeers = "etcd_network_peer_received_bytes_total"
-  case bytesFromClients = "etcd_network_client_grpc_received_bytes_total"
   case bytesToClients = "etcd_network_client_grpc_sent_bytes_total"
   case requestsStarted = "grpc_server_started_total"
   case requests = "grpc_server_handled_total"

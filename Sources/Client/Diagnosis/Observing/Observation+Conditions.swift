@@ -55,6 +55,7 @@ extension Observation {
 
   private func condition(ofUnresponsive probe: Probe) -> Condition {
     if probe.isGiven || probe.mayRespondLater { return .down }
+    if host?.isBypassed == true, isOfLocalMember(probe) { return .down }
     if let isHeard = isHeardByPeers(probe.member) {
       if isHeard { return .unreachable }
       // Believe the peers only if they have a leader. Otherwise, they may be the ones that are partitioned.

@@ -44,14 +44,6 @@ extension Observation {
   /// True if sampling could reveal a broken link that the members still report as connected.
   var canCountHeartbeats: Bool { workingVoters.count > 2 && !followersCountingHeartbeats.isEmpty }
 
-  /// True if such a link could have escaped this check, because it was too short.
-  var mayHaveSilentLink: Bool {
-    canCountHeartbeats
-      && followersCountingHeartbeats.allSatisfy { probe in
-        window?.growth(of: probe)?.seconds ?? 0 < 3 * MetricsPage.heartbeatPeriod
-      }
-  }
-
   private var followersCountingHeartbeats: [Probe] {
     serving.filter { $0.isLeader == false && !$0.isEtch && $0.metrics?[.bytesFromPeers] != nil }
   }

@@ -64,6 +64,15 @@ extension Observation {
     return reconnectionProblems.first { !$0.concerns(member) }?.text
   }
 
+  /// Nil unless the quorum without this member needs a voter that is only known to be running.
+  package func doubt(aboutStopping member: Member) -> String? {
+    guard let voters, let evidence = unverifiedVotersText else { return nil }
+    let others = workingVoters.filter { $0.id != member.id }
+    let verified = others.filter { !unverifiedVoters.contains($0) }
+    guard !member.isLearner, verified.count < min(voters.quorum, others.count) else { return nil }
+    return "the cluster may lose quorum without \(member.title): \(evidence)"
+  }
+
   /// Why members might fail to reconnect after a restart; nil if no reason is known.
   package var objectionToBreakingLinks: String? { reconnectionProblems.first?.text }
 

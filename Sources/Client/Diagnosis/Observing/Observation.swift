@@ -1,3 +1,4 @@
+import EtcdClient
 import Essentials
 import EtcdAPI
 import Keyspace
@@ -27,11 +28,15 @@ package struct Observation: Sendable {
   /// See ``Examiner/addedNames``.
   var addedNames: [UInt64: String] = [:]
   var ports: [MemberPort] = []
+  /// The ports that were already tried in vain while waiting for the members.
+  var silentURLs: [String] = []
+  /// Every server that could be asked, if they don't all belong to this cluster. Otherwise empty.
+  var servers: [ServerSummary] = []
   var certificates: [Certificate] = []
   /// By member ID. Empty unless the processes were inspected.
   var processes: [UInt64: MemberProcess] = [:]
   var host: LocalHost?
-  /// Nil unless the host's member doesn't respond, has just started, or is the only member.
+  /// Nil unless the host's member doesn't serve, has just started, or is the only member.
   var hostInspection: HostInspection?
   /// Nil unless the cluster was sampled over time.
   var window: SamplingWindow?
@@ -44,6 +49,12 @@ package struct Observation: Sendable {
   /// True if at least one advertised client URL works from this machine.
   var canReachAdvertisedURLs: Bool {
     hasReachedAdvertisedURL || probes.contains { isFromExpectedMember($0) && $0.isAdvertised }
+  }
+
+  /// True for a single member that other machines can reach, so that it may have been meant to join them.
+  package var isLoneMemberOnNetwork: Bool {
+    guard let member = members.only, !isLab, !isBehindProxy else { return false }
+    return !(member.clientUrls + member.peerUrls).allSatisfy(ClusterIdentity.isLocal)
   }
 
   package var isBehindProxy: Bool { members.contains(where: \.isProxy) }

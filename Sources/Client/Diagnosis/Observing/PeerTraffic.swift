@@ -9,7 +9,7 @@ struct PeerTraffic: Sendable {
   /// Long enough to span the default sampling window.
   private static let pageAgeMax = Duration.seconds(8)
 
-  /// The members from which traffic has arrived.
+  /// The members from which traffic has arrived. Once the leader's metrics are known, only these count.
   var heardIDs: Set<UInt64> = []
   /// Successive metrics, by the member that reported them.
   private var pages: [UInt64?: [MetricsPage]] = [:]
@@ -21,8 +21,14 @@ struct PeerTraffic: Sendable {
     }
   }
 
+  var latestPages: [MetricsPage] { pages.values.compactMap(\.last) }
+  private var knowsLeader: Bool { latestPages.contains(where: \.isLeader) }
+
   mutating func record(_ page: MetricsPage) {
+    if let latest = pages[page.memberID]?.last, latest.time >= page.time { return }
+    if page.isLeader, !knowsLeader { heardIDs = [] }
     pages[page.memberID, default: []].append(page)
+    if knowsLeader, !page.isLeader { return }
     let history = pages[page.memberID, default: []]
     guard let growth = page.growth(since: history[0]) else { return }
     let named = page.connectedPeers.filter { growth.sum(.bytesFromPeers, of: $0) > 0 }
@@ -74,10 +80,29 @@ extension Observation {
   /// Whether traffic from this member has reached its peers during the check; nil if their metrics don't tell.
   func isHeardByPeers(_ member: Member?) -> Bool? {
     let witnesses = witnesses
-    guard let member, !witnesses.isEmpty else { return nil }
-    if witnesses.contains(where: { $0.memberID == member.id && $0[.hasLeader] == 1 }) { return true }
+    guard let member else { return nil }
+    if hasResponded(indirectly: member) { return true }
+    if witnesses.isEmpty { return nil }
     guard witnesses.contains(where: { $0.isConnected(to: member.id) }) else { return false }
     if traffic.heardIDs.contains(member.id) { return true }
     return witnesses.contains { $0.isLeader && traffic.hasListenedEnough(to: $0) } ? false : nil
+  }
+
+  /// True if a load balancer has returned the member's own metrics, or if it has led a read through another member.
+  private func hasResponded(indirectly member: Member) -> Bool {
+    witnesses.contains { $0.memberID == member.id && $0[.hasLeader] == 1 }
+      || reached.contains { $0.confirmedLeaderID == member.id }
+  }
+
+  /// The voters that count as working only because a follower hears them. It also does if they have lost the leader.
+  var unverifiedVoters: [Member] {
+    if witnesses.contains(where: \.isLeader) { return [] }
+    return workingVoters.filter { condition(of: $0) == .unreachable && !hasResponded(indirectly: $0) }
+  }
+
+  var unverifiedVotersText: String? {
+    let names = unverifiedVoters.map(\.title).sorted()
+    if names.isEmpty { return nil }
+    return "a follower's traffic shows only that \(proseList(names)) \(names.count == 1 ? "is" : "are") running"
   }
 }

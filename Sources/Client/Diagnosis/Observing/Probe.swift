@@ -8,6 +8,7 @@ package struct Probe: Sendable {
     var latency: Duration
     /// Nil if etcd didn't reveal it.
     var revision: Int64?
+    var term: UInt64?
     /// True if the member contacted the leader, and then denied this user access to the key.
     var wasDenied = false
   }
@@ -48,6 +49,8 @@ package struct Probe: Sendable {
   var id: UInt64? { header?.memberID ?? metrics?.memberID }
   var peerURLs: [String] { member?.peerUrls ?? [] }
   var successfulRead: Read? { read?.value }
+  /// The leader that has confirmed this member's read with a quorum.
+  var confirmedLeaderID: UInt64? { successfulRead?.term == status?.raftTerm ? status?.leader : nil }
   /// True if the write was neither completed nor rejected.
   var isWriteUnanswered: Bool { write?.error?.isSilence == true }
   /// True if the probe failed only because the server took too long.

@@ -102,8 +102,6 @@ package enum Limits {
   static let pendingProposals = 200.0
   static let transactionConflictsPerSecond = 10.0
   static let slowRequestShare = 0.01
-  /// No practical --max-request-bytes is lower than this.
-  static let smallRequestBytes = 10_000.0
   /// Fractions of the limit on open files. etcd logs a warning at the first.
   static let openFilesWarning = 0.8
   static let openFilesCritical = 0.95

@@ -31,11 +31,12 @@ extension Rules {
           "\(member.title) is running, but its advertised client URL \(url) does not work from here: \(reason)",
           remedy: clientURLRemedy))
     }
-    if failingURLs.isEmpty { return findings }
+    // The report already names the members that are out of reach.
+    if failingURLs.isEmpty || !observation.probes(.unreachable).isEmpty { return findings }
     return findings + [
       Finding(
         .advertisedURL, .note, "no advertised client URL works from here (\(list(failingURLs)))",
-        remedy: "this is normal with port forwarding or a load balancer. Otherwise, correct --advertise-client-urls")
+        remedy: "if clients on this machine should reach the members directly, correct --advertise-client-urls")
     ]
   }
 

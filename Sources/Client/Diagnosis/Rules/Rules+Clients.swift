@@ -25,10 +25,7 @@ extension Rules {
       more than 100 ms
       """,
       .percent(fromFraction: slow / total, limit: Limits.slowRequestShare),
-      remedy: """
-        search the member's log for \"took too long\" to find the slow requests. Common causes are large range reads \
-        and a lack of CPU or memory
-        """)
+      remedy: "search the member's log for \"took too long\" to find the slow requests")
   }
 
   static func largeReads(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {

@@ -33,9 +33,8 @@ extension Rules {
       return Finding(
         .dataDeleted, .degraded, of: probe,
         "\(probe.name) is using files that were moved out of \(directory), and will lose its data when it restarts",
-        remedy: """
-          if you are restoring the cluster, stop \(probe.name) and repeat its restore. Otherwise, move the files back
-          """)
+        plainly: "the files that \(probe.name) uses are not in \(directory), so it will lose its data when it restarts",
+        remedy: "first save the keys with `export '' keys.ndjson`. Then check the member's --data-dir and its volume")
     }
   }
 

@@ -1,9 +1,6 @@
 // Rules about unplanned leader changes.
 extension Rules {
-  private static let electionRemedy = """
-    if the members were not restarted on purpose, check their logs. Elections happen when a slow disk, a slow network \
-    or a lack of CPU delays the leader's heartbeats
-    """
+  private static let electionRemedy = "if the members were not restarted on purpose, check their logs"
 
   static func elections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let formerLeaders = window.leaders.dropLast().map { observation.name(of: $0.member) }

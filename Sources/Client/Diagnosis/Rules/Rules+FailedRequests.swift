@@ -96,21 +96,6 @@ extension RequestFailures {
     return count >= Limits.repeatedEvents || share > Limits.mostRequests
   }
 
-  /// The usual causes, without those that the method or the member's metrics rule out.
-  private func invalidArgumentCauses(at probe: Probe) -> String {
-    var causes: [String] = []
-    let averageBytesMax = (probe.metrics?[.bytesFromClients] ?? .infinity) / count
-    if ["Put", "Txn"].contains(method), averageBytesMax > Limits.smallRequestBytes {
-      causes.append("exceed --max-request-bytes")
-    }
-    if method == "Txn" { causes += ["exceed --max-txn-ops", "write one key twice"] }
-    // The revision is 1 until the first user or role is created.
-    if probe.number(.authRevision) != 1 {
-      causes += ["have no credentials", "use an auth token that was issued before users or roles were changed"]
-    }
-    return causes.isEmpty ? "lack a key or another required field" : proseList(causes, conjunction: "or")
-  }
-
   /// The metrics have only the code, so this lists the errors that etcd reports with it.
   fileprivate func remedy(at probe: Probe) -> String {
     switch code {
@@ -129,7 +114,10 @@ extension RequestFailures {
       affected user
       """
     case "InvalidArgument":
-      "check the clients' logs for the error. The requests may \(invalidArgumentCauses(at: probe))"
+      """
+      check the clients' logs for the error. etcd uses this code for requests that are malformed, lack current \
+      credentials, or exceed --max-request-bytes or --max-txn-ops
+      """
     case "OutOfRange" where method != "LeaseGrant":
       """
       a client is asking for a revision that has been compacted, or that doesn't exist yet, as happens after a \
@@ -142,7 +130,7 @@ extension RequestFailures {
     case "Canceled", "DeadlineExceeded":
       "clients are giving up before the member responds. Check their timeouts, and the member's log for slow requests"
     case _ where method == "Defragment":
-      "search the member's log for \"defrag\". Check that its data directory still exists, and that the disk isn't full"
+      "search the member's log for \"defrag\""
     case _ where method == "Snapshot":
       "a backup failed or was interrupted. Check the log of your backup job, and verify your latest snapshot"
     default: "check the logs of the member and its clients for the failed requests"

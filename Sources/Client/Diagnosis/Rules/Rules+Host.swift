@@ -13,7 +13,8 @@ extension Rules {
   static func splitOffMember(_ observation: Observation) -> [Finding] {
     guard observation.members.count == 1, let probe = observation.serving.first else { return [] }
     let start = observation.time - peerRetrySeconds
-    let warnings = observation.hostInspection?.log.warnings(since: start) ?? []
+    let log = observation.localProbe == nil ? nil : observation.hostInspection?.log
+    let warnings = log?.warnings(since: start) ?? []
     let calls = (warnings + observation.loggedWarnings(of: probe)).filter { warning in
       warning.time >= start && unknownPeerMessages.contains { warning.message.contains($0) }
     }
@@ -22,11 +23,7 @@ extension Rules {
       Finding(
         .splitOff, .degraded, of: probe,
         "\(probe.name) forms a cluster by itself, but other members keep contacting it, so it may have split off",
-        remedy: """
-          if \(probe.name) was restored, restore or stop the others. Otherwise, run `status` on the other members' machines \
-          before you stop anything. If they have the data, stop \(probe.name) and its clients, and run \
-          `member replace \(probe.name)` there
-          """)
+        remedy: "run `etch --local status` on the other members' machines. Then \(remedyForSplit)")
     ]
   }
 
@@ -39,9 +36,11 @@ extension Rules {
     let text = "the configuration lists \(names), but \(member.title) at \(list(member.peerUrls)) is the only member"
     // A cluster may also have been shrunk on purpose, but then it has one of the configured addresses.
     if member.hasOnlyLocalPeerURLs, !installation.initialMembers.contains(where: { $0.peerURLs == member.peerUrls }) {
-      return [Finding(.splitOff, .degraded, of: member, text, remedy: remedyForSeparateClusters)]
+      return [Finding(.splitOff, .degraded, of: member, text, remedy: remedyForLoneMembers)]
     }
-    let remedy = "run `status` on the other machines. If they were removed, add them with `member add NAME URL --wait`"
+    guard observation.servers.isEmpty else { return [] }
+    let remedy =
+      "run `etch --local status` on the other machines. If they were removed, add them with `member add NAME URL --wait`"
     return [Finding(.configuration, .note, of: member, text, remedy: remedy)]
   }
 
@@ -74,13 +73,15 @@ extension Rules {
     let count = log.shutdownCount(since: observation.time - Limits.recentStart)
     // The kubelet keeps the log of only one earlier run.
     let isPod = observation.installation?.isKeptRunning == true
-    guard count >= (isPod ? 1 : 2), observation.condition(of: probe).isResponding else { return [] }
+    // A restore or a change of settings also stops a member, so only `health` mentions so few.
+    let isNotable = Double(count) >= Limits.repeatedEvents || (isPod && count > 0 && observation.window != nil)
+    guard isNotable, observation.condition(of: probe).isResponding else { return [] }
     let times = count == 1 ? "once" : "\(count) times"
     return [
       Finding(
         .memberRestarted, .note, of: probe,
         "a signal has stopped \(probe.name) at least \(times) in the last \(durationText(Limits.recentStart))",
-        remedy: isPod ? Installation.kubeletRemedy : "unless you restarted it, find the sender in the system's journal")
+        remedy: "if that was not intended, check the journal of \(isPod ? "the kubelet" : "the system")")
     ]
   }
 
@@ -105,20 +106,21 @@ extension Rules {
         .restored, .note, "the Kubernetes control plane on this node is still stopped",
         remedy: """
           finish the restore: each member in its steps must be restored and started, and the last step starts the control plane. \
-          To see the steps again, repeat `snapshot restore` without --move-old-data
+          To see the steps again, repeat `snapshot restore` with --dry-run
           """)
     ]
   }
 
-  /// `--local` has fallen back to another member, whose list lacks the host's own.
+  /// The server that answers doesn't list the host's own member.
   static func removedLocalMember(_ observation: Observation) -> [Finding] {
     guard let name = observation.installation?.name, observation.localProbe == nil, !observation.members.isEmpty,
       !observation.isBehindProxy
     else { return [] }
-    var finding = Finding(
-      .staleEndpoint, .degraded, of: name, "\(name) is configured on this node, but is not a member of the cluster",
-      remedy: observation.remedyForRemovedMember)
-    finding.evidence = observation.hostInspection?.evidence ?? []
-    return [finding]
+    let text = "\(name) is configured on this node, but is not a member of the cluster that answers"
+    return [
+      Finding(
+        .staleEndpoint, .degraded, of: name, "\(name) is configured on this node, but is not a member of the cluster",
+        plainly: text, remedy: observation.remedyForRemovedMember)
+    ]
   }
 }

@@ -51,10 +51,7 @@ extension Rules {
         \(follower.name) is not receiving heartbeats from one of its peers (\(names)), although etcd reports the peer \
         as connected
         """,
-        remedy: """
-          the cause is unknown: the peer may be frozen, or the network may be dropping packets. To find out, pass an \
-          address for each member with --endpoints
-          """)
+        remedy: "to find the cause, pass an address for each member with --endpoints")
     ]
   }
 

@@ -144,10 +144,7 @@ private struct LoadSignal: Sendable {
     LoadSignal(
       amount: { $0.repeatedWatchRequests }, limit: 0.7, unit: "requests",
       phrase: { "receives \($0) watch \($0 == 1 ? "request" : "requests")" },
-      advice: """
-        look for a client that keeps opening and cancelling watches. Its log should say why, such as a compacted \
-        revision, an old auth token, too many keepalive pings, or a value that it can't decode
-        """
+      advice: "look for a client that keeps opening and cancelling watches, and check its log"
     ),
     LoadSignal(
       amount: { $0.sum(.watchEvents) }, limit: 10_000, unit: "events", phrase: { "sends \($0) watch events" },

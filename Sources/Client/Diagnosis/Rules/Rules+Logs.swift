@@ -9,10 +9,8 @@ extension Rules {
     "waiting for ReadIndex response took too long, retrying",
     "leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk",
   ]
-  private static let remedyForForeignPeer = """
-    a member of another cluster, or one with data from before a restore, keeps contacting this member. Run \
-    `status` on both sides to see which has the right data, and replace or stop the members of the other
-    """
+  private static let remedyForForeignPeer =
+    "a member of another cluster keeps contacting this member; see `help incidents split brain`"
 
   /// etcd has no metric for failed TLS handshakes.
   static func rejectedConnections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
@@ -65,11 +63,8 @@ extension Rules {
 private enum HandshakeFailure: CaseIterable {
   case expired, unknownAuthority, serverRejected, plainText, other
 
-  /// Nil for the connections of port checks, such as etch's own or a load balancer's, which send no certificate.
   init?(_ warning: LoggedWarning) {
-    guard warning.isRejectedConnection, let error = warning.error, error.contains("tls:") || error.contains("x509:"),
-      !error.contains("didn't provide a certificate")
-    else { return nil }
+    guard warning.isRejectedConnection, !warning.isFromPortCheck, let error = warning.error else { return nil }
     let markers: KeyValuePairs<String, HandshakeFailure> = [
       "remote error": .serverRejected, "has expired": .expired, "unknown authority": .unknownAuthority,
       "does not look like a TLS handshake": .plainText,

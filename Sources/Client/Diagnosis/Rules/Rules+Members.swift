@@ -67,8 +67,9 @@ extension Rules {
 
   private static func noResponse(_ probe: Probe, _ observation: Observation) -> Finding {
     // A server that this client can't talk to may be part of a healthy cluster.
-    let mayBeHealthy =
-      observation.isAtPrompt || observation.knowsOnlyOneMember || observation.probes.contains(where: \.isInaccessible)
+    let isInaccessible =
+      observation.probes.contains(where: \.isInaccessible) && observation.hostInspection?.hasExited != true
+    let mayBeHealthy = observation.isAtPrompt || observation.knowsOnlyOneMember || isInaccessible
     let severity: Finding.Severity = mayBeHealthy ? .unknown : .unhealthy
     return unresponsive(
       .noAnswer, severity, probe, reason: failureReason(probe, observation), remedy: probe.failure?.remedyWithCommands)
@@ -78,10 +79,7 @@ extension Rules {
   private static func staleEndpoint(_ probe: Probe, _ observation: Observation) -> Finding {
     let conditions = observation.members.map(observation.condition(of:))
     let severity: Finding.Severity = conditions.allSatisfy(\.isRunning) ? .note : .degraded
-    var remedy = """
-      if this address belonged to a member that was removed, omit it from --endpoints. Note that \
-      \(observation.remedyForRemovedMember)
-      """
+    var remedy = "if its member was removed, omit it from --endpoints. Otherwise, keep that member's data"
     // A member has no client URL until it starts, so during a replacement its endpoint looks stale.
     if conditions.contains(.unstarted) {
       remedy = "this address may belong to the new member that has not started yet; check again after it starts"
@@ -98,11 +96,8 @@ extension Rules {
     }
     if observation.isLab { return finding(remedy: "bring the node back up", run: probe.failure?.commands ?? []) }
     if probe.mayRespondLater {
-      return finding(
-        remedy: """
-          check the member's log. The process may be frozen, out of file descriptors, or waiting for its peers after \
-          startup
-          """)
+      let remedy = "check the member's log, or run `etch --local status` on its machine"
+      return finding(remedy: observation.isOfLocalMember(probe) ? nil : remedy)
     }
     if observation.isHeardByPeers(probe.member) == true {
       reason += "; its peers are connected to it"

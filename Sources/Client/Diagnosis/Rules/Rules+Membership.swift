@@ -12,11 +12,7 @@ extension Rules {
       Finding(
         .staleEndpoint, .warning,
         "\(member.title) is the cluster's only member, and \(stale.count) other endpoints are not responding",
-        remedy: """
-          if you expect more members, check whether \(member.title) was started with --force-new-cluster, which \
-          removes all others. Remove that flag, keep a copy of the other members' data, and add them again with \
-          `member add NAME URL --wait`
-          """)
+        remedy: "if you expect more members, keep their data, and check this member for --force-new-cluster")
     ]
   }
 

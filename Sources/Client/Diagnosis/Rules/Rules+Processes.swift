@@ -43,10 +43,7 @@ extension Rules {
           it
           """,
           .init(failures, limit: Limits.snapshotFailures, "failures"),
-          remedy: """
-            check the logs of \(member.title) and the leader. Look for a full disk on \(member.title), or a proxy or \
-            firewall that interrupts long-running requests
-            """)
+          remedy: "check the logs of \(member.title) and the leader")
       }
       guard metrics.sum(.snapshotsInFlight, of: member.id) > 0 else { return nil }
       let transfer = "\(member.title) is receiving a snapshot from \(leader.name)"

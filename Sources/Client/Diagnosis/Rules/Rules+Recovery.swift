@@ -47,19 +47,11 @@ extension Rules {
     guard let member = probe.member, member.isAbsentInitialMember, !observation.isLab,
       observation.isHeardByPeers(member) != true
     else { return nil }
-    let restore = "`etch snapshot restore FILE --member \(observation.commandArgument(for: member)) --data-dir DIR`"
-    var remedy = """
-      start \(member.name). If the cluster was restored, first restore the same snapshot on that machine with \
-      \(restore), because a member with its old data directory can't join. If \(member.name) is already running, \
-      search its log for "cluster ID mismatch", which means that it has old data or was restored from another snapshot
+    let step = probe.mayRespondLater ? "check the log of" : "start"
+    let remedy = """
+      \(step) \(member.title). If the cluster was restored, this member must first be restored from the same snapshot; \
+      see `help recovery`
       """
-    if probe.mayRespondLater {
-      remedy = """
-        a server is listening at \(probe.endpoint), so check its log. If the cluster was restored, \(member.name) may \
-        be using its old data directory or another snapshot: stop it, keep a copy of its data directory, and \
-        restore the same snapshot with \(restore)
-        """
-    }
     return Finding(
       .memberDown, .degraded, of: probe, "\(member.name) has not joined since the cluster was created or restored",
       remedy: remedy)
@@ -73,14 +65,13 @@ extension Member {
 
 extension Observation {
   /// What to do with survivor.db. The host's own member is preferred, because its paths are known.
-  func adviceToRestoreAlone(_ survivor: Member?) -> String {
+  fileprivate func adviceToRestoreAlone(_ survivor: Member?) -> String {
     if let distribution = installation?.distribution { return distribution.restoreAdvice }
     let member = localProbe?.member ?? survivor
     let name = installation?.name ?? member?.name ?? "NAME"
     let url = installation?.peerURLs.first ?? member?.peerUrls.first ?? "PEER-URL"
-    let flags = [
-      "--member", name, "--initial-cluster", "\(name)=\(url)", "--data-dir", installation?.dataDirectory ?? "DIR",
-    ]
+    var flags = ["--member", name, "--initial-cluster", "\(name)=\(url)", "--dry-run"]
+    if installation?.dataDirectory == nil { flags += ["--data-dir", "DIR"] }
     let command: SuggestedCommand = "etch snapshot restore survivor.db \(arguments: flags)"
     return "To continue with \(name) alone, run `\(command.text)` there as root, and follow the steps that it prints"
   }

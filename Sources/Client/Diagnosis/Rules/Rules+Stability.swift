@@ -14,10 +14,7 @@ extension Rules {
       guard let worst = unreported.max(of: \.severity) else { return nil }
       var remedy = "check both members' logs for crashes, and any firewall or proxy that closes their connections"
       if let uptime = observation.probe(of: member).flatMap(observation.uptimeAfterRecentStart) {
-        remedy = """
-          \(member.title) started only \(durationText(uptime)) ago. Unless you restarted it, check its log and the \
-          system log for crashes, failed liveness probes and out-of-memory kills
-          """
+        remedy = "\(member.title) started only \(durationText(uptime)) ago. Unless you restarted it, check its log"
       }
       return Finding(.disconnections, worst.severity, of: member, worst.text, worst.measure, remedy: remedy)
     }

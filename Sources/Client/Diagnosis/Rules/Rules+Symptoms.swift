@@ -35,7 +35,7 @@ extension Rules {
           """
       }
     } else {
-      finding.remedy = adviceForUnknownCause(at: blocked, observation, causes)
+      finding.remedy = adviceForUnknownCause(at: blocked, observation)
     }
     finding.commands = observation.commandsForUnknownCause
     return [finding]
@@ -54,7 +54,7 @@ extension Rules {
         .memberStalled, .degraded, of: probe, "\(probe.name) is running, but \(request) sent to it timed out",
         run: observation.labHealCommands)
       if causes.explainDelaysAtLeader(observation) { return finding }
-      finding.remedy = adviceForUnknownCause(at: [probe], observation, causes)
+      finding.remedy = adviceForUnknownCause(at: [probe], observation)
       finding.commands = observation.commandsForUnknownCause
       return finding
     }
@@ -62,16 +62,13 @@ extension Rules {
       Finding(
         .memberStalled, .degraded, of: probe,
         "\(probe.name) is connected, but the leader is not receiving any messages from it",
-        remedy: """
-          the cause is unknown: the member may be frozen, its disk may be hung, or the network may be dropping \
-          packets. To find out, pass a reachable address for \(probe.name) with --endpoints
-          """)
+        remedy: "to find the cause, pass a reachable address for \(probe.name) with --endpoints")
     }
     return stalled + silent
   }
 
   static func slowResponses(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
-    guard let window = observation.window else { return slowWrites(observation, causes) }
+    guard let window = observation.window else { return slowWrites(observation) }
     if window.isBrief { return [] }
     // Requests wait during an election.
     if window.hasLeaderChange, causes.contains(where: { $0.code == .elections && $0.severity >= .degraded }) {
@@ -96,12 +93,12 @@ extension Rules {
         .slowAnswers, .degraded, of: names.only,
         "requests to \(proseList(names)) are slow: \(measurements.joined(separator: ", and "))",
         .milliseconds(fromSeconds: observation.excessLatency(at: worst), limit: Limits.excessLatency),
-        remedy: adviceForUnknownCause(at: unexplained, observation, causes), run: observation.commandsForUnknownCause)
+        remedy: adviceForUnknownCause(at: unexplained, observation), run: observation.commandsForUnknownCause)
     ]
   }
 
   /// Without a sampling window there are too few requests for more than a warning.
-  private static func slowWrites(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+  private static func slowWrites(_ observation: Observation) -> [Finding] {
     let slow = observation.serving.filter { $0.confirmedSlowWrite != nil }
     guard let slowest = slow.compactMap(\.confirmedSlowWrite).max() else { return [] }
     let seconds = slowest / .seconds(1)
@@ -111,14 +108,12 @@ extension Rules {
         .slowAnswers, .warning, of: names.only,
         "writes to \(proseList(names)) are slow: a test request took \(millisecondsText(seconds))",
         .milliseconds(fromSeconds: seconds, limit: Limits.singleRequestLatency),
-        remedy: adviceForUnknownCause(at: slow, observation, causes), run: observation.commandsForUnknownCause)
+        remedy: adviceForUnknownCause(at: slow, observation), run: observation.commandsForUnknownCause)
     ]
   }
 
   /// Says what the measurements have ruled out, and what could not be measured.
-  private static func adviceForUnknownCause(at probes: [Probe], _ observation: Observation, _ findings: [Finding])
-    -> String
-  {
+  private static func adviceForUnknownCause(at probes: [Probe], _ observation: Observation) -> String {
     guard let window = observation.window else { return "use `health` to look for the cause" }
     if let advice = adviceAfterDefragmentation(observation, window) { return advice }
     // A cause is ruled out only if its measurement is below half of the limit.
@@ -133,7 +128,7 @@ extension Rules {
     let jittery = probes.filter { observation.networkJitter(at: $0) > Limits.excessLatency }.map(\.name)
     let unmeasured = observation.members.filter { !$0.isLearner && observation.metrics(of: $0.id) == nil }.map(\.title)
 
-    var sentences = [suspectedCause(among: findings)]
+    var sentences = ["the measurements show no cause"]
     if !fastDisks.isEmpty { sentences.append("WAL fsyncs are fast on \(proseList(fastDisks))") }
     if !fastLinks.isEmpty {
       sentences.append("The minimum network latency from \(proseList(fastLinks)) to other members is normal")
@@ -147,21 +142,8 @@ extension Rules {
     }
     if !unmeasured.isEmpty { sentences.append("No metrics could be read from \(proseList(unmeasured))") }
     if window.isClientBusy { sentences.append("This machine is overloaded, which may inflate the measurements") }
-    sentences.append("Check the members' logs, and check the network between the members for packet loss")
+    sentences.append("Address any other findings, and check the members' logs")
     return sentences.joined(separator: ". ")
-  }
-
-  /// Heavy client load doesn't prove a cause, but a report that warns about it must not call the cause unknown.
-  private static func suspectedCause(among findings: [Finding]) -> String {
-    var loads: [String] = []
-    if findings.contains(where: { $0.code == .largeReads }) { loads.append("large reads") }
-    if findings.contains(where: { $0.code == .frequentLogins }) { loads.append("frequent logins") }
-    if findings.contains(where: { $0.code == .overdueLeases }) { loads.append("expired leases") }
-    if loads.isEmpty, findings.contains(where: { $0.code == .writeBacklog || $0.code == .heavyLoad }) {
-      return "the client load reported below may be the cause, so reduce it first"
-    }
-    if loads.isEmpty { return "the cause is unknown" }
-    return "the \(proseList(loads)) reported below may be the cause, so address them first"
   }
 }
 

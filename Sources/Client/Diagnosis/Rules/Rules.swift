@@ -6,12 +6,13 @@ import EtcdAPI
 enum Rules {
   /// The checks that could not be run because a member, its status or its metrics were unavailable.
   static func omissions(_ observation: Observation) -> [Omission] {
+    let evidence = observation.unverifiedVotersText.map { "; \($0)" } ?? ", but connected to the cluster"
     var omissions = observation.probes(.unreachable).map { probe in
       var cause = ""
       if let failure = probe.failure, failure.connectionProblem?.serverMayBeRunning == true {
         cause = " (\(failure.reason))"
       }
-      return Omission(.member, of: probe.name, "not reachable from here\(cause), but connected to the cluster")
+      return Omission(.member, of: probe.name, "not reachable from here\(cause)\(evidence)")
     }
     for probe in observation.reached {
       if let failure = probe.failure, !failure.isSilence {
@@ -31,20 +32,10 @@ enum Rules {
     if observation.alarms == nil, !observation.reached.isEmpty {
       omissions.append(Omission(.alarms, "no member returned the alarm list"))
     }
-    return omissions + uncheckedPeers(observation)
-  }
-
-  /// What a single member can't reveal about the rest of its cluster.
-  private static func uncheckedPeers(_ observation: Observation) -> [Omission] {
     if observation.knowsOnlyOneMember, !observation.isAnyMemberResponding {
-      return [Omission(.peers, "run `status` on another member's machine, or pass its address with --endpoints")]
+      omissions.append(
+        Omission(.peers, "run `status` on another member's machine, or pass its address with --endpoints"))
     }
-    guard let member = observation.members.only, let probe = observation.serving.first, !observation.isLab,
-      !observation.isBehindProxy, !(member.clientUrls + member.peerUrls).allSatisfy(ClusterIdentity.isLocal),
-      observation.separateClusters.count == 1
-    else { return [] }
-    return [
-      Omission(.peers, "\(probe.name) lists no other members; if it should, pass their addresses with --endpoints")
-    ]
+    return omissions
   }
 }

@@ -29,6 +29,7 @@ extension Command {
         check.line, ["id": .text(memberText(check.member.id)), "healthy": .flag(check.state == .healthy)])
     }
     if let scope = diagnosis.scopeText { invocation.hint(scope) }
+    if diagnosis.observation.isLoneMemberOnNetwork, let text = diagnosis.faultToleranceText { invocation.hint(text) }
     invocation.report(diagnosis.verdict.sentence, ["verdict": .text(diagnosis.verdict.rawValue)])
     if diagnosis.verdict != .healthy { throw diagnosis.failure(after: checks) }
   }

@@ -35,10 +35,14 @@ extension Diagnosis {
       let lines = (expiries.isEmpty ? [] : ["certificates expire on:"] + expiries) + [latencyText].compactMap(\.self)
       for line in lines { console.writeLine(console.fitted(line)) }
     }
-    if let spare = faultToleranceText, observation.members.count > 1 {
+    // Nobody expects peers of an embedded node, and scripts get no such line for a member on localhost.
+    let isAskedByPerson = invocation.audience == .person && !invocation.session.node.isEmbedded
+    if let spare = faultToleranceText,
+      observation.members.count > 1 || observation.isLoneMemberOnNetwork || isAskedByPerson
+    {
       invocation.writeLine(spare, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
-    if let limit = scopeText ?? depthText { console.writeLine(console.fitted(limit)) }
+    if let limit = scopeText { console.writeLine(console.fitted(limit)) }
     let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.session.formatted)
     let parts = report.split(separator: "\n", maxSplits: 1).map(String.init)
     invocation.writeLine(parts[0], style: verdictStyle)

@@ -20,7 +20,7 @@ extension Command {
       the members and the certificates.
 
       The command does not modify any keys. It finishes within twice the duration, or within the duration plus five
-      seconds, whichever is longer.
+      seconds, whichever is longer. Checking the traffic between followers takes at least five seconds.
       """,
     examples: ["health 0.1s"], effects: .judgesHealth, output: .records
   ) { invocation in

@@ -14,7 +14,8 @@ extension Command {
 
       One endpoint is enough: etch discovers the other members from it. etch tests a read and a Raft proposal on each
       member, and compares the members' cluster IDs, leaders, revisions and peer connections. No keys are modified.
-      For a more thorough check that takes a few seconds, use `health`.
+      It does not check the members' data, their disks or the traffic between followers; `health` does. A member that
+      has split off looks like a cluster of one, unless you pass all endpoints or use --local.
 
       With `-w json`, each member's row includes the cluster's verdict and the findings that apply to that member or
       to the whole cluster.

@@ -64,6 +64,7 @@ private struct SpaceFix {
     plan.steps = [PlanStep("compact the history up to revision \(repair.revision)")] + defragmentation.steps(cluster)
     if cluster.isRaised(.nospace) { plan.steps.append(Self.disarming) }
     if pauses, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
+    plan.stoppedMembers = repair.defragmentation.members
     plan.loss = lossOfUndo
     try await RollingOperation.run(plan, for: invocation, after: cluster) { [cluster] operation in
       try await reclaimSpace(repair, defragmentation, on: operation)

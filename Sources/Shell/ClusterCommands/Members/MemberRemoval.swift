@@ -27,6 +27,7 @@ struct MemberRemoval {
     {
       try invocation.warn(hazard.finding.text)
     }
+    try invocation.noteUnverifiedQuorum(without: cluster.members.filter { $0.id == id }, in: cluster)
     if let impact = cluster.removalImpact(ofMember: id) {
       try await invocation.confirm("\(impact). Remove the member?")
     }

@@ -19,7 +19,9 @@ extension Observation {
   }
 
   private func status(of member: Member) -> Records.Field {
-    let condition = condition(of: member)
+    var condition = condition(of: member)
+    // The list doesn't wait for the evidence that tells these two apart.
+    if condition == .unknown { condition = .unreachable }
     if member.name.isEmpty, !condition.isResponding {
       return .problem(member.isLearner ? "unstarted learner" : "unstarted")
     }

@@ -32,7 +32,12 @@ extension Command {
     // Scripts get what the member has recorded, as they would from etcd.
     if invocation.audience == .person { response.members = invocation.withTrueAddresses(response.members) }
     if invocation.audience == .person, invocation.format == .simple, !invocation.isHex {
-      let cluster = await invocation.examiner(through: etcd).observeBriefly()
+      let session = invocation.session
+      let isNearMembers =
+        session.node.isEmbedded || session.connection.sshDestination != nil || session.connection.localArgument != nil
+      let isAdvertised = response.members.contains { etcd.endpoints.contains(where: $0.hasAddress) }
+      let cluster = await invocation.examiner(through: etcd).observeBriefly(
+        mayBeForwarded: !isNearMembers && !isAdvertised)
       try Task.checkCancellation()
       return try invocation.show(cluster.table(of: response.members))
     }

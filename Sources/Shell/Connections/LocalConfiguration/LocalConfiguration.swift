@@ -44,13 +44,14 @@ package struct LocalConfiguration: Sendable, Equatable {
   private(set) var expiredCertificate: File?
 
   /// Guessed from the other members' peer URLs and this member's client URL, so each has to be verified.
-  var otherMemberURLs: [String] {
+  func otherMemberURLs(including known: [Member] = []) -> [String] {
     guard let installation, let own = try? EtcdURL(urls.last ?? ""), let port = own.port else { return [] }
     let members =
-      storedMembers.map { InitialMember(name: $0.name, peerURLs: $0.peerUrls) } + installation.initialMembers
+      (storedMembers + known).map { InitialMember(name: $0.name, peerURLs: $0.peerUrls) } + installation.initialMembers
     var others: [String] = []
     for member in members where !installation.describes(name: member.name, peerURLs: member.peerURLs) {
       guard let peer = try? EtcdURL(member.peerURLs.first ?? ""), peer.port != nil, peer.host != own.host,
+        peer.host != "localhost",
         let colon = peer.address.lastIndex(of: ":")
       else { continue }
       let url = "\(own.scheme.rawValue)://\(peer.address[..<colon]):\(port)"

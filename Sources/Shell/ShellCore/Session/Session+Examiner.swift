@@ -6,9 +6,9 @@ extension Session {
   package func examiner(through etcd: any Etcd, metricsURLs: [String] = []) -> Examiner {
     let urls = metricsURLs.isEmpty ? connection.metricsURLs : metricsURLs
     var examiner = Examiner(etcd, lab: node.lab, logsIn: !node.isEmbedded && connection.user != nil, metricsURLs: urls)
-    examiner.knowsOnlyOneMember = connection.usesConfiguredEndpoints && connection.endpoints.count == 1
+    examiner.knowsOnlyOneMember = connection.knowsOnlyOneMember
     examiner.isAtPrompt = connection.isAtPrompt && !node.isEmbedded
-    if !node.isEmbedded { examiner.host = connection.localHost }
+    if !node.isEmbedded { examiner.host = connection.localHost(storedMembers: localNodes.storedMembers) }
     return examiner
   }
 

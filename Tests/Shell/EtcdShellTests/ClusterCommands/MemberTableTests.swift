@@ -48,7 +48,7 @@ import Testing
       ])
   }
 
-  @Test("A wide terminal has all columns, and a member that wasn't checked is unknown")
+  @Test("A wide terminal has all columns, and a member that wasn't checked is not reached")
   func exactTable() {
     var learner = Member()
     learner.id = 1
@@ -61,7 +61,7 @@ import Testing
       lines(of: [learner, unchecked, Self.members[0]], width: 120) == [
         "ID                NAME                        STATUS             PEER ADDRS               CLIENT ADDRS",
         "1000000000000026  ip-10-0-12-38.ec2.internal  leader             https://10.0.12.38:2380  https://10.0.12.38:2379",
-        "2                 other                       unknown",
+        "2                 other                       not reached",
         "1                                             unstarted learner  http://127.0.0.2:9",
       ])
   }

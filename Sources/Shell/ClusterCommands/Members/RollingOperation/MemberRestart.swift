@@ -130,7 +130,7 @@ private struct MemberRestart {
   }
 
   private func plan(for members: [Member], _ cluster: Observation) -> RollingOperation.Plan {
-    var plan = RollingOperation.Plan()
+    var plan = RollingOperation.Plan(stoppedMembers: members)
     for member in members {
       var text = "restart \(member.title)"
       if !cluster.works(member) {

@@ -33,7 +33,8 @@ struct RollingDefragmentation {
       throw RollingOperation.refusal(to: "defragment", because: obstacle, cluster)
     }
     let defragmentation = RollingDefragmentation(plan, acceptsPause: cluster.needsEveryVoter)
-    var operationPlan = RollingOperation.Plan(steps: defragmentation.steps(cluster), warnings: plan.warnings)
+    var operationPlan = RollingOperation.Plan(
+      steps: defragmentation.steps(cluster), warnings: plan.warnings, stoppedMembers: plan.members)
     if cluster.needsEveryVoter, !invocation.session.node.isEmbedded { operationPlan.warnings.append(pauseWarning) }
     try await RollingOperation.run(operationPlan, for: invocation, after: cluster) { operation in
       try await defragmentation.run(on: operation, resumedBy: ResumeCommand(command: .defrag, flags: ["--rolling"]))

@@ -20,6 +20,8 @@ final class RollingOperation: Sendable {
     var steps: [PlanStep] = []
     var warnings: [String] = []
     var notes: [String] = []
+    /// The members that the steps take out of service, one at a time.
+    var stoppedMembers: [Member] = []
     var peerURLWarnings: [PeerURLWarning] = []
     /// An irreversible consequence, printed above the confirmation question.
     var loss: String?
@@ -90,6 +92,7 @@ final class RollingOperation: Sendable {
     let findings = Diagnosis(cluster).rollingWarnings.map(\.text).filter { !plan.warnings.contains($0) }
     for warning in plan.warnings + findings { try invocation.warn(warning) }
     try invocation.warn(of: plan.peerURLWarnings)
+    try invocation.noteUnverifiedQuorum(without: plan.stoppedMembers, in: cluster)
     plan.notes.forEach(invocation.remark)
     if invocation.flags[dryRun] {
       return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
@@ -116,9 +119,8 @@ final class RollingOperation: Sendable {
       let removal = "the member list no longer includes \(removed.titles)"
       failure.cause = failure.cause.map { "\($0); \(removal)" } ?? removal
       failure.remedy = """
-        unless someone ran `member remove`, check whether a member was started with --force-new-cluster, which removes \
-        all others. Remove that flag, keep a copy of the removed members' data, and add them again with `member add \
-        NAME URL --wait`
+        unless someone ran `member remove`, keep the removed members' data, and check whether a member was started \
+        with --force-new-cluster; see `help incidents split brain`
         """
       failure.commands = []
     } else if let resumePoint {

@@ -1,0 +1,138 @@
+import EtcdAPI
+import EtcdClient
+import Keyspace
+
+// Rules about machines that belong to different clusters. Nothing shows which side has the data that matters: after a
+// recovery, it is the side with fewer members, and perhaps the lower revision. So no advice favours a side.
+extension Rules {
+  static let remedyForSplit = """
+    save a snapshot of each cluster, and decide which has the right data before you stop or replace any member; see \
+    `help incidents split brain`
+    """
+  static let remedyForLoneMembers = """
+    etcd ignores --initial-cluster once it has data. Save a snapshot of each cluster, and direct all clients to one. \
+    Check its peer URLs with `member list`, correct them with `member update`, and add the other machines with \
+    `member add NAME URL --wait`
+    """
+
+  static func foreignClusters(_ observation: Observation) -> [Finding] {
+    observation.probes(.foreign).compactMap { probe in
+      guard let id = probe.header?.clusterID else { return nil }
+      let problem =
+        "belongs to another cluster: its cluster ID is \(memberText(id)), not \(memberText(observation.clusterID))"
+      guard let member = probe.member, observation.isHeardByPeers(member) != true else {
+        return Finding(
+          .foreignCluster, .unhealthy, of: probe, "\(probe.endpoint) \(problem)",
+          remedy: "if an endpoint is simply wrong, correct it in all clients. Otherwise, \(remedyForSplit)")
+      }
+      var remedy = remedyForSplit
+      // A member that has started with other data keeps its peer port.
+      if observation.ports.contains(where: { $0.use == .peer && $0.member == member.title && $0.isRefused }) {
+        remedy = """
+          nothing listens at the peer URL of \(probe.name), so find out which server has its client address. Keep that \
+          server's data, and the member's existing data directory
+          """
+      }
+      return Finding(.foreignCluster, .unhealthy, of: probe, "\(probe.nameAndEndpoint) \(problem)", remedy: remedy)
+    }
+  }
+
+  /// A machine that has left for good may run an unrelated cluster. That one wouldn't list any of these members.
+  static func rivalClusters(_ observation: Observation) -> [Finding] {
+    let ownURLs = observation.members.flatMap(\.peerUrls).filter { !ClusterIdentity.isLocal($0) }
+    let unlisted = observation.servers.filter { server in
+      !observation.probes.contains { $0.endpoint == server.endpoint }
+    }
+    return unlisted.filter { $0.hasLeader && $0.members.flatMap(\.peerUrls).contains(where: ownURLs.contains) }.map {
+      Finding(.foreignCluster, .unhealthy, "\($0.address) belongs to another cluster", remedy: remedyForSplit)
+    }
+  }
+
+  static func splitBrain(_ observation: Observation) -> [Finding] {
+    let clusters = observation.separateClusters
+    let leaders = clusters.map(\.nameAndEndpoint)
+    guard clusters.count > 1 else { return [] }
+    guard observation.servingLeaders.count > 1 else {
+      let text = "\(proseList(leaders)) belong to separate clusters, although they have the same cluster ID"
+      return [Finding(.twoLeaders, .unhealthy, text, remedy: remedyForLoneMembers)]
+    }
+    return [
+      Finding(
+        .twoLeaders, .unhealthy, "\(list(leaders)) each lead and serve reads: the cluster has split",
+        plainly: "the cluster has split: \(proseList(leaders)) are each acting as the leader and serving reads",
+        remedy: remedyForSplit)
+    ]
+  }
+}
+
+extension Observation {
+  /// Adds each side's state to the findings, in the same words whichever side was asked.
+  func showingSeparateClusters(in findings: [Finding]) -> [Finding] {
+    let sides = servers.groupedByCluster
+    let lines = sides.count > 1 ? sides.flatMap(\.lines) : []
+    var findings = findings
+    if findings.contains(where: { [.foreignCluster, .twoLeaders].contains($0.code) }) {
+      for index in findings.indices {
+        if ![.foreignCluster, .twoLeaders, .splitOff].contains(findings[index].code) {
+          // All other advice assumes that the side which was asked is the one to keep.
+          findings[index].remedy = nil
+          findings[index].commands = []
+        } else if !lines.isEmpty {
+          findings[index].sharedText = "the machines belong to separate clusters"
+          findings[index].evidence = lines
+        }
+      }
+    } else if let index = findings.firstIndex(where: { [.splitOff, .staleEndpoint].contains($0.code) }) {
+      findings[index].evidence += lines
+    } else if !lines.isEmpty {
+      var note = Finding(.configuration, .note, "a configured machine runs a server outside this cluster")
+      note.evidence = lines
+      findings.append(note)
+    }
+    return findings
+  }
+
+  /// True if the server is one of the members, under another address.
+  func includes(_ server: ServerSummary) -> Bool {
+    guard let header = server.header, header.clusterID == clusterID else { return false }
+    return members.contains { $0.id == header.memberID } && (server.members.isEmpty || server.members == members)
+  }
+}
+
+extension ServerSummary {
+  package var member: Member? { members.first { $0.id == header?.memberID } }
+
+  /// The address by which other machines know the server.
+  package var address: String {
+    let urls = [endpoint] + (member?.clientUrls ?? [])
+    return String(ClusterIdentity.address(urls.preferring { !ClusterIdentity.isLocal($0) }[0]))
+  }
+}
+
+extension [ServerSummary] {
+  /// Clusters can share an ID, so their members are compared too.
+  fileprivate var groupedByCluster: [[ServerSummary]] {
+    var groups: [[ServerSummary]] = []
+    for server in sorted(by: { $0.address < $1.address }) {
+      let index = groups.firstIndex {
+        $0[0].header?.clusterID == server.header?.clusterID && $0[0].members == server.members
+      }
+      if let index { groups[index].append(server) } else { groups.append([server]) }
+    }
+    return groups
+  }
+
+  /// Describes the one cluster of these servers.
+  fileprivate var lines: [String] {
+    let addresses = list(Set(map(\.address)).sorted())
+    guard let newest = compactMap(\.header).max(of: \.revision) else {
+      return ["at \(addresses): running, but not answering, like a member without quorum"]
+    }
+    let quorum = contains(where: \.hasLeader) ? "has quorum" : "no quorum"
+    let names = self[0].members.map(\.title).sorted()
+    return [
+      "at \(addresses): cluster \(memberText(newest.clusterID))",
+      "  \(quorum); revision \(newest.revision); members: \(names.isEmpty ? "not listed without a login" : list(names))",
+    ]
+  }
+}
