@@ -229,7 +229,7 @@ _etch() {
     snapshot,status)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; else _etch_paths -f; fi ;;
     snapshot,restore)
-      if [[ $current == -* ]]; then _etch_words "--member --data-dir --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted $everywhere"; else _etch_paths -f; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--member --data-dir --dry-run --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted $everywhere"; else _etch_paths -f; fi ;;
     hashkv,*)
       if [[ $current == -* ]]; then _etch_words "--rev --timeout $everywhere"; else _etch_paths -f; fi ;;
     migrate,*)

@@ -91,7 +91,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'role revoke-permission' { '--prefix --from-key --yes --recursive' }
       'compaction' { '--physical --yes' }
       'defrag' { '--rolling --dry-run --yes --cluster --data-dir --timeout --metrics-urls' }
-      'snapshot restore' { '--member --data-dir --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted' }
+      'snapshot restore' { '--member --data-dir --dry-run --move-old-data --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted' }
       'hashkv' { '--rev --timeout' }
       'migrate' { '--data-dir --target-version --force --timeout' }
       'alarm disarm' { '--yes' }

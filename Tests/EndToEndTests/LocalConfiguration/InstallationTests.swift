@@ -48,6 +48,14 @@ struct InstallationTests {
     #expect(steps.contains("run: sudo systemctl start --no-block") && steps.contains("--within 2m\n"), "\(steps)")
   }
 
+  @Test("A dry run prints the steps, and writes nothing", arguments: [[], ["--move-old-data"]])
+  func dryRun(flags: [String]) async throws {
+    try installUnit()
+    let output = try await restore("a", into: data, ["--dry-run"] + flags)
+    #expect(output.status == 0 && output.errorText.contains("systemctl stop etcd.service"), "\(output)")
+    #expect(!FileManager.default.fileExists(atPath: data))
+  }
+
   @Test("A second restore goes past the first one's revision, and another member's directory is refused")
   func secondRestore() async throws {
     try installUnit()

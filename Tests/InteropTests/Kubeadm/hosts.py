@@ -23,6 +23,9 @@ SIGNAL = "pkill --ns $$ --nslist net -x etcd --signal"
 SYSTEMCTL = f"""#!/bin/sh
 case $1 in
 stop) {SIGNAL} TERM; flock -w 10 /var/log/etcd.log true || {SIGNAL} KILL; flock /var/log/etcd.log true ;;
+show)
+  if pid=$(pgrep -n --ns $$ --nslist net -x etcd); then set active running; else set inactive dead; fi
+  printf 'MainPID=%s\\nActiveState=%s\\nSubState=%s\\n' "${{pid:-0}}" "$@" ;;
 start)
   set -a
   if [ -e {UNIT} ]; then

@@ -46,17 +46,17 @@ def commands(output: str) -> list[str]:
     return re.findall(r"^ *run: (.*)", output, re.MULTILINE)
 
 
-def typed_lines(step: str, output: str) -> list[str]:
+def typed_lines(step: str) -> list[str]:
     """The commands of a step, or of an operator who does what its text says."""
-    if edit := re.search(r"settings in (\S+):\n *(.*)\n *(.*)", step):
-        file, *lines = edit.groups()
+    if edit := re.search(r"settings in (\S+):", step):
+        file, lines = edit[1], re.findall(r"^ +((?:ETCD_|- --).*)", step, re.MULTILINE)
         script = "$a " + "\\n".join(lines)
         if file.endswith(".yaml"):
             added = "".join(f"\\n\\1{line}" for line in lines)
             script = "/--initial-cluster\\(-state\\)\\?=/d; s|^\\( *\\)- etcd$|&" + added + "|"
         return [f"sudo sed -i {shlex.quote(script)} {file}"]
-    if "put the settings above" in step:
-        flags = [f"--{name.lower().replace('_', '-')}={value}" for name, value in re.findall(r'ETCD_(\w+)="(.*)"', output)]
+    if "environment or flags" in step:
+        flags = [f"--{name.lower().replace('_', '-')}={value}" for name, value in re.findall(r"ETCD_(\w+)=(.*)", step)]
         return [f"sudo sed -i '$a {' '.join(flags)}' {FLAGS_FILE}"]
     for line in commands(step):
         assert len(line) <= COMMAND_LENGTH_MAX and not re.search(r"[;&|]|\b(if|sed|flock)\b", line), line
@@ -74,8 +74,8 @@ def actions(output: str, origin: Node, nodes: dict[str, Node]) -> list[Action]:
         elif not step.startswith("Take a new backup"):
             named = [node for node in nodes.values() if step.split()[1].rstrip(",") in (node.name, node.address)]
             chosen = named or (list(nodes.values()) if step.startswith("On every") else [origin])
-            assert typed_lines(step, output), f"this step has no command: {step}"
-            found += [Action(node, line, bool(named)) for node in chosen for line in typed_lines(step, output)]
+            assert typed_lines(step), f"this step has no command: {step}"
+            found += [Action(node, line, bool(named)) for node in chosen for line in typed_lines(step)]
     assert found, output
     return found
 

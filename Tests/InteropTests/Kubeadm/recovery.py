@@ -79,7 +79,7 @@ def save_survivor() -> str:
 def restore_in_place() -> None:
     before = revision()
     request = re.sub(r"--initial-cluster \S+", "", save_survivor())
-    steps = actions(as_ops(cp1, request, fails=True), cp1, nodes)
+    steps = actions(as_ops(cp1, request), cp1, nodes)
     first_restore = next(index for index, step in enumerate(steps) if "snapshot restore" in step.line)
     follow(steps[:first_restore])
     repair_manifests()
@@ -89,7 +89,7 @@ def restore_in_place() -> None:
 
 
 def restore_survivor() -> None:
-    follow(actions(as_ops(cp1, save_survivor(), fails=True), cp1, {"cp1": cp1}))
+    follow(actions(as_ops(cp1, save_survivor()), cp1, {"cp1": cp1}))
     for node in cp2, cp3:
         process = start_as_ops(cp1, f"sudo etch --local member add {node.name} {node.peer_url} --wait --yes")
         follow(actions(read_steps(process), cp1, nodes))
@@ -113,7 +113,7 @@ def restore_with_mistakes() -> None:
     cp1.wait_for_etcd()
     cp1.run(f"mv {DATA}/member {DATA}.early")
     is_refused(cp1, f"sudo etch snapshot restore backup.db --member cp1 --data-dir {DATA}", "still running")
-    is_refused(cp1, "sudo etch --local health 1s", "were moved")
+    is_refused(cp1, "sudo etch --local health 1s", "are not in")
     follow(steps[:steps.index(restores[0])])
     for node in nodes.values():
         node.wait_for_pod("etcd", lambda status: not status)
@@ -170,7 +170,7 @@ def split_off_member() -> None:
     cp1.wait_for_etcd()
     cp1.etcdctl("put", "written", "by the API server")
     for command in "status", "health 1s":
-        is_refused(cp1, f"sudo etch --local {command}", "may have split off")
+        is_refused(cp1, f"sudo etch --local {command}", "help incidents split brain")
     replace(cp1, cp2, keeps_running=True)
 
 

@@ -67,8 +67,8 @@ def check_status_has_advice(members: list) -> None:
 
 
 def restore(slip: Slip, request: str, members: list, value: str) -> list[Action]:
-    output = as_ops(first, request, fails=True)
-    plan = output[:output.index("Error:")].splitlines()
+    output = as_ops(first, request)
+    plan = output.splitlines()
     assert sum(math.ceil(len(line) / 80) for line in plan) <= ROWS_MAX, output
     by_name = {node.name: node for node in members}
     steps = actions(output, first, by_name)
@@ -79,7 +79,7 @@ def restore(slip: Slip, request: str, members: list, value: str) -> list[Action]
                    for node, line, _ in slip(steps)]
         if not any(results):
             check_status_has_advice(members)
-            assert actions(as_ops(first, request, fails=True), first, by_name) == steps, "the plan has changed"
+            assert actions(as_ops(first, request), first, by_name) == steps, "the plan has changed"
             for node, line, _ in steps:
                 succeeded, output = attempt(node, line)
                 assert succeeded or " mv " in line, output
@@ -94,7 +94,8 @@ def restore(slip: Slip, request: str, members: list, value: str) -> list[Action]
 def restore_all(slip: Slip) -> list[Action]:
     as_ops(first, f"{etch} snapshot save backup.db")
     etcdctl(first, "put /app/state wrong")
-    return restore(slip, f"sudo etch snapshot restore backup.db --member {first.name} --data-dir {data}", nodes, "good")
+    request = f"sudo etch snapshot restore backup.db --member {first.name} --data-dir {data} --dry-run"
+    return restore(slip, request, nodes, "good")
 
 
 def restore_survivor(slip: Slip) -> list[Action]:

@@ -31,11 +31,7 @@ extension GuidedRestore {
       identity = try invocation.session.localNodes.restore(staged)
     }
     invocation.report(restore, as: identity)
-    invocation.note("to see the remaining steps, run this command without --\(MemberData.flagName)\(dataDirectoryHint)")
-  }
-
-  private var dataDirectoryHint: String {
-    invocation.isGiven(RestoreFlags.dataDirectory) ? "" : ", and with `--data-dir \(data.path)`"
+    invocation.note("to see the remaining steps, add --dry-run to this command")
   }
 
   /// The ID in the WAL decides. Only if it is unknown, as after a change of address, the configuration does.
@@ -60,6 +56,11 @@ extension GuidedRestore {
     }
     let isOfOtherMember = restore.initialMembers.contains { $0 != ownMember && $0.peerURLs == owner?.peerUrls }
     if !isOfOtherMember, data.installation?.hasAddress(among: urls) == true { return }
+    if missingSettings != nil {
+      throw data.refusal(
+        "this machine is not configured with the peer URL of \(restore.name)",
+        remedy: "add --dry-run to this command to see the settings that it needs")
+    }
     guard let owner else { throw refusal("nothing shows that it belongs to \(restore.name)") }
     throw refusal("it belongs to \(owner.title) at \(owner.peerUrls.joined(separator: ",")), not to \(restore.name)")
   }

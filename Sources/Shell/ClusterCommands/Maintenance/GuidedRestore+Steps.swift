@@ -1,3 +1,4 @@
+import Keyspace
 import Diagnosis
 import DiskIO
 import EtcdAPI
@@ -5,7 +6,7 @@ import Platform
 
 // The procedure that a guided restore prints. The other members are presumably installed like this one.
 extension GuidedRestore {
-  /// - Parameter isRestored: false if this member's old data has prevented its restore.
+  /// - Parameter isRestored: false in a dry run, or if this member's old data has prevented its restore.
   func showProcedure(isRestored: Bool, hasAlarm: Bool) {
     if installation?.distribution != nil { return }
     if hasBeenUsed {
@@ -26,12 +27,21 @@ extension GuidedRestore {
 
   var commandToRestoreAgain: SuggestedCommand {
     invocation.etchAsRoot(
-      "\(command(restoring: restore.name, into: configuredData.path)) \(arguments: flagsToRestoreAgain)")
+      "\(command(restoring: restore.name, into: configuredData.path)) \(arguments: flagsToRestoreAgain) --dry-run")
   }
 
   private var installedDirectory: String? {
     invocation[RestoreFlags.walDirectory].isEmpty ? installation?.dataDirectory : nil
   }
+  /// Nil unless the member needs an address on the network, and this machine still has a package's default settings.
+  var missingSettings: JoinSettings? {
+    guard let installation, let ownMember, !ownMember.peerURLs.allSatisfy(ClusterIdentity.isLocal),
+      installation.settings["listen-peer-urls"] == nil, installation.settings["initial-advertise-peer-urls"] == nil
+    else { return nil }
+    let oldMembers = invocation.session.localNodes.storedMembers(in: restore.snapshot)
+    return JoinSettings(forRestored: ownMember, from: oldMembers, on: installation)
+  }
+
   private var otherMembers: [InitialMember] { restore.initialMembers.filter { $0 != ownMember } }
   private var everyMachine: String { otherMembers.isEmpty ? restore.name : "every member's machine" }
   private var startControlPlane: [SuggestedCommand] { installation?.startControlPlaneCommands ?? [] }
@@ -68,9 +78,10 @@ extension GuidedRestore {
     return omitted + ["If a member below is lost or its URL is out of date, use --initial-cluster."]
   }
 
-  /// The steps are the same on every machine, and however many of them have been done.
+  /// Apart from missing settings, the steps are the same on every machine, and however many of them have been done.
   private var stepsInPlace: [ManualStep] {
     var steps: [ManualStep] = []
+    if let missingSettings { steps.append(missingSettings.step(on: restore.name)) }
     if !otherMembers.isEmpty { steps.append(ManualStep(text: "Copy \(restore.snapshot) to every member's machine.")) }
     var programs = hasKubernetesData ? "etcd, after stopping all Kubernetes API servers" : "etcd"
     if !startControlPlane.isEmpty { programs = "the control plane" }

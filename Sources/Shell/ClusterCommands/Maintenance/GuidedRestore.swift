@@ -43,7 +43,7 @@ struct GuidedRestore {
     }
     // The steps repeat the amount for every member. Once data is written, the others may already use the default.
     setRevisionBump(Self.kubernetesRevisionBump, fingerprint)
-    guard data.hasEverExisted, !invocation[RestoreFlags.movesOldData] else { return }
+    guard data.hasEverExisted, !invocation[RestoreFlags.movesOldData] || invocation[RestoreFlags.dryRun] else { return }
     // If this member has already followed the steps, they must stay the same for the others.
     let required = requiredRevisionBump
     setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)

@@ -6,6 +6,7 @@ struct ManualStep {
   var text: String
   /// The lines to put into a file.
   var lines: [String] = []
+  var remarks: [String] = []
   var commands: [SuggestedCommand] = []
 }
 
@@ -13,8 +14,10 @@ extension Invocation {
   func show(_ steps: [ManualStep]) {
     for (index, step) in steps.enumerated() {
       note("  \(index + 1).  \(step.text)")
-      // These must not be wrapped.
-      for line in step.lines + step.commands.map(session.formatted) { console.writeError("      \(line)\n") }
+      // Only sentences may be wrapped.
+      for line in step.lines { console.writeError("      \(line)\n") }
+      for remark in step.remarks { note("    \(remark)") }
+      for command in step.commands { console.writeError("      \(session.formatted(command))\n") }
     }
   }
 

@@ -16,7 +16,6 @@ import ShellLanguage
 /// Everything stays inside the directory, because that may be a mount point, and only a rename is atomic.
 struct MemberData {
   static let flagName = "move-old-data"
-  private static let oldPrefix = "old-data-"
   /// The kubelet looks at its manifests every 20 seconds, and then gives a pod 30 seconds to exit.
   private static let podExitTime = Duration.seconds(60)
   /// Long enough for a member that keeps crashing to crash again.
@@ -47,7 +46,7 @@ struct MemberData {
 
   var oldCopies: [MemberData] {
     let names = (try? PosixDisk().list(path)) ?? []
-    return names.filter { $0.hasPrefix(Self.oldPrefix) }.map { MemberData(at: "\(path)/\($0)", on: nil) }
+    return names.filter { $0.hasPrefix(Installation.oldDataPrefix) }.map { MemberData(at: "\(path)/\($0)", on: nil) }
   }
 
   /// Debian's package keeps the data in /var/lib/etcd/default, but people name /var/lib/etcd.
@@ -56,7 +55,7 @@ struct MemberData {
   }
 
   private func oldPath(_ number: Int) -> String {
-    "\(path.hasSuffix("/") ? path : path + "/")\(Self.oldPrefix)\(number)"
+    "\(path.hasSuffix("/") ? path : path + "/")\(Installation.oldDataPrefix)\(number)"
   }
 
   /// Nil if the WAL is missing or damaged.
@@ -125,7 +124,11 @@ struct MemberData {
       try disk.createDirectory(old)
       try disk.rename(memberPath, to: "\(old)/member")
     }
-    defer { if let old { invocation.note("moved the old data to \(old); keep it until the cluster is healthy") } }
+    defer {
+      if let old {
+        invocation.note("moved the old data to \(old); keep it until you have checked that no keys are missing")
+      }
+    }
     if write != nil { try disk.rename("\(staging)/member", to: memberPath) }
     if let old { try disk.syncDirectory(old) }
     try disk.syncDirectory(path)

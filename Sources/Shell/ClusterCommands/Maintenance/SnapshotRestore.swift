@@ -20,15 +20,17 @@ extension Command {
       member's machine, these are commands for the way that etcd is installed there, and they end with a check. The
       cluster gets new IDs, so members with old data can't join. If the addresses have changed, add --initial-cluster.
 
-      The steps use --move-old-data, which finds the data directory in the machine's configuration unless you pass
-      --data-dir. It refuses if the data belongs to another member or is in use. Repeating it changes nothing.
+      Begin with --dry-run, which only prints the steps. They use --move-old-data, which refuses if the data belongs
+      to another member or is in use. Repeating it changes nothing. Both flags find the data directory in the
+      machine's configuration unless you pass --data-dir.
 
       Clients that use watches may have seen revisions that are newer than the snapshot. If you have such clients, pass
       `--bump-revision 1000000000 --mark-compacted`. These flags keep the revision from going backwards and force the
       clients to restart their watches. For Kubernetes data, --member implies them unless you pass `--bump-revision 0`.
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --member default --data-dir restored.etcd"],
-    effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
+    effects: .writesFiles, except: { .writesFiles.when($0.flags[RestoreFlags.dryRun]) }, place: .offline,
+    wordsMessage: "snapshot restore requires exactly one argument",
     checkForm: { _ = try restoration(from: $0) }
   ) { invocation in
     let installation = await invocation.session.connection.installationOnThisMachine()
@@ -65,8 +67,12 @@ enum RestoreFlags {
   static let movesOldData = Flag.bool(
     MemberData.flagName, "with --member, restore into the stopped member's data directory, and keep its old data")
 
+  static let dryRun = DryRun.described(
+    "check the snapshot, and with --member print the steps, without changing anything")
+
   static let all = Flag.list(
-    member, dataDirectory, movesOldData, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump,
+    member, dataDirectory, dryRun, movesOldData, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash,
+    revisionBump,
     marksCompacted,
     mapSize
   )
@@ -76,7 +82,9 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   invocation.noteMoveToEtcdutl("Deprecated: Use `etcdutl snapshot restore` instead.")
   var restoration = try restoration(from: invocation)
   let movesOldData = invocation[RestoreFlags.movesOldData]
-  if movesOldData, !invocation.isGiven(RestoreFlags.dataDirectory) {
+  let isDryRun = invocation[RestoreFlags.dryRun]
+  if movesOldData || isDryRun, invocation.isGiven(RestoreFlags.member), !invocation.isGiven(RestoreFlags.dataDirectory)
+  {
     restoration.folder = try MemberData.configuredPath(in: installation, remedy: "pass --data-dir")
   }
   let file = SnapshotFile(path: restoration.snapshot)
@@ -92,6 +100,12 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     // An unreadable alarm must not prevent the restore.
     let alarms = (try? file.alarms()) ?? []
     for warning in warnings(about: alarms) { try invocation.warn(warning) }
+    try await guide?.noteRunningMembers()
+    if isDryRun {
+      invocation.report(["folder": .text(restoration.folder)]) {}
+      guard let guide else { return invocation.note("the snapshot is intact; add `--member NAME` to see the steps") }
+      return guide.showProcedure(isRestored: false, hasAlarm: !alarms.isEmpty)
+    }
     if let guide, movesOldData { return try await guide.replaceOldData() }
     let data = MemberData(at: restoration.folder, on: installation)
     try checkNoMemberUses(data)

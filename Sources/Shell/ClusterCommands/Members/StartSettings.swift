@@ -6,7 +6,7 @@ import ShellCore
 /// The environment variables with which a new member joins its cluster.
 struct StartSettings {
 
-  private var variables: [(name: String, value: String)] = []
+  private(set) var variables: [(name: String, value: String)] = []
 
   /// - Parameters:
   ///   - peerURLs: nil omits them, as `member add` of the v2 API did.
@@ -29,22 +29,6 @@ struct StartSettings {
       return cluster.commandArgument(for: member)
     }
     self.init(name: name, peerURLs: new.peerUrls, cluster: cluster.members.map { (uniqueName(of: $0), $0.peerUrls) })
-  }
-
-  /// The two settings that make a member join, as they are written in its configuration.
-  func joinLines(in syntax: Installation.SettingsFile.Syntax) -> [String] {
-    variables.filter { $0.name.hasPrefix("ETCD_INITIAL_CLUSTER") }.map { name, value in
-      let flag = name.trimmingPrefix("ETCD_").lowercased().replacing("_", with: "-")
-      let text =
-        value.allSatisfy { $0.isLetter || $0.isNumber || "=:/,.-_[]".contains($0) } ? value : shellQuoted(value.utf8)
-      return switch syntax {
-      case .flags: "--\(flag)=\(text)"
-      case .manifest: "- --\(flag)=\(text)"
-      case .yaml: "\(flag): \(text)"
-      case .variables: "\(name)=\(text)"
-      case .unitVariables: "Environment=\(name)=\(text)"
-      }
-    }
   }
 
   /// Assignments to paste into a shell. They use etcdctl's double quotes unless a shell would misread the value.

@@ -132,7 +132,7 @@ struct GuidedRestoreTests {
     #expect(try await run("\(restore) --move-old-data", status: 1).contains("clients have written since"))
     let advice = try await run(restore, status: 1)
     #expect(!advice.contains("assert"), "\(advice)")
-    try await run(commands(in: try await run(commands(in: advice), status: 1)))
+    try await run(commands(in: try await run(commands(in: advice))))
     let contents = try await run("etch --data-dir d -c keys -c 'user list'")
     #expect(contents == "/registry/services/web\n")
     try await run("\(restore) --move-old-data", status: 1)

@@ -13,24 +13,18 @@ struct MemberRejoin {
   static let movesOldData = Flag.text(
     MemberData.flagName, "only move the removed member's data aside, in this machine's data directory or in DIR"
   ).withPlaceholder("DIR").withValueIfOmitted("auto")
-  private static let reload = SuggestedCommand.asRoot("systemctl daemon-reload")
 
   let name: String
   let invocation: Invocation
 
-  func showSteps(for new: Member, in cluster: Observation) {
+  /// Empty if a distribution manages the members.
+  func steps(for new: Member, in cluster: Observation) -> [ManualStep] {
     let connection = invocation.session.connection
     // The members of a cluster are presumably installed alike.
     let installation = connection.localConfiguration?.installation
-    guard installation?.distribution == nil, let peer = cluster.serving.first else { return }
+    guard installation?.distribution == nil, let peer = cluster.serving.first else { return [] }
     let place = "On \(new.host)"
-    var steps = [ManualStep(text: "\(place), put the settings above in place of the member's flags or variables.")]
-    if let file = installation?.settingsFile {
-      steps[0] = ManualStep(
-        text: "\(place), add or replace these settings in \(file.path):",
-        lines: StartSettings(for: new, named: name, in: cluster).joinLines(in: file.syntax),
-        commands: file.needsReload ? [Self.reload] : [])
-    }
+    var steps = [JoinSettings(for: new, named: name, in: cluster, like: installation).step(on: new.host)]
     let endpoint = peer.member?.clientUrls.first { !ClusterIdentity.isLocal($0) } ?? peer.endpoint
     let flag = Self.movesOldData.spelling + (installation?.dataDirectory == nil ? "=DATA-DIR" : "")
     let move = invocation.etchAsRoot(
@@ -39,11 +33,11 @@ struct MemberRejoin {
       steps.append(
         ManualStep(text: "\(place), move any old data aside. The kubelet then starts etcd.", commands: [move]))
     } else {
-      steps.append(ManualStep(text: "\(place), if there is old data, move it aside.", commands: [move]))
+      let text = "\(place), move any old data aside. If an old etcd still runs there, this asks you to stop it first."
+      steps.append(ManualStep(text: text, commands: [move]))
       steps.append(ManualStep(text: "\(place), start etcd.", commands: installation?.startCommands ?? []))
     }
-    invocation.note("Leave this command running, and follow these steps in another terminal:")
-    invocation.show(steps)
+    return steps
   }
 
   func moveOldData() async throws {
@@ -92,13 +86,19 @@ struct MemberRejoin {
   private func newMember(for data: MemberData, in cluster: Observation) throws(ShellError) -> Member {
     let elsewhere = "run this command on the machine of \(name), with its own data directory"
     let header = data.header
-    if let current = cluster.members.first(where: { $0.id == header?.memberID }) {
+    let stored = invocation.session.localNodes.storedMembers(in: data.databasePath)
+    let owner = stored.first { $0.id == header?.memberID }
+    // All members that first started with the default peer URL share an ID. Their present URLs tell them apart.
+    let isUnconfigured = stored.count == 1 && owner?.peerUrls == [RestoreFlags.defaultPeerURL]
+    if let current = cluster.members.first(where: { $0.id == header?.memberID }),
+      !isUnconfigured || current.peerUrls == owner?.peerUrls
+        || data.installation?.hasAddress(among: current.peerUrls) == true
+    {
       let remedy = "if \(name) has not been replaced yet, first run this command without \(Self.movesOldData.spelling)"
       throw data.refusal(
         "it belongs to \(current.title), which is a member of the cluster",
         remedy: [name, ""].contains(current.name) ? remedy : elsewhere)
     }
-    let owner = invocation.session.localNodes.storedMembers(in: data.databasePath).first { $0.id == header?.memberID }
     if let other = data.installation?.name ?? owner?.name, other != name, !other.isEmpty {
       throw data.refusal("it is the data directory of \(other), not of \(name)", remedy: elsewhere)
     }
@@ -123,15 +123,17 @@ struct MemberRejoin {
   ) throws(ShellError) {
     if installation.isUnitOutdated() {
       throw data.refusal(
-        "systemd has not read the changed unit", remedy: "reload it, and repeat this command", run: [Self.reload])
+        "systemd has not read the changed unit", remedy: "reload it, and repeat this command",
+        run: [JoinSettings.reload])
     }
     let hasAllMembers = Set(installation.initialMembers.flatMap(\.peerURLs)) == Set(cluster.members.flatMap(\.peerUrls))
-    guard !(hasAllMembers && installation.joinsExistingCluster), let file = installation.settingsFile else { return }
+    let settings = JoinSettings(for: new, named: name, in: cluster, like: installation)
+    let isReady = hasAllMembers && installation.joinsExistingCluster && !settings.isMissingURL
+    if isReady || installation.settingsFile == nil { return }
     var refusal = data.refusal(
       "\(name) lacks the settings for joining, so it would fail or form a separate, empty cluster",
-      remedy: "add or replace these settings in \(file.path), and repeat this command:")
-    let lines = StartSettings(for: new, named: name, in: cluster).joinLines(in: file.syntax)
-    refusal.footnote = lines.map { "    \($0)" }.joined(separator: "\n")
+      remedy: "before you repeat this command, \(settings.instruction)")
+    refusal.footnote = (settings.lines.map { "    \($0)" } + settings.remarks.map { "  \($0)" }).joined(separator: "\n")
     throw refusal
   }
 }

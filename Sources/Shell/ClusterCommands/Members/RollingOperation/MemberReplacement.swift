@@ -133,7 +133,15 @@ struct MemberReplacement {
     var plan = RollingOperation.Plan(
       steps: steps(cluster), warnings: replacement.warnings + Diagnosis(cluster).restartWarnings,
       notes: replacement.notes)
+    if let old = replacement.old { plan.stoppedMembers = [old] }
     guard replacement.needsStarting else { return plan }
+    if invocation.session.connection.localConfiguration?.installation?.isKubeadm == true {
+      plan.notes.append(
+        """
+        these steps need etcd's manifest on the member's node. For a newly installed node, remove any member at its \
+        address and use `kubeadm join --control-plane` instead
+        """)
+    }
     if let warning = cluster.uncomparedDataWarning { plan.warnings.append(warning) }
     if invocation.session.node.isEmbedded { return plan }
     var peers = cluster.members.filter { $0 != replacement.new }
@@ -302,6 +310,17 @@ struct MemberReplacement {
   }
 
   private func showStartSettings(of new: Member, in cluster: Observation) {
+    let steps = MemberRejoin(name: name, invocation: invocation).steps(for: new, in: cluster)
+    // Scripts read etcdctl's four settings. A person needs only the complete list in the steps.
+    if steps.isEmpty || invocation.audience != .person || invocation.format != .simple {
+      reportSettings(of: new, in: cluster)
+    }
+    if steps.isEmpty { return }
+    invocation.note("Leave this command running, and follow these steps in another terminal:")
+    invocation.show(steps)
+  }
+
+  private func reportSettings(of new: Member, in cluster: Observation) {
     let settings = StartSettings(for: new, named: name, in: cluster)
     console.writeErrorLine("start \(name) on \(new.host) with an empty data directory and these settings:")
     let lines = settings.lines(for: invocation.audience)
@@ -309,7 +328,6 @@ struct MemberReplacement {
     // With -w json, the document ends only after the member has started. `writeErrorLine` would wrap these lines.
     if invocation.format == .json { for line in lines { console.writeError(line + "\n") } }
     console.flush()
-    MemberRejoin(name: name, invocation: invocation).showSteps(for: new, in: cluster)
   }
 
   /// Waits until the new member has caught up, and promotes it unless it is meant to remain a learner.

@@ -1,0 +1,132 @@
+import Diagnosis
+import EtcdAPI
+import GoText
+import Keyspace
+import ShellLanguage
+
+/// Everything that a member's configuration needs for joining, even on a newly installed machine.
+///
+/// Only the peer URL is known. The other URLs follow the example of a member that is presumably installed alike.
+struct JoinSettings {
+  private typealias Setting = (flag: String, value: String)
+  static let reload = SuggestedCommand.asRoot("systemctl daemon-reload")
+  private static let placeholder = "IP-ADDRESS"
+
+  private var settings: [Setting]
+  private var urls: [Setting] = []
+  private let installation: Installation?
+
+  init(for new: Member, named name: String, in cluster: Observation, like installation: Installation?) {
+    self.installation = installation
+    settings = StartSettings(for: new, named: name, in: cluster).variables.map {
+      ($0.name.trimmingPrefix("ETCD_").lowercased().replacing("_", with: "-"), $0.value)
+    }
+    if installation?.isKubeadm == true {
+      // kubeadm has written the rest.
+      settings.removeAll { !$0.flag.hasPrefix("initial-cluster") }
+      return
+    }
+    // Members that share a machine have ports of their own, which no example reveals.
+    guard let peer = cluster.serving.first?.member, cluster.members.count(where: { $0.host == new.host }) == 1,
+      !new.peerUrls.allSatisfy(ClusterIdentity.isLocal)
+    else { return }
+    addURLs(of: new, like: peer.clientUrls, memberHosts: cluster.members.map(\.host))
+  }
+
+  /// For a restored member, whose data already lists its cluster.
+  init(forRestored member: InitialMember, from oldMembers: [Member], on installation: Installation) {
+    self.installation = installation
+    settings = [("initial-advertise-peer-urls", member.peerURLs.joined(separator: ","))]
+    let new = Member.with { $0.peerUrls = member.peerURLs }
+    let clientURLs = oldMembers.map(\.clientUrls).first { !$0.isEmpty } ?? ["http://\(Self.placeholder):2379"]
+    addURLs(of: new, like: clientURLs, memberHosts: (oldMembers + [new]).map(\.host))
+  }
+
+  private mutating func addURLs(of new: Member, like clientURLs: [String], memberHosts: [String]) {
+    let remote = clientURLs.filter { !ClusterIdentity.isLocal($0) }
+    let loopback = remote.compactMap { try? EtcdURL($0).text(withHost: "127.0.0.1") }
+    let examples: KeyValuePairs = [
+      "listen-peer-urls": new.peerUrls, "listen-client-urls": clientURLs + loopback,
+      "advertise-client-urls": clientURLs,
+    ]
+    // etcd listens only at IP addresses, and a wildcard could expose it.
+    let isIPAddress = new.host.contains(":") || new.host.allSatisfy { $0.isNumber || $0 == "." }
+    for (flag, fallback) in examples {
+      let configured = try? EtcdURL.list(installation?.settings[flag] ?? "")
+      let texts = (configured ?? fallback.compactMap { try? EtcdURL($0) }).map { url in
+        if ClusterIdentity.isLocal(url.text) { return url.text }
+        let isKnown = memberHosts.contains(url.host) && (isIPAddress || !flag.hasPrefix("listen"))
+        return url.text(withHost: isKnown ? new.host : Self.placeholder)
+      }
+      urls.append((flag, Set(texts).sorted().joined(separator: ",")))
+    }
+  }
+
+  /// True if the installation lacks a URL for which etcd's default, on localhost, would not do.
+  var isMissingURL: Bool {
+    urls.contains { flag, value in
+      installation?.settings[flag] == nil
+        && !value.split(separator: ",").allSatisfy { ClusterIdentity.isLocal(String($0)) }
+    }
+  }
+
+  func step(on host: String) -> ManualStep {
+    let commands = installation?.settingsFile?.needsReload == true ? [Self.reload] : []
+    return ManualStep(text: "On \(host), \(instruction)", lines: lines, remarks: remarks, commands: commands)
+  }
+
+  /// Completes "On HOST, …".
+  var instruction: String {
+    "add or replace these settings in \(installation?.settingsFile?.path ?? "etcd's environment or flags"):"
+  }
+
+  /// The settings as they are written in the file.
+  var lines: [String] { (settings + urls).filter { !isElsewhere($0) }.map(line) }
+
+  /// What to watch out for, in whole sentences.
+  var remarks: [String] {
+    var remarks: [String] = []
+    if installation?.settingsFile?.syntax == .flags {
+      remarks.append("The command's last line must have no backslash.")
+    }
+    let elsewhere = (settings + urls).filter(isElsewhere).map { "\($0.flag) is \(Self.quoted($0.value))" }
+    if !elsewhere.isEmpty {
+      remarks.append("Where the other settings are made, make sure that \(elsewhere.joined(separator: ", ")).")
+    }
+    if urls.isEmpty { return remarks }
+    if urls.contains(where: { $0.value.contains(Self.placeholder) }) { remarks.append("Fill in \(Self.placeholder).") }
+    remarks.append("A former member can keep its listening and client URLs.")
+    if urls.contains(where: { $0.value.contains("https:") }) {
+      remarks.append("A new machine also needs certificates, and TLS settings like the other members'.")
+    }
+    return remarks
+  }
+
+  private func isElsewhere(_ setting: Setting) -> Bool {
+    installation?.settingsElsewhere.contains(setting.flag) == true
+  }
+
+  private func line(_ setting: Setting) -> String {
+    let value = Self.quoted(setting.value)
+    let assignment = "ETCD_\(setting.flag.uppercased().replacing("-", with: "_"))=\(value)"
+    return switch installation?.settingsFile?.syntax {
+    // Without the backslash, systemd would silently drop the flags on later lines.
+    case .flags: "--\(setting.flag)=\(value) \\"
+    case .manifest: "- --\(setting.flag)=\(value)"
+    case .yaml: "\(setting.flag): \(value)"
+    case .variables, nil: assignment
+    case .unitVariables: "Environment=\(assignment)"
+    }
+  }
+
+  private static func quoted(_ value: String) -> String {
+    value.allSatisfy { $0.isLetter || $0.isNumber || "=:/,.-_[]".contains($0) } ? value : shellQuoted(value.utf8)
+  }
+}
+
+extension EtcdURL {
+  fileprivate func text(withHost host: String) -> String {
+    guard let port else { return text }
+    return "\(scheme.rawValue)://\(host.contains(":") ? "[\(host)]" : host):\(port)"
+  }
+}
