@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, fixture, jobs, keys, machine, members, node, replay, shell, ssh, streams, watchers, worst_layout
+from . import far, fixture, forwarded, jobs, keys, machine, members, node, replay, shell, ssh, streams, watchers, worst_layout
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -26,6 +26,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "streams": streams.rows,
     "ssh": ssh.rows,
     "health": shell.health,
+    "forwarded": forwarded.rows,
     "shell": shell.scripts,
     "fixture": fixture.rows,
     "instructions": shell.instruction_counts,

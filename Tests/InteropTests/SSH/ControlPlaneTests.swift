@@ -57,6 +57,21 @@ struct ControlPlaneTests {
     try await run("../Kubeadm/slips.py", on: RealEtcd.newest, [layout, procedure])
   }
 
+  @Test(
+    "Machines that return after a recovery are shown as a second cluster", .needsDebianUnit,
+    arguments: ["debian", "kubeadm"])
+  func returningMachines(layout: String) async throws {
+    try await run("../Kubeadm/returning.py", on: RealEtcd.newest, [layout])
+  }
+
+  @Test("The steps for joining work on a newly installed machine", .needsDebianUnit)
+  func newMachine() async throws { try await run("../Kubeadm/new_machine.py", on: RealEtcd.newest) }
+
+  @Test(
+    "Through a forwarded port or a balancer, the verdict is known, and so are its limits", .needsDebianUnit,
+    .needsProgram("haproxy"))
+  func limitedReach() async throws { try await run("../Kubeadm/limited_reach.py", on: RealEtcd.newest) }
+
   @Test("health says why etcd won't start", .releaseTier, arguments: [RealEtcd.Release.v35, .newest])
   func startFailures(release: RealEtcd.Release) async throws {
     try await run("../Kubeadm/start_failures.py", on: release)
