@@ -11,7 +11,7 @@ from rows import Figures, Result
 ONE_NODE, WATCHES, THREE_MEMBERS, RECOVERY, MEMORY = "One node", "Watches", "Three members", "Restart and failover", "Memory"
 LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large server workloads", "The shell", "The shell with many keys", "Health checks"
 FAR, INSTRUCTIONS, DISK = "The shell with network latency", "Instructions", "Hardware limits"
-REPLAY, WORST_LAYOUT = "Replaying a WAL", "The worst key layout"
+REPLAY, WORST_LAYOUT, KUBERNETES = "Replaying a WAL", "The worst key layout", "Kubernetes objects"
 
 # The columns that several sections have.
 RATE, CPU, P99 = "Requests per second", "Server CPU per operation, µs", "p99, ms"
@@ -56,6 +56,8 @@ TABLES = {
                "[reading history](time-travel.md#limits).",
     WORST_LAYOUT: "Each command ran once on each of eight layouts of 300,000 keys. The baseline is `etcdctl get --prefix`, with "
                   "`--keys-only` in the first five rows. `Tests/Benchmarks/layouts.py` prints all commands on all layouts.",
+    KUBERNETES: "kube-apiserver wrote one object of each kind, which was then copied: 30,000 Events, 10,000 Pods, 6,000 "
+                "ReplicaSets, 3,000 ConfigMaps, and 1,000 Secrets of 100 kB. The baseline is `etcdctl get --prefix`.",
     FAR: "These tests reach an etcd server through a relay that adds 50 ms to each round trip, without limiting bandwidth. Each "
          "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` "
          "commands. Round trips are the time divided by 50 ms. For Tab, most of that time is etcd's, which counts every key "

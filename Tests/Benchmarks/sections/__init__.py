@@ -4,7 +4,23 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, fixture, forwarded, jobs, keys, machine, members, node, replay, shell, ssh, streams, watchers, worst_layout
+from . import (
+    far,
+    fixture,
+    forwarded,
+    jobs,
+    keys,
+    kubernetes,
+    machine,
+    members,
+    node,
+    replay,
+    shell,
+    ssh,
+    streams,
+    watchers,
+    worst_layout,
+)
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -20,6 +36,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "replay": replay.rows,
     "keys": keys.many,
     "layouts": worst_layout.rows,
+    "kubernetes": kubernetes.rows,
     "files": keys.files,
     "shell jobs": jobs.shell,
     "far": far.rows,
