@@ -263,7 +263,7 @@ let package = Package(
       .testTarget(name: "PlatformTests", dependencies: ["Platform"]),
       .testTarget(name: "ProtobufWireTests", dependencies: ["ProtobufWire"]),
       .testTarget(name: "GoTextTests", dependencies: ["GoText"]),
-      .testTarget(name: "DocumentsTests", dependencies: ["Documents"]),
+      .testTarget(name: "DocumentsTests", dependencies: ["Documents", "JSONSyntax", "TestSupport", yams]),
       .testTarget(name: "MetricsTests", dependencies: ["Metrics"]),
       .testTarget(name: "RoffTests", dependencies: ["Roff"])
     ),
@@ -345,7 +345,7 @@ let package = Package(
           "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
           "LineEditing", "GoText", "Documents", "Platform", "TestSupport", "ShellInput", "ShellFlags", "Recovery",
           "Connections",
-          "KeyFileFormats", "ShellHelp", "ShellPrompt", "Vocabulary", protobuf,
+          "KeyFileFormats", "ShellHelp", "ShellPrompt", "Vocabulary", "StoredValues", "ProtobufWire", protobuf,
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "ShellPrompt/Highlights.txt", "ShellPrompt/Hints.txt",

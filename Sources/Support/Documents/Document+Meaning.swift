@@ -35,6 +35,9 @@ extension Document.Meaning {
 
   private static func number(_ word: String) -> Self? {
     guard let first = word.utf8.first, first.isDigit || "+-.".utf8.contains(first) else { return nil }
+    // Quick tests for what often begins with a digit: UIDs, quantities and Base64.
+    if word.utf8.count(where: { $0 == UInt8(ascii: "-") }) > 2 { return nil }
+    guard word.utf8.allSatisfy({ $0.hexValue != nil || "+-._xXoO".utf8.contains($0) }) else { return nil }
     let word = word.filter { $0 != "_" }
     let sign = word.prefix(word.hasPrefix("-") || word.hasPrefix("+") ? 1 : 0)
     let digits = word.dropFirst(sign.count).lowercased()

@@ -21,7 +21,13 @@ package struct Document: Sendable {
     package var place: Place?
 
     package init(_ key: some Sequence<UInt8>, _ value: Document, at place: Place? = nil) {
-      (self.key, self.value, self.place) = (Array(key), value, place)
+      self.init(Array(key), value, at: place)
+    }
+
+    package init(_ key: [UInt8], _ value: Document, at place: Place? = nil) {
+      self.key = key
+      self.value = value
+      self.place = place
     }
 
     package var name: String { String(decoding: key, as: UTF8.self) }
@@ -52,6 +58,8 @@ package struct Document: Sendable {
   package static let null = plain("null")
   package static func plain(_ word: String) -> Document { Document(.plain(word)) }
   package static func text(_ bytes: some Sequence<UInt8>) -> Document { Document(.text(Array(bytes))) }
+  /// The generic function isn't specialised for other modules, and copies a slice several times more slowly.
+  package static func text(_ bytes: ArraySlice<UInt8>) -> Document { Document(.text(Array(bytes))) }
   package static func list(_ items: [Document]) -> Document { Document(.list(items)) }
   package static func map(_ members: [Member]) -> Document { Document(.map(members)) }
 

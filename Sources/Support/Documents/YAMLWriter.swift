@@ -1,99 +1,144 @@
-internal import CYaml
-import Essentials
-import JSONSyntax
-
 extension Document {
   /// The document as YAML in kubectl's style, with a newline at its end. Long lines aren't folded, so that they can be
   /// searched and compared. Bytes that aren't UTF-8 are written as `!!binary`.
-  package var yaml: [UInt8] { YAMLWriter().text(of: self) }
+  package var yaml: [UInt8] { YAMLWriter(self, sortsMembers: false).output }
+
+  /// The same as `sorted.yaml`, without a copy of the document.
+  package var sortedYAML: [UInt8] { YAMLWriter(self, sortsMembers: true).output }
 }
 
-/// Passes a document to the emitter of libyaml.
-private final class YAMLWriter {
-  private let emitter = UnsafeMutablePointer<yaml_emitter_t>.allocate(capacity: 1)
-  private var output: [UInt8] = []
+/// Writes the same text as the emitter of libyaml, which is several times slower.
+private struct YAMLWriter {
+  /// What precedes a value on its line. An indicator is `-`, or the `?` or `:` of a long key.
+  private enum Lead { case nothing, key, indicator }
 
-  init() {
-    yaml_emitter_initialize(emitter)
-    yaml_emitter_set_unicode(emitter, 1)
-    yaml_emitter_set_width(emitter, -1)
-    yaml_emitter_set_output(
-      emitter,
-      { writer, bytes, count in
-        Unmanaged<YAMLWriter>.fromOpaque(writer!).takeUnretainedValue().output += UnsafeBufferPointer(
-          start: bytes, count: count)
-        return 1
-      }, Unmanaged.passUnretained(self).toOpaque())
+  private static let escapes: [Unicode.Scalar: String] = [
+    "\0": "0", "\u{7}": "a", "\u{8}": "b", "\t": "t", "\n": "n", "\u{b}": "v", "\u{c}": "f", "\r": "r", "\u{1b}": "e",
+    "\"": "\"", "\\": "\\", "\u{85}": "N", "\u{2028}": "L", "\u{2029}": "P",
+  ]
+
+  private let sortsMembers: Bool
+  private(set) var output: [UInt8] = []
+
+  init(_ document: Document, sortsMembers: Bool) {
+    self.sortsMembers = sortsMembers
+    output.reserveCapacity(1000)
+    write(document, after: .nothing, indent: 0)
+    startLine(indent: 0)
   }
 
-  deinit {
-    yaml_emitter_delete(emitter)
-    emitter.deallocate()
-  }
-
-  func text(of document: Document) -> [UInt8] {
-    emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }
-    emit { yaml_document_start_event_initialize($0, nil, nil, nil, 1) }
-    write(document)
-    // The stream isn't ended: libyaml could add `...`, after which no more members may follow.
-    emit { yaml_document_end_event_initialize($0, 1) }
-    yaml_emitter_flush(emitter)
-    return output
-  }
-
-  private func write(_ document: Document) {
+  /// - Parameter indent: that of the enclosing list or map.
+  private mutating func write(_ document: Document, after lead: Lead, indent: Int) {
     switch document.content {
-    case .plain(let word): scalar(Array(word.utf8), YAML_PLAIN_SCALAR_STYLE)
-    case .text(let bytes): write(text: bytes)
+    case .plain(let word): write(YAMLScalar(word: word), after: lead, indent: indent)
+    case .text(let bytes): write(YAMLScalar(text: bytes), after: lead, indent: indent)
     case .list(let items):
-      emit { yaml_sequence_start_event_initialize($0, nil, nil, 1, YAML_BLOCK_SEQUENCE_STYLE) }
-      items.forEach(write)
-      emit(yaml_sequence_end_event_initialize)
-    case .map(let members):
-      emit { yaml_mapping_start_event_initialize($0, nil, nil, 1, YAML_BLOCK_MAPPING_STYLE) }
-      for member in members {
-        write(text: member.key)
-        write(member.value)
+      if items.isEmpty { output += (lead == .nothing ? "[]" : " []").utf8 }
+      let indent = lead == .indicator ? indent + 2 : indent
+      for index in items.indices {
+        startEntry(index, after: lead, indent: indent)
+        put("-")
+        write(items[index], after: .indicator, indent: indent)
       }
-      emit(yaml_mapping_end_event_initialize)
+    case .map(let members):
+      if members.isEmpty { output += (lead == .nothing ? "{}" : " {}").utf8 }
+      let indent = lead == .nothing ? 0 : indent + 2
+      var order = Array(members.indices)
+      if sortsMembers { order.sort { members[$0].key.lexicographicallyPrecedes(members[$1].key) } }
+      for (position, index) in order.enumerated() {
+        startEntry(position, after: lead, indent: indent)
+        write(members[index], indent: indent)
+      }
     }
   }
 
-  private func write(text bytes: [UInt8]) {
-    guard let text = String(validating: bytes, as: UTF8.self) else {
-      return scalar(Array(Data(bytes).base64EncodedString().utf8), YAML_PLAIN_SCALAR_STYLE, tag: "binary")
-    }
-    // Editors and other readers disagree on these line breaks, and on a tab or blank lines at the edges of a block.
-    let needsEscapes =
-      text.unicodeScalars.contains { $0 == "\u{85}" || $0 == "\u{2028}" || $0 == "\u{2029}" }
-      || bytes.first == 0x09 || bytes.first == 0x0a || bytes.suffix(2) == [0x0a, 0x0a]
-    if needsEscapes || Self.looksLikeOtherType(text) { return scalar(bytes, YAML_DOUBLE_QUOTED_SCALAR_STYLE) }
-    scalar(bytes, bytes.contains(0x0a) ? YAML_LITERAL_SCALAR_STYLE : YAML_PLAIN_SCALAR_STYLE)
-  }
-
-  /// Other readers also know dates (2024-01-02), numbers to the base of 60 (12:30) and larger numbers.
-  private static func looksLikeOtherType(_ text: String) -> Bool {
-    if Document.Meaning(of: text) != .text || text == "<<" || text == "=" { return true }
-    let bytes = text.utf8.dropFirst(text.hasPrefix("-") || text.hasPrefix("+") ? 1 : 0)
-    let isDate = bytes.prefix(4).allSatisfy(\.isDigit) && bytes.dropFirst(4).first == UInt8(ascii: "-")
-    let isBase60 = bytes.contains(UInt8(ascii: ":")) && bytes.allSatisfy { $0.isDigit || ":._".utf8.contains($0) }
-    return isDate || isBase60 || bytes.starts(with: "0x".utf8)
-  }
-
-  /// libyaml adds quotes if the style can't hold the text.
-  private func scalar(_ bytes: [UInt8], _ style: yaml_scalar_style_t, tag: String? = nil) {
-    let (value, count) = (bytes + [0], Int32(bytes.count))
-    if let tag {
-      let name = Array((yamlTagPrefix + tag).utf8) + [0]
-      emit { yaml_scalar_event_initialize($0, nil, name, value, count, 0, 0, style) }
+  private mutating func write(_ member: Document.Member, indent: Int) {
+    let key = YAMLScalar(text: member.key)
+    if key.isSimpleKey {
+      write(key, after: .nothing, indent: indent)
     } else {
-      emit { yaml_scalar_event_initialize($0, nil, nil, value, count, 1, 1, style) }
+      put("?")
+      write(key, after: .indicator, indent: indent)
+      startLine(indent: indent)
+    }
+    put(":")
+    write(member.value, after: key.isSimpleKey ? .key : .indicator, indent: indent)
+  }
+
+  private mutating func write(_ scalar: YAMLScalar, after lead: Lead, indent: Int) {
+    if scalar.style == .plain, scalar.bytes.isEmpty { return }
+    if lead != .nothing { put(" ") }
+    switch scalar.style {
+    case .plain: output += scalar.bytes
+    case .binary: output += "!!binary ".utf8 + scalar.bytes
+    case .singleQuoted: writeSingleQuoted(scalar.bytes, indent: indent + 2)
+    case .doubleQuoted: writeDoubleQuoted(scalar.bytes)
+    case .literal:
+      put("|")
+      if scalar.bytes.first == UInt8(ascii: " ") { put("2") }
+      if scalar.bytes.last != UInt8(ascii: "\n") { put("-") }
+      for line in scalar.bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
+        put("\n")
+        if !line.isEmpty { pad(indent + 2) }
+        output += line
+      }
     }
   }
 
-  private func emit(_ initialize: (UnsafeMutablePointer<yaml_event_t>?) -> Int32) {
-    var event = yaml_event_t()
-    let isWritten = initialize(&event) == 1 && yaml_emitter_emit(emitter, &event) == 1
-    precondition(isWritten, "libyaml takes all UTF-8, and the events are in order")
+  private mutating func writeSingleQuoted(_ bytes: [UInt8], indent: Int) {
+    put("'")
+    var followsBreak = false
+    for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
+      // A reader takes a single newline for a space.
+      if scalar == "\n", !followsBreak { put("\n") }
+      if followsBreak, !scalar.isYAMLBreak { pad(indent) }
+      if scalar == "'" { put("'") }
+      put(scalar)
+      followsBreak = scalar.isYAMLBreak
+    }
+    if followsBreak { pad(indent) }
+    put("'")
+  }
+
+  private mutating func writeDoubleQuoted(_ bytes: [UInt8]) {
+    put("\"")
+    for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
+      if scalar.isYAMLPrintable, !scalar.isYAMLBreak, scalar != "\"", scalar != "\\" {
+        put(scalar)
+      } else {
+        put("\\")
+        output += (Self.escapes[scalar] ?? Self.hexEscape(scalar)).utf8
+      }
+    }
+    put("\"")
+  }
+
+  private static func hexEscape(_ scalar: Unicode.Scalar) -> String {
+    let digits = "0000" + String(scalar.value, radix: 16, uppercase: true)
+    switch scalar.value {
+    case ...0xff: return "x" + digits.suffix(2)
+    case ...0xffff: return "u" + digits.suffix(4)
+    default: return "U" + digits.suffix(8)
+    }
+  }
+
+  private mutating func startEntry(_ position: Int, after lead: Lead, indent: Int) {
+    if position > 0 || lead == .key {
+      startLine(indent: indent)
+    } else if lead == .indicator {
+      put(" ")
+    }
+  }
+
+  private mutating func startLine(indent: Int) {
+    // A literal block may have ended its own line.
+    if output.last != UInt8(ascii: "\n") { put("\n") }
+    pad(indent)
+  }
+
+  private mutating func pad(_ count: Int) { output += repeatElement(UInt8(ascii: " "), count: count) }
+
+  private mutating func put(_ scalar: Unicode.Scalar) {
+    if scalar.isASCII { output.append(UInt8(ascii: scalar)) } else { output += scalar.utf8 }
   }
 }

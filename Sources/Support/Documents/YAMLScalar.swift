@@ -1,0 +1,96 @@
+import Essentials
+import JSONSyntax
+
+/// A scalar, with the simplest style of YAML that can hold it.
+struct YAMLScalar {
+  enum Style { case plain, singleQuoted, doubleQuoted, literal, binary }
+
+  /// In Base64 for the binary style, and otherwise UTF-8.
+  private(set) var bytes: [UInt8]
+  private(set) var style = Style.plain
+  private var hasBreak = false
+
+  /// False if the scalar needs a `?` to be a key.
+  var isSimpleKey: Bool { !hasBreak && bytes.count + (style == .binary ? "!!binary".utf8.count : 0) <= 128 }
+
+  /// A scalar that may be read as any type.
+  init(word: String) {
+    bytes = Array(word.utf8)
+    chooseStyle(isText: false)
+  }
+
+  init(text: [UInt8]) {
+    bytes = text
+    chooseStyle(isText: true)
+    if style != .binary, looksLikeOtherType { style = .doubleQuoted }
+  }
+
+  private mutating func chooseStyle(isText: Bool) {
+    if hasIndicatorAtEdge { style = .singleQuoted }
+    // Most scalars are ASCII without spaces. This loop has no exit, so that the compiler can vectorise it.
+    if bytes.reduce(0, { max($0, $1 &- 0x21) }) < 0x7f - 0x21 { return }
+    guard let text = String(validating: bytes, as: UTF8.self) else {
+      bytes = Array(Data(bytes).base64EncodedData())
+      style = .binary
+      return
+    }
+    var needsEscapes = false
+    var previous: Unicode.Scalar = "\0"
+    for scalar in text.unicodeScalars {
+      if !scalar.isYAMLPrintable { needsEscapes = true }
+      if scalar.isYAMLBreak {
+        hasBreak = true
+        // Editors and other readers disagree on the rare line breaks.
+        if previous == " " || (isText && scalar != "\n") { needsEscapes = true }
+      }
+      if !isText, previous.isYAMLBreak, scalar == " " { needsEscapes = true }
+      if (previous == ":" && scalar == " ") || (previous == " " && scalar == "#") { style = .singleQuoted }
+      previous = scalar
+    }
+    if hasBreak { style = isText ? .literal : .singleQuoted }
+    // They also disagree on blank lines at the edges of a block.
+    if style == .literal, bytes.first == 0x0a || bytes.suffix(2) == [0x0a, 0x0a] || previous == " " {
+      needsEscapes = true
+    }
+    if needsEscapes { style = .doubleQuoted }
+  }
+
+  private var hasIndicatorAtEdge: Bool {
+    guard let first = bytes.first else { return false }
+    if bytes.last == UInt8(ascii: " ") || bytes.last == UInt8(ascii: ":") { return true }
+    switch Unicode.Scalar(first) {
+    case " ", "#", ",", "[", "]", "{", "}", "&", "*", "!", "|", ">", "'", "\"", "%", "@", "`": return true
+    case "-", "?": return bytes.count == 1 || bytes[1] == UInt8(ascii: " ") || bytes.starts(with: "---".utf8)
+    case ".": return bytes.starts(with: "...".utf8)
+    default: return false
+    }
+  }
+
+  /// Other readers also know dates (2024-01-02), numbers to the base of 60 (12:30) and larger numbers.
+  private var looksLikeOtherType: Bool {
+    guard let first = bytes.first.map(Unicode.Scalar.init) else { return true }
+    switch first {
+    case "0"..."9", "+", "-", ".", ":", "_":
+      let rest = bytes.dropFirst(first == "-" || first == "+" ? 1 : 0)
+      let isDate = rest.prefix(4).allSatisfy(\.isDigit) && rest.dropFirst(4).first == UInt8(ascii: "-")
+      let isBase60 = rest.allSatisfy { $0.isDigit || ":._".utf8.contains($0) } && rest.contains(UInt8(ascii: ":"))
+      if isDate || isBase60 || rest.starts(with: "0x".utf8) { return true }
+    case "<", "=": return bytes.elementsEqual("<<".utf8) || bytes.elementsEqual("=".utf8)
+    // Only null and the truth values remain.
+    case "~", "n", "N", "t", "T", "f", "F", "y", "Y", "o", "O": if bytes.count > "false".utf8.count { return false }
+    default: return false
+    }
+    return Document.Meaning(of: String(decoding: bytes, as: UTF8.self)) != .text
+  }
+}
+
+extension Unicode.Scalar {
+  var isYAMLBreak: Bool { self == "\n" || self == "\r" || value == 0x85 || value == 0x2028 || value == 0x2029 }
+
+  var isYAMLPrintable: Bool {
+    switch value {
+    case 0x0a, 0x20...0x7e, 0xa0..<0xfeff, 0xff00...0xfffd: true
+    default: false
+    }
+  }
+}
