@@ -17,6 +17,7 @@ package struct ProtobufFields {
   /// Nil if the bytes aren't a valid message.
   package init?(_ wire: ArraySlice<UInt8>) {
     var rest = wire
+    fields.reserveCapacity(min(16, wire.count / 2))
     while !rest.isEmpty {
       guard let tag = Self.number(&rest), (1...Self.largestNumber).contains(tag >> 3) else { return nil }
       let value: Value

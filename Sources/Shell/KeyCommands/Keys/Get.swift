@@ -214,9 +214,14 @@ private struct RangeReader {
       response.kvs += page
       guard printsPages else { continue }
 
-      try await invocation.show(
-        .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
-        part: RangePart(isFirst: isFirst, isLast: false))
+      if invocation.format == .yaml, !request.keysOnly {
+        let documents = try await ParallelMap.run(page) { kv, _ in YAMLForm.text(of: kv) }
+        invocation.console.write { for document in documents { $0 += document } }
+      } else {
+        try await invocation.show(
+          .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
+          part: RangePart(isFirst: isFirst, isLast: false))
+      }
       response.kvs = []
       isFirst = false
     }

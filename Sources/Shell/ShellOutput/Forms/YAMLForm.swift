@@ -12,7 +12,14 @@ import StoredValues
 ///     kind: Namespace
 ///     ---
 ///     /app/port: "8080"
-struct YAMLForm {
+package struct YAMLForm {
+  /// The document for one key of a range.
+  package static func text(of kv: KeyValue) -> [UInt8] {
+    var out = ByteWriter()
+    YAMLForm().write(kv, to: &out)
+    return out.bytes
+  }
+
   func write(_ output: CommandOutput, to out: inout ByteWriter) {
     switch output {
     case .range(let response, let valueOnly, false):
@@ -34,10 +41,10 @@ struct YAMLForm {
   }
 
   private func write(_ kv: KeyValue, label: String? = nil, isAlone: Bool = false, to out: inout ByteWriter) {
-    let object = KubernetesObject(kv.value)
+    let object = KubernetesObject.yaml(of: kv.value)
     let name = label ?? (object == nil || isAlone ? nil : Quoting.quoted(kv.key))
     let comments = [name, EncryptedValue(kv.value)?.description].compactMap(\.self)
     if !comments.isEmpty { out.line("--- # " + comments.joined(separator: ": ")) } else if !isAlone { out.line("---") }
-    out.raw(object?.yaml() ?? Document.map([Document.Member(kv.key, .text(kv.value))]).yaml)
+    out.raw(object ?? Document.map([Document.Member(kv.key, .text(kv.value))]).yaml)
   }
 }

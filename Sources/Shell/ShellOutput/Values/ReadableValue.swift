@@ -27,7 +27,7 @@ public enum FragileForm: Sendable {
 /// A value for a person to read: lays out long JSON, Kubernetes objects and other protobuf, and writes all else as
 /// ``Quoting/pastable(_:keepsLines:)`` does.
 public func readable(_ value: Data) -> String {
-  if let object = KubernetesObject(value) { return String(decoding: object.yaml().dropLast(), as: UTF8.self) }
+  if let yaml = KubernetesObject.yaml(of: value) { return String(decoding: yaml.dropLast(), as: UTF8.self) }
   if let encrypted = EncryptedValue(value) { return "(\(value.count) bytes, \(encrypted.description))" }
   let text = Quoting.pastable(value, keepsLines: true)
   // A value that had to be escaped isn't text, so it cannot be JSON.

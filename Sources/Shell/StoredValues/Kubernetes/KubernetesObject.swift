@@ -25,14 +25,24 @@ package struct KubernetesObject {
 
   /// A quick test for code that sees every value: the API server writes an object's type first.
   package static func mayBe(_ value: Data) -> Bool {
-    value.withUnsafeBytes { bytes in beginnings.contains { bytes.starts(with: $0) } }
+    value.withUnsafeBytes { bytes in
+      let first = bytes.first
+      guard first == mark[0] || first == Document.cborMark[0] || first == UInt8(ascii: "{") else { return false }
+      return beginnings.contains { bytes.starts(with: $0) }
+    }
   }
 
   /// Nil for any other value.
-  package init?(_ value: Data) {
+  package init?(_ value: Data) { self.init(value, skipsManagers: false) }
+
+  /// The same as `KubernetesObject(value)?.yaml()`, without decoding what that leaves out.
+  package static func yaml(of value: Data) -> [UInt8]? { Self(value, skipsManagers: true)?.yaml() }
+
+  private init?(_ value: Data, skipsManagers: Bool) {
     guard Self.mayBe(value) || value.withUnsafeBytes({ $0.contains(text: Self.versionField) }) else { return nil }
     if value.starts(with: Self.mark) {
       var decoder = ProtobufDecoder()
+      decoder.skipsManagers = skipsManagers
       guard let envelope = ProtobufFields(Array(value).dropFirst(Self.mark.count)),
         let document = decoder.object(in: envelope)
       else { return nil }
@@ -70,7 +80,7 @@ package struct KubernetesObject {
   package func yaml(showsManagers: Bool = false) -> [UInt8] {
     var shown = document
     if !showsManagers { shown["metadata"]?["managedFields"] = nil }
-    return shown.sorted.yaml
+    return shown.sortedYAML
   }
 }
 

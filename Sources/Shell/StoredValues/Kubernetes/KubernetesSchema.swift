@@ -6,21 +6,48 @@
 ///     6 ports core.v1.ContainerPort list  or `map`; `inline` if the fields of its message stand in its place
 ///     2 rules rbac.v1.PolicyRule list null   JSON has null if protobuf has nothing
 enum KubernetesSchema {
-  struct Field {
+  /// A field's type, resolved once so that decoding compares no names.
+  enum ValueType {
+    case bool, int32, int64, string, bytes
+    case special(SpecialForm)
+    /// With its index in ``messages``.
+    case message(Int)
+  }
+
+  /// A class, because the decoder would otherwise copy each property of each field that it passes.
+  final class Field: Sendable {
     enum Shape: String { case single, list, map, inline }
 
     let number: Int
     let name: String
+    let key: [UInt8]
     let type: String
+    let valueType: ValueType
     let shape: Shape
     let omitsZero: Bool
     let isNullIfMissing: Bool
+
+    fileprivate init?(_ line: ArraySlice<UInt8>) {
+      let words = line.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
+      guard let number = Int(words[0]) else { return nil }
+      let marks = words.dropFirst(3)
+      self.number = number
+      name = words[1]
+      key = Array(name.utf8)
+      type = words[2]
+      valueType = KubernetesSchema.valueType(type)
+      shape = marks.first.flatMap(Shape.init) ?? .single
+      omitsZero = marks.contains("omitempty")
+      isNullIfMissing = marks.contains("null")
+    }
   }
 
   /// Every stored object begins with its metadata, so this much is known of any kind.
   static let unknownKind = "meta.v1.PartialObjectMetadata"
 
-  static func fields(of type: String) -> [Field] { messages[type] ?? [] }
+  static func fields(of type: String) -> [Field] { messages[index(of: type)] }
+
+  static func index(of type: String) -> Int { indices[type] ?? 0 }
 
   /// `rbac.authorization.k8s.io/v1` is the package rbac.v1, and `v1` is core.v1.
   static func type(version: String, kind: String) -> String {
@@ -28,24 +55,27 @@ enum KubernetesSchema {
     let group = parts.count == 2 ? parts[0] : "core"
     let type = "\(group.prefix { $0 != "." }).\(parts.last ?? "").\(kind)"
     let isBuiltIn = !group.contains(".") || group.hasSuffix(".k8s.io")
-    return isBuiltIn && messages[type] != nil ? type : unknownKind
+    return isBuiltIn && !fields(of: type).isEmpty ? type : unknownKind
   }
 
-  private static let messages: [String: [Field]] = {
-    var messages: [String: [Field]] = [:]
-    var heading = ""
-    for line in Array(kubernetesFieldList.utf8).split(separator: UInt8(ascii: "\n")) {
-      let words = line.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
-      guard let number = Int(words[0]) else {
-        heading = words[0]
-        continue
-      }
-      let marks = words.dropFirst(3)
-      messages[heading, default: []].append(
-        Field(
-          number: number, name: words[1], type: words[2], shape: marks.first.flatMap(Field.Shape.init) ?? .single,
-          omitsZero: marks.contains("omitempty"), isNullIfMissing: marks.contains("null")))
+  /// The fields of each message, in the order of their numbers. The first message stands for all that have no fields.
+  static let messages: [[Field]] = lines.reduce(into: [[]]) { messages, line in
+    if let field = Field(line) { messages[messages.count - 1].append(field) } else { messages.append([]) }
+  }
+
+  private static let lines = Array(kubernetesFieldList.utf8).split(separator: UInt8(ascii: "\n"))
+  private static let headings = lines.filter { !$0.contains(UInt8(ascii: " ")) }
+  private static let indices = Dictionary(
+    uniqueKeysWithValues: zip(headings.map { String(decoding: $0, as: UTF8.self) }, 1...))
+
+  private static func valueType(_ name: String) -> ValueType {
+    switch name {
+    case "bool": .bool
+    case "int32": .int32
+    case "int64": .int64
+    case "string": .string
+    case "bytes": .bytes
+    default: SpecialForm(name).map(ValueType.special) ?? .message(index(of: name))
     }
-    return messages
-  }()
+  }
 }

@@ -5,6 +5,7 @@ import ProtobufWire
 /// Reads a protobuf message of Kubernetes into the data that the API server would send as JSON.
 ///
 /// A field that ``KubernetesSchema`` doesn't know, as from a newer release, is named by its number.
+/// ``StoredTraces`` must know every way in which this makes text that isn't stored.
 struct ProtobufDecoder {
   /// A part of a message whose bytes don't follow from its data: an unknown field, or embedded JSON, which controllers
   /// compare byte for byte.
@@ -18,8 +19,12 @@ struct ProtobufDecoder {
     }
   }
 
+  private typealias StoredField = (number: Int, value: ProtobufFields.Value)
+
   /// The bytes of such parts; nil if they aren't collected.
   private(set) var originals: [Original: [UInt8]]?
+  /// Makes the object's managed fields null. They are often half of its bytes.
+  var skipsManagers = false
   private var depth = 0
   private static let depthMax = 64
 
@@ -27,25 +32,46 @@ struct ProtobufDecoder {
 
   /// Nil if the bytes aren't a message.
   mutating func message(_ wire: ArraySlice<UInt8>, as type: String) -> [Document.Member]? {
-    guard depth < Self.depthMax, let message = ProtobufFields(wire) else { return nil }
+    message(wire, as: KubernetesSchema.index(of: type))
+  }
+
+  private mutating func message(_ wire: ArraySlice<UInt8>, as type: Int) -> [Document.Member]? {
+    guard depth < Self.depthMax, var stored = ProtobufFields(wire)?.fields else { return nil }
     depth += 1
     defer { depth -= 1 }
-    var unread = Dictionary(grouping: message.fields, by: \.number).mapValues { $0.map(\.value) }
+    let isSorted = stored.indices.dropFirst().allSatisfy { stored[$0 - 1].number <= stored[$0].number }
+    if !isSorted { stored.sort { $0.number < $1.number } }
     var members: [Document.Member] = []
-    for field in KubernetesSchema.fields(of: type) {
-      guard let values = unread[field.number] else {
-        if field.isNullIfMissing { members.append(Document.Member(field.name.utf8, .null)) }
+    members.reserveCapacity(stored.count)
+    var unread: [StoredField] = []
+    var end = 0
+    for field in KubernetesSchema.messages[type] {
+      while end < stored.count, stored[end].number < field.number {
+        unread.append(stored[end])
+        end += 1
+      }
+      let start = end
+      while end < stored.count, stored[end].number == field.number { end += 1 }
+      if start == end {
+        if field.isNullIfMissing { members.append(Document.Member(field.key, .null)) }
         continue
       }
-      guard let value = value(of: field, from: values) else { continue }
-      unread[field.number] = nil
+      guard let value = value(of: field, from: stored[start..<end]) else {
+        unread += stored[start..<end]
+        continue
+      }
       if field.shape == .inline {
         members += value.members ?? []
-      } else if !field.omitsZero || !values.allSatisfy(\.isZero) {
-        members.append(Document.Member(field.name.utf8, value))
+      } else if !field.omitsZero || !(start..<end).allSatisfy({ stored[$0].value.isZero }) {
+        members.append(Document.Member(field.key, value))
       }
     }
-    for (number, values) in unread {
+    if !unread.isEmpty || end < stored.count { addUnknown(unread + stored[end...], of: type, to: &members) }
+    return members
+  }
+
+  private mutating func addUnknown(_ fields: [StoredField], of type: Int, to members: inout [Document.Member]) {
+    for (number, values) in Dictionary(grouping: fields, by: \.number).mapValues({ $0.map(\.value) }) {
       // An inline message has numbers of its own.
       var name = "\(number)"
       while members.contains(where: { $0.name == name }) { name += "'" }
@@ -53,34 +79,36 @@ struct ProtobufDecoder {
       originals?[Original("\(type) \(name)", value)] = values.flatMap { $0.field(number) }
       members.append(Document.Member(name.utf8, value))
     }
-    return members
   }
 
-  private mutating func value(of field: KubernetesSchema.Field, from values: [ProtobufFields.Value]) -> Document? {
+  private mutating func value(of field: KubernetesSchema.Field, from values: ArraySlice<StoredField>) -> Document? {
     switch field.shape {
-    case .single, .inline: return values.count == 1 ? value(values[0], as: field.type) : nil
+    case .single, .inline: return values.count == 1 ? value(values[values.startIndex].value, as: field.valueType) : nil
     case .list:
-      let items = values.compactMap { value($0, as: field.type) }
+      if skipsManagers, depth == 2, field.name == "managedFields" {
+        return values.allSatisfy { $0.value.bytes.flatMap(ProtobufFields.init) != nil } ? .null : nil
+      }
+      let items = values.compactMap { value($0.value, as: field.valueType) }
       return items.count == values.count ? .list(items) : nil
     case .map:
       let members = values.compactMap { entry -> Document.Member? in
-        guard let pair = entry.bytes.flatMap(ProtobufFields.init), let key = pair[1]?.bytes else { return nil }
-        return value(pair[2] ?? .bytes([]), as: field.type).map { Document.Member(key, $0) }
+        guard let pair = entry.value.bytes.flatMap(ProtobufFields.init), let key = pair[1]?.bytes else { return nil }
+        return value(pair[2] ?? .bytes([]), as: field.valueType).map { Document.Member(Array(key), $0) }
       }
       return members.count == values.count ? .map(members) : nil
     }
   }
 
-  private mutating func value(_ value: ProtobufFields.Value, as type: String) -> Document? {
+  private mutating func value(_ value: ProtobufFields.Value, as type: KubernetesSchema.ValueType) -> Document? {
     switch (type, value) {
-    case ("bool", .number(let number)): .plain(number == 0 ? "false" : "true")
-    case ("int32", .number(let number)): .plain("\(Int32(truncatingIfNeeded: number))")
-    case ("int64", .number(let number)): .plain("\(Int64(bitPattern: number))")
-    case ("string", .bytes(let bytes)): .text(bytes)
-    case ("bytes", .bytes(let bytes)): .text(Data(bytes).base64EncodedString().utf8)
-    case ("bool", _), ("int32", _), ("int64", _), (_, .number), (_, .fixed): nil
-    case (_, .bytes(let wire)):
-      if let form = SpecialForm(type) { special(wire, form) } else { message(wire, as: type).map(Document.map) }
+    case (.bool, .number(let number)): .plain(number == 0 ? "false" : "true")
+    case (.int32, .number(let number)): .plain("\(Int32(truncatingIfNeeded: number))")
+    case (.int64, .number(let number)): .plain("\(Int64(bitPattern: number))")
+    case (.string, .bytes(let bytes)): .text(bytes)
+    case (.bytes, .bytes(let bytes)): .text(Data(bytes).base64EncodedData())
+    case (.special(let form), .bytes(let wire)): special(wire, form)
+    case (.message(let index), .bytes(let wire)): message(wire, as: index).map(Document.map)
+    default: nil
     }
   }
 

@@ -36,7 +36,8 @@ struct ProtobufEncoder {
       }
     }
     members.removeAll { member in
-      let original = originals[ProtobufDecoder.Original("\(type) \(member.name)", member.value)]
+      let original = originals[
+        ProtobufDecoder.Original("\(KubernetesSchema.index(of: type)) \(member.name)", member.value)]
       wire += original ?? []
       return original != nil
     }
