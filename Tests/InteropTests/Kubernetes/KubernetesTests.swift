@@ -12,6 +12,7 @@ struct KubernetesTests {
     // The server takes long to start, so all steps share one.
     let cluster = try await Cluster()
     try await cluster.compareAllKinds()
+    try await cluster.search()
     try await cluster.showScaling()
     try await cluster.edit()
     try await cluster.refuseEdits()
@@ -105,6 +106,17 @@ private struct Cluster {
 
   func field(_ path: String, of object: String) async throws -> String {
     try await server.kubectl("get", "-n", "shop", object, "-o", "jsonpath={\(path)}")
+  }
+
+  func search() async throws {
+    for directory in ["/registry/deployments/", "/registry/secrets/", "/registry/example.com/"] {
+      let yaml = try await etch("get", "--prefix", directory, "-w", "yaml").text.replacing(/--- #.*\n/, with: "")
+      for pattern in ["nginx", "creationTimestamp", "HVudGVyMj", "70000", "T[0-9:]{8}Z", #"\<(hunter|shop)\>"#] {
+        let expected = try await Program.run("grep", ["-E", pattern], input: Array(yaml.utf8)).text
+        let found = try await etch("grep", pattern, directory, "-w", "yaml").text
+        #expect(found.replacing(/(?m)^[^:]*:(\(matches only.*\n)?/, with: "") == expected, "\(pattern) in \(directory)")
+      }
+    }
   }
 
   func compareAllKinds() async throws {

@@ -15,15 +15,19 @@ extension Command {
     parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .reads, optional: true)],
     flags: [ignoresCase, keysOnly, Scope.prefix],
     details: """
-      Prints key:line for every line that matches the pattern, which is a regular expression. The search reads every
-      value under the directory. Kubernetes objects are searched both as YAML and in their stored form.
+      Prints key:line for every line that matches the pattern. The search reads every value under the directory.
+      Kubernetes objects are searched both as YAML and in their stored form.
 
-      Back references and lookahead can be very slow, and may keep one core busy even after Ctrl-C.
+      The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
+      `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
+      brackets, escape `[` and `\\` with a backslash.
+
+      Rare syntax, such as back references and lookahead, can be very slow, and may keep one core busy even after Ctrl-C.
       """,
     examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
     output: .records
   ) { invocation in
-    let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
+    var search = try ValueSearch(invocation.words[0], ignoresCase: invocation[ignoresCase])
     var listing = Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
     var nextPage = try await pages.next()
@@ -35,10 +39,10 @@ extension Command {
       nextPage = try await pages.next()
     }
     var encryptedCount = 0
-    let decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
-    let prefersStored = invocation.format != .yaml && !invocation.audience.hasPerson
+    search.decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
+    search.prefersStored = invocation[keysOnly] || (invocation.format != .yaml && !invocation.audience.hasPerson)
     while let page = nextPage {
-      let matches = try await pattern.lines(in: page, decodes: decodes, prefersStored: prefersStored)
+      let matches = try await search.lines(in: page.map(\.value))
       for (kv, lines) in zip(page, matches) {
         // The name of the encryption key is in plain text, and can match.
         if lines.isEmpty, EncryptedValue(kv.value) != nil { encryptedCount += 1 }
@@ -59,6 +63,9 @@ extension Command {
       await invocation.warnOfWildcard(in: invocation.directory(at: 1))
     } else if listing.isEmpty {
       invocation.noteEmpty("no values match \(invocation.words[0].shown)", under: invocation.directory(at: 1))
+      if RegexTokens(invocation.words[0].text).all.contains(#"\|"#) {
+        invocation.hint(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
+      }
     }
     if encryptedCount > 0 {
       invocation.console.writeErrorLine(

@@ -1,10 +1,9 @@
-import EtcdAPI
 import Essentials
 import Platform
 import ShellLanguage
 import StoredValues
 
-/// The pattern of `grep`, with the fastest matcher that supports it.
+/// The pattern of `grep`, with the fastest matcher that supports it. Only one thread at a time may use it.
 final class LinePattern {
   private enum Matcher {
     /// For a pattern without special characters. It also works with bytes that aren't text.
@@ -15,67 +14,55 @@ final class LinePattern {
   }
 
   private static let specialCharacters = Set("\\^$.|?*+()[]{}".utf8)
+  /// `Regex` has this limit for groups, but overflows the stack on brackets.
+  private static let bracketDepthMax = 64
   private let matcher: Matcher
+  /// Every matching line contains one of these texts.
+  let requiredTexts: [[UInt8]]
 
   init(_ word: Word, ignoresCase: Bool) throws(ShellError) {
     guard ignoresCase || word.bytes.contains(where: Self.specialCharacters.contains) else {
       matcher = .bytes(word.bytes)
+      requiredTexts = [word.bytes]
       return
     }
+    let tokens = RegexTokens(word.text)
+    guard tokens.bracketDepth <= Self.bracketDepthMax else {
+      throw Self.invalid(word, cause: "brackets are nested more than \(Self.bracketDepthMax) deep")
+    }
     do {
-      // By Unicode's default rules, `redis.prod.svc` would be a single word.
-      let expression = try Regex(word.text).ignoresCase(ignoresCase).wordBoundaryKind(.simple)
-      matcher = RegexAutomaton(word.text, ignoresCase: ignoresCase).map(Matcher.automaton) ?? .backtracking(expression)
+      let expression = try Regex(forLines: tokens.swiftPattern, ignoresCase: ignoresCase)
+      if let tree = try? RegexTree(tokens, ignoresCase: ignoresCase), let automaton = try? RegexAutomaton(tree) {
+        matcher = .automaton(automaton)
+        requiredTexts = tree.requiredTexts
+      } else {
+        matcher = .backtracking(expression)
+        requiredTexts = [[]]
+      }
     } catch {
-      throw ShellError(
-        "\(word.shown) is not a regular expression", cause: "\(error)",
-        remedy: "escape special characters with \\ to match them literally", at: word)
+      throw Self.invalid(word, cause: "\(error)")
     }
   }
 
-  /// The matching lines of each value. After a cancellation, the pattern must not be used again.
-  func lines(in page: [KeyValue], decodes: Bool, prefersStored: Bool) async throws -> [[Data]] {
-    guard case .backtracking = matcher else {
-      return try page.map { kv in
-        try Task.checkCancellation()
-        return lines(in: kv.value, decodes: decodes, prefersStored: prefersStored)
-      }
-    }
-    // `Regex` can't be interrupted. On a thread of its own, it can at least be left to finish one value alone.
-    let (results, continuation) = AsyncStream<[Data]>.makeStream()
-    nonisolated(unsafe) let pattern = self
-    startThread { @Sendable in
-      for kv in page {
-        let lines = pattern.lines(in: kv.value, decodes: decodes, prefersStored: prefersStored)
-        if case .terminated = continuation.yield(lines) { return }
-      }
-      continuation.finish()
-    }
-    let found = await results.reduce(into: []) { $0.append($1) }
-    try Task.checkCancellation()
-    return found
+  private static func invalid(_ word: Word, cause: String) -> ShellError {
+    ShellError(
+      "\(word.shown) is not a regular expression", cause: cause,
+      remedy: "escape special characters with \\ to match them literally", at: word)
   }
 
-  /// The lines of a value that match.
-  ///
-  /// - Parameter prefersStored: true for a script, which gets an object's stored lines if any of them match.
-  func lines(in value: Data, decodes: Bool, prefersStored: Bool = false) -> [Data] {
-    let stored = lines(in: value)
-    guard decodes, stored.isEmpty || !prefersStored, let object = KubernetesObject(value) else { return stored }
-    let found = lines(in: Data(object.yaml()))
-    // kubectl leaves out the managed fields, and prints secrets in Base64.
-    return found.isEmpty && !stored.isEmpty ? [Data("(matches only as it is stored)".utf8)] : found
-  }
+  var backtracks: Bool { if case .backtracking = matcher { true } else { false } }
 
-  private func lines(in text: Data) -> [Data] {
+  /// The lines of a text that match.
+  func lines(in text: Data) -> [Data] {
     text.withUnsafeBytes { bytes in
+      if requiredTexts.count == 1, !bytes.contains(text: requiredTexts[0]) { return [] }
       var found = [Data]()
       var start = 0
       while start < bytes.count {
         let head = bytes.baseAddress! + start
         let count = memchr(head, 0x0a, bytes.count - start).map { UnsafeRawPointer($0) - head } ?? bytes.count - start
         let line = UnsafeRawBufferPointer(start: head, count: count)
-        if count > 0, matches(line) { found.append(count == bytes.count ? text : Data(line)) }
+        if matches(line) { found.append(count == bytes.count ? text : Data(line)) }
         start += count + 1
       }
       return found

@@ -1,103 +1,119 @@
-/// Tests lines against a regular expression in linear time, by following all ``RegexPositions`` at once.
+/// Tests lines against a ``RegexProgram`` in linear time. It caches the program's moves in a table (a lazy DFA), so that
+/// most characters take one lookup.
 ///
-/// `Regex` decides which characters match each position, so that classes and case mean the same with both.
+/// `Regex` decides which characters match each atom, so that classes and case mean the same with both.
 final class RegexAutomaton {
-  private typealias Mask = RegexPositions.Mask
-
-  private struct CharacterFacts {
-    /// The positions that match the character.
-    var positions: Mask = 0
-    var isInWord = false
+  private struct State: Hashable {
+    var active: [Int] = []
+    var left = RegexProgram.Neighbour.edge
   }
 
-  private let follows: [Mask]
-  private let whole: RegexPositions.Fragment
-  private let wordCharacter = /\w/
-  private var classes: [(position: Mask, expression: Regex<AnyRegexOutput>)] = []
-  private var lineStarts: Mask = 0
-  private var lineEnds: Mask = 0
-  private var wordBoundaries: Mask = 0
-  private var notWordBoundaries: Mask = 0
-  private var asciiFacts: [CharacterFacts] = []
-  private var otherFacts: [Character: CharacterFacts] = [:]
+  /// Characters that the pattern doesn't tell apart.
+  private struct CharacterClass: Equatable {
+    var accepted: [Bool] = []
+    var kind = RegexProgram.Neighbour.edge
+  }
 
-  /// Nil if ``RegexPositions`` doesn't support the pattern.
-  init?(_ pattern: String, ignoresCase: Bool) {
-    guard let positions = RegexPositions(pattern) else { return nil }
-    follows = positions.follows
-    whole = positions.whole
-    for (index, symbol) in positions.symbols.enumerated() {
-      let position = Mask(1) << index
-      switch symbol {
-      case .character(let text):
-        guard let expression = try? Regex(text).ignoresCase(ignoresCase) else { return nil }
-        classes.append((position, expression))
-      case .lineStart: lineStarts |= position
-      case .lineEnd: lineEnds |= position
-      case .wordBoundary: wordBoundaries |= position
-      case .notWordBoundary: notWordBoundaries |= position
-      }
-    }
-    asciiFacts = (0..<0x80).map { examine(Character(Unicode.Scalar(UInt8($0)))) }
+  /// The numbers of the special states. `uncached` stands for any state that the table has no room for.
+  private static let uncached = 0, matched = 1, lineStart = 2
+  /// The table has a column for each ASCII character, and for the first other classes.
+  private static let width = 256
+  /// No line contains a newline, so its column is free.
+  private static let lineEnd = 0x0a
+
+  private let program: RegexProgram
+  private let atoms: [Regex<AnyRegexOutput>]
+  private let wordCharacter = /\w/
+  private var classes = [CharacterClass?](repeating: nil, count: 0x80)
+  private var columns: [Character: Int] = [:]
+  private var states = [State(), State(), State()]
+  private var numbers: [State: Int] = [:]
+  private var table = [UInt16](repeating: 0, count: 3 * width)
+  private var cacheBytesLeft = 4 << 20
+  /// The result of the last move that wasn't in the table.
+  private var current = State()
+
+  init(_ tree: RegexTree) throws {
+    program = try RegexProgram(tree)
+    atoms = try program.atoms.sorted { $0.value < $1.value }
+      .map { try Regex(forLines: $0.key.text, ignoresCase: $0.key.ignoresCase) }
+    classes[Self.lineEnd] = CharacterClass()
   }
 
   func matches(_ line: UnsafeRawBufferPointer) -> Bool {
-    if whole.matchesEmpty { return true }
-    let isASCII = line.reduce(0, |) < 0x80
-    if isASCII { return matches(line) { [asciiFacts] in asciiFacts[Int($0)] } }
-    return matches(String(decoding: line, as: UTF8.self), facts: facts)
-  }
-
-  private func matches<Element>(_ line: some Sequence<Element>, facts: (Element) -> CharacterFacts) -> Bool {
-    var expected = whole.first
-    var anchors = lineStarts
-    var isInWord = false
-    for element in line {
-      let character = facts(element)
-      anchors |= character.isInWord == isInWord ? notWordBoundaries : wordBoundaries
-      if expected & anchors != 0, pass(anchors, expecting: &expected) { return true }
-      let matched = expected & character.positions
-      if matched & whole.last != 0 { return true }
-      // A match may also begin at the next character.
-      expected = following(matched) | whole.first
-      anchors = 0
-      isInWord = character.isInWord
+    var state = Self.lineStart
+    var start = 0
+    while start < line.count, state != Self.matched {
+      followTable(through: line, from: &start, in: &state)
+      // A character may have several scalars, but always ends between two ASCII bytes.
+      var end = start + 1
+      while end < line.count, line[end - 1] | line[end] >= 0x80 { end += 1 }
+      if end == start + 1, line[start] < 0x80 {
+        state = move(from: state, column: Int(line[start]))
+      } else {
+        for character in String(decoding: line[start..<end], as: UTF8.self) where state != Self.matched {
+          state = move(from: state, column: column(of: character))
+        }
+      }
+      start = end
     }
-    return pass(anchors | lineEnds | (isInWord ? wordBoundaries : notWordBoundaries), expecting: &expected)
+    return state == Self.matched || move(from: state, column: Self.lineEnd) == Self.matched
   }
 
-  /// Moves past the anchors that hold between two characters. Returns true if one of them completes a match.
-  private func pass(_ anchors: Mask, expecting expected: inout Mask) -> Bool {
-    var passed: Mask = 0
-    while expected & anchors != passed {
-      passed = expected & anchors
-      expected |= following(passed)
+  /// The fast path for ASCII. Stops before the last byte, a match, or a move that isn't cached.
+  private func followTable(through line: UnsafeRawBufferPointer, from position: inout Int, in state: inout Int) {
+    table.withUnsafeBufferPointer { table in
+      while position + 1 < line.count, line[position] | line[position + 1] < 0x80 {
+        let next = Int(table[state &* Self.width &+ Int(line[position])])
+        if next <= Self.matched { return }
+        state = next
+        position += 1
+      }
     }
-    return passed & whole.last != 0
   }
 
-  private func following(_ positions: Mask) -> Mask {
-    var rest = positions
-    var result: Mask = 0
-    while rest != 0 {
-      result |= follows[rest.trailingZeroBitCount]
-      rest &= rest - 1
+  private func move(from state: Int, column: Int) -> Int {
+    guard column < Self.width, state != Self.uncached else { return computeMove(from: state, column: column) }
+    let cell = state * Self.width + column
+    if table[cell] == Self.uncached { table[cell] = UInt16(computeMove(from: state, column: column)) }
+    return Int(table[cell])
+  }
+
+  private func computeMove(from state: Int, column: Int) -> Int {
+    if classes[column] == nil { classes[column] = classify(Character(Unicode.Scalar(UInt8(column)))) }
+    let character = classes[column]!
+    if state != Self.uncached { current = states[state] }
+    if program.advance(&current.active, from: current.left, over: character.kind, accepted: character.accepted) {
+      return Self.matched
     }
-    return result
+    current.left = character.kind
+    // Searching a full cache at every character would cost more than it saves.
+    if state == Self.uncached, !current.active.isEmpty { return Self.uncached }
+    current.active.sort()
+    if let known = numbers[current] { return known }
+    guard cacheBytesLeft > 0 else { return Self.uncached }
+    cacheBytesLeft -= Self.width * MemoryLayout<UInt16>.size + current.active.capacity * MemoryLayout<Int>.size
+    numbers[current] = states.count
+    states.append(current)
+    table += repeatElement(UInt16(Self.uncached), count: Self.width)
+    return states.count - 1
   }
 
-  private func facts(about character: Character) -> CharacterFacts {
-    if let byte = character.asciiValue { return asciiFacts[Int(byte)] }
-    if let known = otherFacts[character] { return known }
-    let facts = examine(character)
-    otherFacts[character] = facts
-    return facts
+  private func column(of character: Character) -> Int {
+    if character.utf8.count == 1, let byte = character.utf8.first { return Int(byte) }
+    if let known = columns[character] { return known }
+    let found = classify(character)
+    let column = classes.firstIndex(of: found) ?? classes.count
+    if column == classes.count { classes.append(found) }
+    // Binary values have no end of different characters.
+    if columns.count < 90_000 { columns[character] = column }
+    return column
   }
 
-  private func examine(_ character: Character) -> CharacterFacts {
+  private func classify(_ character: Character) -> CharacterClass {
     let text = String(character)
-    var facts = CharacterFacts(isInWord: text.wholeMatch(of: wordCharacter) != nil)
-    for (position, expression) in classes where text.wholeMatch(of: expression) != nil { facts.positions |= position }
-    return facts
+    return CharacterClass(
+      accepted: atoms.map { text.wholeMatch(of: $0) != nil },
+      kind: text.wholeMatch(of: wordCharacter) == nil ? .other : .word)
   }
 }

@@ -15,37 +15,72 @@ struct GrepPatternTests {
   }
 
   private func matches(of pattern: String, in lines: [String], ignoresCase: Bool = false) throws -> [String] {
-    try LinePattern(Word(pattern), ignoresCase: ignoresCase).lines(
-      in: lines.joined(separator: "\n").data, decodes: false
-    )
-    .map { String(decoding: $0, as: UTF8.self) }
+    let pattern = try LinePattern(Word(pattern), ignoresCase: ignoresCase)
+    return pattern.lines(in: lines.map { $0 + "\n" }.joined().data).map { String(decoding: $0, as: UTF8.self) }
   }
 
   @Test("Every pattern that Regex accepts matches the same lines as there")
   mutating func likeRegex() throws {
     let signs =
       #"? * + | . ^ $ {0} {1,2} {2,} { } ] [ab] [|a] []a] [^a] [[:upper:]] (a|b) (?:a*b) (^a|k) ( ) "#
-      + #"(?i) (?#a) (?!b) \b \w \d \s \| \x61 \Q\E é"#
+      + #"(?i) (?-i) (?i:a) {,2} \p{Lu} (?#a) (?!b) \b \w \d \s \| \x61 \Q\E é"#
     for _ in 0..<TestTier.count(everyday: 600, merge: 4000) {
       let pattern = text(of: String(repeating: "a a b b A k ab ", count: 4) + signs, 1...5)
       let ignoresCase = Bool.random(using: &random)
       guard let expression = try? Regex(pattern).ignoresCase(ignoresCase).wordBoundaryKind(.simple) else { continue }
       let lines = (0..<12).map { _ in text(of: "a a b b A k ab B | . 1 ] \t \r é É", 1...4) }
       let found = try matches(of: pattern, in: lines, ignoresCase: ignoresCase)
-      #expect(found == lines.filter { $0.contains(expression) }, "\(pattern) in \(lines)")
+      #expect(found == lines.filter { $0.contains(expression.dotMatchesNewlines()) }, "\(pattern) in \(lines)")
     }
   }
 
-  @Test("Word boundaries are those of the system's grep")
-  mutating func likeGrep() async throws {
+  private func compareWithGrep(_ patterns: [String], on lines: [String]) async throws {
     let folder = TemporaryFolder()
-    let lines = ["redis.prod.svc", "env:prod"] + (0..<200).map { _ in text(of: "prod a 1 _ . : ' - /", 1...5) }
-    try folder.write(lines.joined(separator: "\n") + "\n", to: "lines")
-    for pattern in [#"\bprod\b"#] + (0..<40).map({ _ in text(of: #"\bprod prod\b \Ba 1\B . \w+ [.:] (a|_)?"#, 1...3) })
-    {
-      let expected = try await Program.run("grep", ["-E", pattern, folder.file("lines")]).text
-      #expect(try matches(of: pattern, in: lines).map { $0 + "\n" }.joined() == expected, "\(pattern)")
+    let file = try folder.write(lines.joined(separator: "\n") + "\n", to: "lines")
+    for pattern in patterns {
+      let flags = pattern.hasPrefix("(?i)") ? "-Ei" : "-E"
+      let expected = try await Program.run("grep", [flags, "-e", String(pattern.trimmingPrefix("(?i)")), file])
+      try #require(!LinePattern(Word(pattern), ignoresCase: false).backtracks, "\(pattern)")
+      #expect(try matches(of: pattern, in: lines).map { $0 + "\n" }.joined() == expected.text, "\(pattern)")
     }
+  }
+
+  @Test("Ordinary patterns need no backtracking, and match the same lines as in the system's grep")
+  mutating func likeGrep() async throws {
+    var lines = ["redis.prod.svc", "env:prod", "env=prod\r", Self.host, "example.org"]
+    lines += (0..<200).map { _ in text(of: "prod PROD a A 1 _ . : ' - / + | $ ^ ~ \r", 0...5) }
+    var patterns = [
+      #"\bprod\b"#, #"\<prod\>"#, "^env=.*$", "prod$", "^[[:punct:]]+$", "^$", #"(?i)^([a-z]+\.?)+$"#,
+      #"^([a-z0-9-]{1,63}\.?)+[a-z]{2,63}$"#,
+      (0..<300).map { _ in text(of: "prod a 1 _ :", 3...5) }.joined(separator: "|"),
+    ]
+    let parts =
+      #"\bprod prod\b \Ba 1\B \<a \<\w .\> . .* \w+ [.:] (a|_)? [[:punct:]] [^[:punct:]a] [a-z]{2,5} (a|1.){2} "#
+      + #"\W{2,} (^|:) (a|$) a|1 (prod|A+)* \$"#
+    for _ in 0..<TestTier.count(everyday: 60, merge: 400) {
+      patterns.append(text(of: "(?i)", 0...1) + text(of: parts, 1...3))
+    }
+    try await compareWithGrep(patterns, on: lines)
+  }
+
+  @Test("A pattern may have more states than the cache holds")
+  mutating func fullCache() async throws {
+    try await compareWithGrep(
+      ["a[ab]{18}c$"], on: (0..<300).map { _ in text(of: "a b", 30...90) + text(of: "c", 1...2) })
+  }
+
+  @Test(
+    "Escaped angle brackets still match themselves, also beside rare syntax",
+    arguments: [#"\</a\>"#, #"-\>"#, #"[\<]/"#, #"\<prod\>"#, #"\Q\<\E"#], ["", "(?!x)"])
+  func angleBrackets(pattern: String, rareSyntax: String) throws {
+    let line = #"</a> -> a.prod \<"#
+    #expect(try matches(of: rareSyntax + pattern, in: [line, "/a - products"]) == [line])
+  }
+
+  @Test("Deep nesting is an error", arguments: ["[", "(", "[]", "[^]", #"[\]"#, #"[\Q]\E"#, "[[:alpha:]", "(?:["])
+  func deepNesting(opening: String) {
+    let error = #expect(throws: ShellError.self) { try matches(of: String(repeating: opening, count: 5000), in: []) }
+    #expect(error?.cause?.contains("nested") == true)
   }
 
   @Test("The Kelvin sign is a k, which Regex itself forgets before a quantifier", arguments: ["k", "k+"])

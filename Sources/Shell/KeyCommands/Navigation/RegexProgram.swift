@@ -1,0 +1,117 @@
+/// A regular expression as a nondeterministic automaton, by Thompson's construction.
+///
+///     ab*     3: a, then 1     1: fork to 2 and 0     2: b, then 1     0: match
+final class RegexProgram {
+  /// What lies on one side of a place in a line.
+  enum Neighbour { case edge, word, other }
+
+  private enum Step {
+    case match
+    case atom(Int, next: Int)
+    case anchor(RegexTree.Anchor, next: Int)
+    case fork(Int, Int)
+  }
+
+  /// The distinct atoms, with their numbers.
+  private(set) var atoms: [RegexTree.Atom: Int] = [:]
+  private var steps = [Step.match]
+  private var start = 0
+  /// Counted repetitions are copied, so nested ones multiply.
+  private var nodesLeft = 200_000
+  private var visit = 0
+  /// For each step, the last call of `advance` that reached it. With arrays, that function is several times slower.
+  private var visits = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
+  private var queue = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
+
+  init(_ tree: RegexTree) throws {
+    start = try add(tree, next: 0)
+    visits = .allocate(capacity: steps.count)
+    visits.initialize(repeating: 0)
+    queue = .allocate(capacity: steps.count)
+  }
+
+  deinit {
+    visits.deallocate()
+    queue.deallocate()
+  }
+
+  /// Returns the first step of the tree.
+  private func add(_ tree: RegexTree, next: Int) throws -> Int {
+    nodesLeft -= 1
+    guard nodesLeft > 0 else { throw RegexTree.Unsupported() }
+    switch tree {
+    case .atom(let atom):
+      let number = atoms[atom] ?? atoms.count
+      atoms[atom] = number
+      return add(.atom(number, next: next))
+    case .anchor(let anchor): return add(.anchor(anchor, next: next))
+    case .sequence(let parts): return try parts.reversed().reduce(next) { try add($1, next: $0) }
+    case .alternatives(let branches):
+      let starts = try branches.map { try add($0, next: next) }
+      return starts.dropFirst().reduce(starts[0]) { add(.fork($0, $1)) }
+    case .repetition(let body, let least, let most?):
+      var first = next
+      for copy in (0..<most).reversed() {
+        first = try add(body, next: first)
+        if copy >= least { first = add(.fork(first, next)) }
+      }
+      return first
+    case .repetition(let body, let least, nil):
+      let loop = add(.fork(next, next))
+      let lastCopy = try add(body, next: loop)
+      steps[loop] = .fork(lastCopy, next)
+      return least == 0 ? loop : try add(.repetition(body, least: least - 1, most: least - 1), next: lastCopy)
+    }
+  }
+
+  private func add(_ step: Step) -> Int {
+    steps.append(step)
+    return steps.count - 1
+  }
+
+  /// Moves the active steps past a character. Returns true instead if a match ends before that character.
+  ///
+  /// - Parameter accepted: for each atom, whether it matches the character.
+  func advance(_ active: inout [Int], from left: Neighbour, over right: Neighbour, accepted: [Bool]) -> Bool {
+    visit += 1
+    var count = 0
+    let enqueue = { [visits, queue, visit] (step: Int) in
+      if visits[step] == visit { return }
+      visits[step] = visit
+      queue[count] = step
+      count += 1
+    }
+    // A match may begin anywhere.
+    enqueue(start)
+    for step in active { enqueue(step) }
+    var done = 0
+    var advanced = 0
+    while done < count {
+      switch steps[queue[done]] {
+      case .match: return true
+      case .atom(let number, let next):
+        // The result takes the place of the steps that are done.
+        queue[advanced] = next
+        if right != .edge, accepted[number] { advanced += 1 }
+      case .anchor(let anchor, let next): if Self.holds(anchor, between: left, and: right) { enqueue(next) }
+      case .fork(let first, let second):
+        enqueue(first)
+        enqueue(second)
+      }
+      done += 1
+    }
+    active.replaceSubrange(active.indices, with: UnsafeBufferPointer(rebasing: queue[..<advanced]))
+    return false
+  }
+
+  private static func holds(_ anchor: RegexTree.Anchor, between left: Neighbour, and right: Neighbour) -> Bool {
+    switch anchor {
+    case .lineStart: left == .edge
+    case .lineEnd: right == .edge
+    case .wordStart: left != .word && right == .word
+    case .wordEnd: left == .word && right != .word
+    case .wordBoundary: (left == .word) != (right == .word)
+    case .notWordBoundary: (left == .word) == (right == .word)
+    }
+  }
+}

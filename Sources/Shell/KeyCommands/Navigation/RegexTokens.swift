@@ -1,0 +1,42 @@
+/// A regular expression, split into characters, escapes and bracket expressions.
+struct RegexTokens {
+  private(set) var all: [String] = []
+  /// The deepest nesting of brackets, as in `[a[b]]`.
+  private(set) var bracketDepth = 0
+
+  init(_ pattern: String) {
+    var rest = pattern[...]
+    var depth = 0
+    while !rest.isEmpty {
+      let piece = Self.firstPiece(of: rest)
+      rest = rest[piece.endIndex...]
+      if depth == 0 { all.append("") }
+      if piece == "[:punct:]" {
+        // For Unicode, the added characters are symbols.
+        all[all.count - 1] += #"[[:punct:]$+<=>\^`|~]"#
+        continue
+      }
+      all[all.count - 1] += piece
+      if piece.first == "[" { depth += 1 }
+      if piece == "]", depth > 0 { depth -= 1 }
+      bracketDepth = max(bracketDepth, depth)
+    }
+  }
+
+  private static func firstPiece(of text: Substring) -> Substring {
+    // A `]` at the start of a bracket expression doesn't close it.
+    for opening in ["[:punct:]", "[]", "[^]"] where text.hasPrefix(opening) { return text.prefix(opening.count) }
+    guard text.first == "\\" else { return text.prefix(1) }
+    return text.prefixMatch(of: /(?s)\\(?:Q.*?(?:\\E|$)|[pP]\{[^}]*\}|x[0-9a-fA-F]{2}|c.)/)?.output ?? text.prefix(2)
+  }
+
+  /// The pattern for `Regex`, which has no anchors for the start and the end of a word.
+  var swiftPattern: String { all.map { [#"\<"#: #"(?:<|\b(?=\w))"#, #"\>"#: #"(?:>|\b(?!\w))"#][$0] ?? $0 }.joined() }
+}
+
+extension Regex<AnyRegexOutput> {
+  /// By Unicode's default rules, `redis.prod.svc` would be a single word, and `.` would not match a carriage return.
+  init(forLines pattern: String, ignoresCase: Bool) throws {
+    self = try Regex(pattern).ignoresCase(ignoresCase).wordBoundaryKind(.simple).dotMatchesNewlines()
+  }
+}

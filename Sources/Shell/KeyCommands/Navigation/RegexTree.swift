@@ -1,0 +1,130 @@
+/// The syntax tree of a regular expression that needs no backtracking.
+indirect enum RegexTree {
+  /// A part of the pattern that matches one character.
+  struct Atom: Hashable {
+    let text: String
+    let ignoresCase: Bool
+  }
+
+  enum Anchor { case lineStart, lineEnd, wordStart, wordEnd, wordBoundary, notWordBoundary }
+
+  struct Unsupported: Error {}
+
+  case atom(Atom)
+  case anchor(Anchor)
+  case sequence([RegexTree])
+  case alternatives([RegexTree])
+  case repetition(RegexTree, least: Int, most: Int?)
+
+  /// Throws for rare syntax, such as a back reference or a lookahead.
+  /// - Parameter tokens: of a pattern that `Regex` accepts, which limits the nesting of groups.
+  init(_ tokens: RegexTokens, ignoresCase: Bool) throws {
+    var parser = Parser(rest: tokens.all[...])
+    self = try parser.readAlternatives(ignoresCase: ignoresCase)
+    guard parser.rest.isEmpty else { throw Unsupported() }
+  }
+
+  /// Every match contains one of these texts, which may be empty.
+  var requiredTexts: [[UInt8]] {
+    switch self {
+    case .atom, .anchor: return [[]]
+    case .alternatives(let branches): return branches.flatMap(\.requiredTexts)
+    case .repetition(let body, let least, _): return least > 0 ? body.requiredTexts : [[]]
+    case .sequence(let parts):
+      let runs = parts.map(\.literalByte).split(separator: nil).map { [$0.compactMap(\.self)] }
+      func shortest(_ texts: [[UInt8]]) -> Int { texts.map(\.count).min() ?? 0 }
+      return (runs + parts.map(\.requiredTexts)).max { shortest($0) < shortest($1) } ?? [[]]
+    }
+  }
+
+  private var literalByte: UInt8? {
+    guard case .atom(let atom) = self, !atom.ignoresCase else { return nil }
+    if atom.text == #"\."# { return UInt8(ascii: ".") }
+    // Unicode has a second spelling for each of the last three.
+    return atom.text.utf8.count == 1 && !".K;`".contains(atom.text) ? atom.text.utf8.first : nil
+  }
+}
+
+private struct Parser {
+  var rest: ArraySlice<String>
+
+  mutating func readAlternatives(ignoresCase: Bool) throws -> RegexTree {
+    var ignoresCase = ignoresCase
+    var branches: [RegexTree] = []
+    repeat {
+      var parts: [RegexTree] = []
+      while let next = rest.first, next != "|", next != ")" {
+        if let option = readCaseOption(before: ")") {
+          ignoresCase = option
+        } else {
+          parts.append(try readRepetition(ignoresCase: ignoresCase))
+        }
+      }
+      branches.append(.sequence(parts))
+    } while skip("|")
+    return .alternatives(branches)
+  }
+
+  private mutating func readCaseOption(before end: String) -> Bool? {
+    if skip("(?i" + end) { return true }
+    return skip("(?-i" + end) ? false : nil
+  }
+
+  private mutating func readRepetition(ignoresCase: Bool) throws -> RegexTree {
+    let body: RegexTree
+    let option = readCaseOption(before: ":")
+    if option != nil || skip("(?:") || skip("(") {
+      body = try readAlternatives(ignoresCase: option ?? ignoresCase)
+      guard skip(")") else { throw RegexTree.Unsupported() }
+    } else {
+      body = try readToken(ignoresCase: ignoresCase)
+    }
+    guard let (least, most) = try readQuantifier() else { return body }
+    // A lazy quantifier changes where a match ends, but not whether there is one.
+    _ = skip("?")
+    return .repetition(body, least: least, most: most)
+  }
+
+  private mutating func readQuantifier() throws -> (least: Int, most: Int?)? {
+    if skip("?") { return (0, 1) }
+    if skip("*") { return (0, nil) }
+    if skip("+") { return (1, nil) }
+    // Any other brace is literal, as in `"spec":{"`.
+    guard let second = rest.dropFirst().first, "0123456789, ".contains(second), skip("{") else { return nil }
+    let least = readNumber()
+    let most = skip(",") ? readNumber() : least
+    guard least != nil || most != nil, skip("}") else { throw RegexTree.Unsupported() }
+    return (least ?? 0, most)
+  }
+
+  private mutating func readNumber() -> Int? {
+    let digits = rest.prefix { Int($0) != nil }
+    rest = rest[digits.endIndex...]
+    return Int(digits.joined())
+  }
+
+  private mutating func readToken(ignoresCase: Bool) throws -> RegexTree {
+    let token = rest.removeFirst()
+    let atom = RegexTree.atom(RegexTree.Atom(text: token, ignoresCase: ignoresCase))
+    switch token {
+    case "^", #"\A"#: return .anchor(.lineStart)
+    case "$", #"\z"#: return .anchor(.lineEnd)
+    case #"\b"#: return .anchor(.wordBoundary)
+    case #"\B"#: return .anchor(.notWordBoundary)
+    // Released scripts may use these for the characters themselves, as in `\</a\>`.
+    case #"\<"#: return .alternatives([.anchor(.wordStart), atom])
+    case #"\>"#: return .alternatives([.anchor(.wordEnd), atom])
+    case "?", "*", "+", #"\x"#: throw RegexTree.Unsupported()
+    default:
+      guard token.first == "\\", let escaped = token.dropFirst().first else { return atom }
+      if escaped.isPunctuation || escaped.isSymbol || "dDsSwWpPxnrt ".contains(escaped) { return atom }
+      throw RegexTree.Unsupported()
+    }
+  }
+
+  private mutating func skip(_ text: String) -> Bool {
+    guard rest.starts(with: text.lazy.map(String.init)) else { return false }
+    rest = rest.dropFirst(text.count)
+    return true
+  }
+}

@@ -1,0 +1,60 @@
+import Essentials
+
+/// Tells from the stored bytes of a ``KubernetesObject`` that its YAML can't contain a text, without decoding them.
+///
+/// A *word* is a run of ASCII letters, digits and `-._/`. YAML's layout and quotes never split or join words, so each
+/// word with a letter lies within one scalar. It has one of these sources:
+///
+///     source                                  what the stored bytes contain
+///     stored text                             the word
+///     an escape and stored text: "\nginx"     the word without its beginning
+///     text with escapes in stored JSON        \u or \/
+///     Base64                                  the bytes that the word encodes, in one of four alignments
+///     a field name, keyword, number or time   nothing, so such a word can't be used
+package struct StoredTraces {
+  private static let vocabulary = Array((kubernetesFieldList + " apiVersion kind true false null binary").utf8)
+
+  private var traces = [Array(#"\u"#.utf8), Array(#"\/"#.utf8)]
+
+  /// Nil if one of the texts could appear without a trace.
+  package init?(ofAny texts: [[UInt8]]) {
+    for text in texts {
+      let words = text.split { !Self.isInWord($0) }.filter(Self.leavesTrace)
+      guard let word = words.max(by: { $0.count < $1.count }) else { return nil }
+      traces += [Self.withoutEscape(word)] + Self.decodings(of: word)
+    }
+  }
+
+  /// If false, neither the value nor its YAML contains any of the texts.
+  package func appear(in value: Data) -> Bool {
+    value.withUnsafeBytes { bytes in traces.contains { bytes.contains(text: $0) } }
+  }
+
+  private static func isInWord(_ byte: UInt8) -> Bool {
+    switch Unicode.Scalar(byte) {
+    case "a"..."z", "A"..."Z", "0"..."9", "-", ".", "_", "/": true
+    default: false
+    }
+  }
+
+  private static func leavesTrace(_ word: ArraySlice<UInt8>) -> Bool {
+    let mayBeNumberOrTime = word.allSatisfy("0123456789-.eTZ".utf8.contains)
+    return !mayBeNumberOrTime && !vocabulary.withUnsafeBytes { $0.contains(text: Array(word)) }
+  }
+
+  /// After its backslash, an escape has one character, and then perhaps hexadecimal digits.
+  private static func withoutEscape(_ word: ArraySlice<UInt8>) -> [UInt8] {
+    Array(word.dropFirst().drop(while: "0123456789ABCDEF".utf8.contains))
+  }
+
+  /// The whole bytes that a word encodes at each offset in a group of four digits; none if the word isn't Base64.
+  /// The zero bits that fill up the last digit of Base64 never complete a byte.
+  private static func decodings(of word: ArraySlice<UInt8>) -> [[UInt8]] {
+    (0..<4).compactMap { offset in
+      let end = offset + word.count
+      var digits = Data(repeating: UInt8(ascii: "A"), count: (end + 3) / 4 * 4)
+      digits.replaceSubrange(offset..<end, with: word)
+      return Data(base64Encoded: digits).map { Array($0.prefix(end * 6 / 8).dropFirst(offset)) }
+    }
+  }
+}
