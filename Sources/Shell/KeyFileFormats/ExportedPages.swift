@@ -36,8 +36,7 @@ package struct ExportedPages {
     pages = FilteredScan(KeyRange(prefix: prefix), filter, on: etcd, at: revision)
   }
 
-  /// The number of keys, if it is known after the first page, as the revision is.
-  package var total: Int? { pages.total }
+  /// Known after the first page.
   package var revision: Int64 { pages.revision }
 
   private var format: ExportFormat { form.format }

@@ -40,6 +40,7 @@ package struct FilteredScan {
     var page = Array(names.prefix(readsValuesLater ? batch.count : .max))
     names = page.count == names.count ? [] : names.dropFirst(page.count)
     if readsValuesLater {
+      scan.reportProgress(held: page.count + names.count)
       let found = try await etcd.pairs(of: page.map(\.key), at: revision)
       batch.learn(from: found.values)
       try EtcdError.checkComplete(found.count, of: page.count)

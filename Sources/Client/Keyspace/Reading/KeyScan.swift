@@ -18,6 +18,10 @@ package struct KeyScan {
   /// The bytes of values to print at a time. Their text can be several times as large, and is copied on its way out.
   package static let printedBytes = 1 << 20
 
+  package typealias Observer = @Sendable (_ done: Int, _ total: Int) -> Void
+  /// Is told how many keys a scan has returned, whenever its caller asks for more.
+  @TaskLocal package static var observer: Observer?
+
   private typealias Page = (response: RangeResponse, time: Duration)
 
   struct Limits {
@@ -99,6 +103,7 @@ package struct KeyScan {
   ///
   /// - Parameter valueBytes: a limit on the size of their values, which only a single key exceeds.
   package mutating func next(valueBytes: Int = .max) async throws(EtcdError) -> [KeyValue]? {
+    reportProgress()
     if pending.isEmpty {
       guard let page = try await receive() else { return nil }
       pending = page[...]
@@ -112,6 +117,11 @@ package struct KeyScan {
     // An empty slice would keep its page alive.
     pending = keys.count == pending.count ? [] : pending.dropFirst(keys.count)
     return keys
+  }
+
+  /// - Parameter held: the number of returned keys that the caller has yet to work on.
+  func reportProgress(held: Int = 0) {
+    if header != nil { Self.observer?(returnedCount - pending.count - held, count) }
   }
 
   private var isAtEnd: Bool { ranges.isAtEnd || isStreamComplete }

@@ -123,16 +123,11 @@ extension Command {
         status: ExitStatus.io, at: name)
     }
     let file = invocation[DryRun.flag] ? nil : try AtomicFile(path)
-    var bar: ProgressBar?
-    defer { bar?.end() }
     var count = 0
     while let page = try await pages.next() {
       try file?.append(page.lines)
       count += page.count
-      if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.total) }
-      bar?.advance(by: page.count)
     }
-    bar.take()?.end()
     if count == 0 { try await EmptyExport(invocation: invocation, path: PosixDisk.withoutLinks(path)).protectFile() }
     if let file {
       try file.commit()

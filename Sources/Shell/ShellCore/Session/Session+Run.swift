@@ -156,8 +156,15 @@ extension Session {
     if let timeout {
       return try await CommandTimeout.$current.withValue(timeout) { try await run(invocation, on: page, within: nil) }
     }
-    guard let page else { return try await invocation.run() }
-    try await page.run(on: node.executor) { try await invocation.run() }
+    guard console.isTerminal else { return try await invocation.run() }
+    // On the session's console, so that the bar never goes into a pager.
+    let bar = ProgressBar(on: console, total: nil)
+    defer { bar.end() }
+    let observer: KeyScan.Observer = { bar.show($0, of: $1) }
+    try await KeyScan.$observer.withValue(invocation.showsScanProgress ? observer : nil) {
+      guard let page else { return try await invocation.run() }
+      try await page.run(on: node.executor) { try await invocation.run() }
+    }
   }
 
   private func record(_ write: RecordedWrite, of command: Command, _ effects: Effects) {
@@ -172,6 +179,12 @@ extension Session {
 }
 
 extension Invocation {
+  /// A command that writes has its own progress bar. One that waits may have the whole screen, or be in the background.
+  fileprivate var showsScanProgress: Bool {
+    audience == .person && divertedOutput == nil && !command.effects.writes
+      && command.effects.isDisjoint(with: Session.waitingEffects)
+  }
+
   /// Runs the command inside a wrapper. An alias gets the values of its variables each time.
   ///
   /// - Parameter other: receives the output in place of the wrapper's pipe, file or console.

@@ -38,6 +38,9 @@ package final class Console: Sendable {
   /// Output held back while another program has the terminal; nil if none has.
   private let heldOutput = Mutex<[(bytes: [UInt8], toErrors: Bool)]?>(nil)
   private let heldByteCount = Atomic(0)
+  private let showsStatus = Atomic(false)
+  /// True while the last line of results is unfinished.
+  private let isInLine = Atomic(false)
   private static let heldByteLimit = 4 << 20
   private static let bufferSize = 64 << 10
 
@@ -115,12 +118,28 @@ package final class Console: Sendable {
     return text.wrapped(to: size.columns)
   }
 
-  /// Writes to standard error without escaping, such as a progress bar that is redrawn in place.
+  /// Writes to standard error without escaping.
   package func writeError(_ text: String) {
     buffer.withLock { buffer in
       drain(&buffer)
       send(Array(text.utf8), toErrors: true)
     }
+  }
+
+  /// Shows a line, such as a progress bar, until the next output; nil removes it. It is dropped if it would overwrite
+  /// results or another program's screen.
+  func showStatus(_ text: String?) {
+    buffer.withLock { _ in
+      guard let text else { return eraseStatus() }
+      guard isErrorTerminal, !isInLine.load(ordering: .relaxed), heldOutput.withLock({ $0 == nil }) else { return }
+      // A line that wraps couldn't be erased.
+      writeAtOnce("\r\(text.prefix(max(1, Terminal.size?.columns ?? .max) - 1))\u{1b}[K")
+      showsStatus.store(true, ordering: .relaxed)
+    }
+  }
+
+  private func eraseStatus() {
+    if showsStatus.exchange(false, ordering: .relaxed) { writeAtOnce("\r\u{1b}[K") }
   }
 
   /// Writes a text for a person even while another program has the terminal.
@@ -129,6 +148,8 @@ package final class Console: Sendable {
   package func flush() {
     buffer.withLock { buffer in
       drain(&buffer)
+      eraseStatus()
+      isInLine.store(false, ordering: .relaxed)
       sink.flush()
     }
   }
@@ -139,10 +160,12 @@ package final class Console: Sendable {
   private func drain(_ buffer: inout [UInt8]) {
     guard !buffer.isEmpty else { return }
     send(buffer, toErrors: false)
+    isInLine.store(buffer.last != UInt8(ascii: "\n"), ordering: .relaxed)
     buffer.removeAll(keepingCapacity: true)
   }
 
   private func send(_ bytes: [UInt8], toErrors: Bool) {
+    eraseStatus()
     let isHeld = heldOutput.withLock { heldOutput in
       heldOutput?.append((bytes, toErrors))
       return heldOutput != nil
@@ -152,7 +175,10 @@ package final class Console: Sendable {
 
   /// Lends the terminal to another program. Output, such as that of background watches, is held back until the terminal
   /// is taken back.
-  package func lendTerminal() { heldOutput.withLock { $0 = $0 ?? [] } }
+  package func lendTerminal() {
+    heldOutput.withLock { $0 = $0 ?? [] }
+    showStatus(nil)
+  }
 
   package func takeTerminalBack() {
     // The lock keeps a background job from writing into the middle of its earlier output.

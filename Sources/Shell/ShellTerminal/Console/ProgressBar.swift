@@ -23,18 +23,20 @@ package final class ProgressBar: Sendable {
   }
 
   /// May be called from any thread.
-  package func advance(by step: Int = 1) { draw(advancingBy: step) }
+  package func advance(by step: Int = 1) { draw(total: total) { $0 + step } }
 
-  /// Removes the bar.
-  package func end() {
-    guard console.isTerminal, state.withLock({ $0.drawn >= 0 }) else { return }
-    console.writeError("\r\u{1b}[K")
+  /// For a task that does its own counting. Removes the bar when the count is complete.
+  package func show(_ count: Int, of total: Int) {
+    if count < total { draw(total: total) { _ in count } } else { end() }
   }
 
-  private func draw(advancingBy step: Int) {
+  /// Removes the bar.
+  package func end() { console.showStatus(nil) }
+
+  private func draw(total: Int?, newCount: (Int) -> Int) {
     guard console.isTerminal else { return }
     let count: Int? = state.withLock { state in
-      state.count = min(total ?? .max, state.count + step)
+      state.count = min(total ?? .max, newCount(state.count))
       let elapsed = ContinuousClock.now - start
       let mark = Int(elapsed / .milliseconds(200))
       guard mark != state.drawn, elapsed > .seconds(1) else { return nil }
@@ -42,10 +44,10 @@ package final class ProgressBar: Sendable {
       return state.count
     }
     guard let count else { return }
-    guard let total else { return console.writeError("\r \(count) so far") }
+    guard let total else { return console.showStatus(" \(count) so far") }
     let filled = count * Self.width / total
     let bar = String(repeating: "=", count: filled) + (filled < Self.width ? ">" : "")
     let padded = bar + String(repeating: " ", count: max(0, Self.width - bar.count))
-    console.writeError("\r \(count) / \(total) [\(padded)] \(count * 100 / total)%")
+    console.showStatus(" \(count) / \(total) [\(padded)] \(count * 100 / total)%")
   }
 }

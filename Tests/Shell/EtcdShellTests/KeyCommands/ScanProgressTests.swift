@@ -1,0 +1,35 @@
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellInput
+@testable import ShellTerminal
+
+@Suite("The progress of long reads", .timeLimit(.minutes(5)))
+struct ScanProgressTests {
+  private static let erase = "\r\u{1b}[K"
+
+  @Test("Only a terminal shows a bar", arguments: [("grep x", true), ("du", true), ("export /", true), ("du", false)])
+  func slowScan(line: String, isTerminal: Bool) async {
+    let etcd = StubEtcd(keys: (10..<50).map { "/a/\($0)" }, delay: .milliseconds(1010))
+    let shell = CapturedSession(etcd, isTerminal: isTerminal)
+    #expect(await shell.run(ScriptReader(name: "test", text: Array(line.utf8))) == 0)
+    #expect(shell.sink.errors.contains("\r 32 / 40 [") == isTerminal)
+    #expect(shell.sink.errors.contains("80%\u{1b}[K" + Self.erase) == isTerminal)
+  }
+
+  @Test("The bar makes way for results and for a pager")
+  func makesWay() {
+    let screen = CollectedText()
+    let console = Console(sink: screen, isTerminal: true)
+    console.showStatus("1")
+    console.write("half a")
+    console.showStatus("2")
+    console.writeLine(" line")
+    console.showStatus("3")
+    console.lendTerminal()
+    console.showStatus("4")
+    console.takeTerminalBack()
+    #expect(screen.all == "\r1\u{1b}[K\(Self.erase)half a line\n\r3\u{1b}[K\(Self.erase)")
+  }
+}
