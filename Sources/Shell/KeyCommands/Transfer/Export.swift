@@ -3,6 +3,7 @@ import Essentials
 import EtcdAPI
 import KeyFileFormats
 import Keyspace
+import Platform
 import ShellCore
 import ShellFlags
 import ShellInput
@@ -72,6 +73,7 @@ extension Command {
 
   private static func runExport(_ invocation: Invocation) async throws {
     let form = try form(of: invocation)
+    Heap.keepFreedBuffers()
     var pages = ExportedPages(
       of: invocation.prefix(at: 0), invocation.filter, on: invocation.etcd, at: invocation.viewpoint.revision,
       as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn, note: invocation.remark)
