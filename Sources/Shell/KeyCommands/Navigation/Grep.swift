@@ -30,13 +30,13 @@ extension Command {
     var search = try ValueSearch(invocation.words[0], ignoresCase: invocation[ignoresCase])
     var listing = Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
-    var nextPage = try await pages.next()
+    var nextPage = try await pages.next(valueBytes: KeyScan.printedBytes)
     if pages.count == 0, invocation.words.count == 2, !invocation[Scope.prefix], !invocation.isPattern(at: 1),
       !invocation.words[1].bytes.isEmpty
     {
       // The argument may name a single key, as it would name a file.
       pages = invocation.scan(KeyRange(key: invocation.words[1].data))
-      nextPage = try await pages.next()
+      nextPage = try await pages.next(valueBytes: KeyScan.printedBytes)
     }
     var encryptedCount = 0
     search.decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
@@ -54,7 +54,7 @@ extension Command {
           listing.add([.key(kv.key), .key(line)]) { write(line, of: kv.key, for: $0) }
         }
       }
-      nextPage = try await pages.next()
+      nextPage = try await pages.next(valueBytes: KeyScan.printedBytes)
     }
     try await listing.end()
     if pages.count == 0 {
