@@ -170,20 +170,21 @@ extension EtcdNode {
     stateMachine.resumeSweep()
     beginLeaseCheckpoints()
     beginAutoCompaction(configuration.autoCompaction)
+    // Without other members, only checkpoints need the clock.
+    if replicator != nil { tick(every: links == nil ? .seconds(1) : configuration.heartbeatInterval) }
     if links != nil {
-      tick()
       awaitFirstLeader()
       beginCorruptChecks()
       if hasRemoved(memberID) { endRemoved() }
     }
   }
 
-  /// Drives Raft's clock for as long as the node runs.
-  private func tick() {
-    runtime.after(configuration.heartbeatInterval) { [weak self] in
+  /// Drives the replicator's clock for as long as the node runs.
+  private func tick(every interval: Duration) {
+    runtime.after(interval) { [weak self] in
       guard let self, !stateMachine.isClosed else { return }
       replicator?.tick()
-      tick()
+      tick(every: interval)
     }
   }
 }

@@ -133,7 +133,7 @@ extension Replicator.Worker {
     do throws(EtcdError) {
       if isIdle {
         try writeCommitIndex()
-        // etcd ignores a checkpoint until the log has a record of it.
+        // Time may call for a checkpoint, and etcd ignores a finished one until the log has a record of it.
         checkpointIfDue()
       }
       isIdle = true

@@ -32,10 +32,11 @@ final class CheckpointWriter: Sendable {
 
   private struct Jobs {
     var underWay = 0
-    /// The newest checkpoint that the log has no record of yet.
+    /// The newest checkpoint, until it is taken.
     var written: SnapshotMarker?
     /// The last log entry in the newest checkpoint that the log has a record of.
     var recordedIndex: UInt64
+    var releasableIndex: UInt64
   }
 
   /// - Parameters:
@@ -52,20 +53,24 @@ final class CheckpointWriter: Sendable {
     self.logger = logger
     self.metrics = metrics
     placed = Mutex(index)
-    jobs = Mutex(Jobs(recordedIndex: recordedIndex))
+    jobs = Mutex(Jobs(recordedIndex: recordedIndex, releasableIndex: index))
     outcome = Mutex(LastCheckpoint(size: size))
   }
 
   var last: LastCheckpoint { outcome.withLock { $0 } }
   var placedIndex: UInt64 { placed.withLock { $0 } }
   var isWriting: Bool { jobs.withLock { $0.underWay > 0 } }
+  /// The last log entry in the newest checkpoint that doesn't keep the log, or in the one found at the start.
+  var releasableIndex: UInt64 { jobs.withLock { $0.releasableIndex } }
 
   /// Writes a checkpoint in the background.
   /// - Parameter then: receives the error if the checkpoint could not be written.
-  func begin(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void = { _ in }) {
+  func begin(
+    _ checkpoint: Checkpoint, keepsLog: Bool = false, then: @escaping @Sendable (EtcdError?) -> Void = { _ in }
+  ) {
     jobs.withLock { $0.underWay += 1 }
     runtime.run(on: .checkpoint) { [self] in
-      let failure = write(checkpoint)
+      let failure = write(checkpoint, keepsLog: keepsLog)
       jobs.withLock { $0.underWay -= 1 }
       then(failure)
     }
@@ -75,7 +80,7 @@ final class CheckpointWriter: Sendable {
   /// - Returns: the error if the checkpoint could not be written. The node can continue: its log is kept until a later
   ///   checkpoint succeeds.
   @discardableResult
-  func write(_ checkpoint: Checkpoint) -> EtcdError? {
+  func write(_ checkpoint: Checkpoint, keepsLog: Bool = false) -> EtcdError? {
     let begun = runtime.now
     let result = Result { () throws(EtcdError) in try write(checkpoint, through: "db.tmp") }
     let took = runtime.now - begun
@@ -93,9 +98,12 @@ final class CheckpointWriter: Sendable {
     }
     switch result {
     case .success(let written):
-      jobs.withLock { if $0.recordedIndex < written.marker.position.index { $0.written = written.marker } }
-      logger.info(
-        "saved checkpoint",
+      jobs.withLock { jobs in
+        if written.size != nil { jobs.written = written.marker }
+        if !keepsLog { jobs.releasableIndex = max(jobs.releasableIndex, checkpoint.position.index) }
+      }
+      logger.log(
+        level: keepsLog ? .debug : .info, "saved checkpoint",
         metadata: ["snapshot-index": "\(checkpoint.position.index)", "took": .stringConvertible(took)])
       return nil
     case .failure(let error):
@@ -106,17 +114,17 @@ final class CheckpointWriter: Sendable {
     }
   }
 
-  /// Returns the checkpoint that `db` holds if the log needs a record of it. There must be no second record for the
+  /// Returns the checkpoint that `db` holds if it was just written. The log must get no second record for the
   /// same entry: after a snapshot from the leader, a restart would ignore the entries between the two.
-  func takeWritten() -> SnapshotMarker? {
+  func takeWritten() -> (marker: SnapshotMarker, needsRecord: Bool)? {
     // The lock of `placed` is held while the disk frees the last checkpoint, for which no write should wait.
     if jobs.withLock({ $0.written == nil }) { return nil }
     let placed = placedIndex
     return jobs.withLock { jobs in
       defer { jobs.written = nil }
       guard let written = jobs.written, written.position.index == placed else { return nil }
-      jobs.recordedIndex = placed
-      return written
+      defer { jobs.recordedIndex = max(jobs.recordedIndex, placed) }
+      return (written, jobs.recordedIndex < placed)
     }
   }
 

@@ -193,6 +193,18 @@ extension RaftEntry {
 
   package var isClientWriteToV2Store: Bool { v2Request?.isClientWrite == true }
 
+  /// False for a leader's empty entry, and for the logins and alarm queries that every health check adds to the log.
+  package var mayChangeState: Bool {
+    let alarmField: UInt8 = 10
+    if isAboutKeys, let tag = data.first, tag >> 3 != alarmField { return true }
+    guard let decoded = try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }) else { return true }
+    switch decoded.command {
+    case nil, .authenticate?: return false
+    case .alarm(let request)?: return request.action != .get
+    default: return true
+    }
+  }
+
   /// Whether the entry calls for a checkpoint, so that etcd doesn't replay it. etcd 3.7 can't start with a request of v2,
   /// and up to 3.5.30, a change of a learner's URLs clears its flag.
   ///

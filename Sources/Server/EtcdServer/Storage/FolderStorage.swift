@@ -38,14 +38,15 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private let checkpoints: CheckpointWriter
   private var hardState: RaftHardState
   private var nextIndex: UInt64
-  /// The bytes of entries appended since the last checkpoint began.
+  private var timer = CheckpointTimer()
+  /// The bytes of entries appended since the last checkpoint began, not counting those that keep the log.
   private var bytesSinceCheckpoint: Int
   /// A checkpoint is due when the log is larger than the last one and larger than this,
   private let checkpointLogSize: Int
   /// or when it has this many entries.
   private let checkpointEntryCount: Int?
   private var entriesSinceCheckpoint: Int
-  /// The last entry that may have changed the state. The first entry of each leader is empty and does not.
+  /// The last entry that may have changed the state.
   private var lastChangeIndex: UInt64
   /// Whether the directory needs its first checkpoint. Scripts that back up `member/snap/db` expect it from the start.
   private var lacksCheckpoint: Bool
@@ -78,7 +79,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     self.checkpointLogSize = checkpointLogSize
     self.checkpointEntryCount = checkpointEntryCount
     entriesSinceCheckpoint = history.entries.count
-    lastChangeIndex = history.entries.last { !$0.data.isEmpty }?.index ?? 0
+    lastChangeIndex = history.entries.last(where: \.mayChangeState)?.index ?? 0
     lacksCheckpoint = checkpoints.placedIndex == 0
     wasMisleading = isMisleading
     misleadingIndex = history.entries.last(where: \.misleadsEtcd)?.index
@@ -145,7 +146,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     do { try append(records, nextIndex: entries.first?.index ?? nextIndex) } catch { throw error.endingTheNode }
     entriesSinceCheckpoint += entries.count
     if let last = entries.last { nextIndex = last.index + 1 }
-    if let change = entries.last(where: { !$0.data.isEmpty }) { lastChangeIndex = change.index }
+    if let change = entries.last(where: \.mayChangeState) { lastChangeIndex = change.index }
     if let misleading = entries.last(where: \.misleadsEtcd) { misleadingIndex = misleading.index }
   }
 
@@ -181,9 +182,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       || entriesSinceCheckpoint >= checkpointEntryCount ?? .max || position.index >= misleadingIndex ?? .max
       // A new cluster is complete once it has a version.
       || lacksCheckpoint && !state.membership.clusterVersion.isEmpty
-    if !isDue { return }
-    noteCheckpoint(of: state, at: position)
-    checkpoints.begin(Checkpoint(state: state, position: position))
+    let hasChanges = checkpoints.placedIndex < min(lastChangeIndex, position.index)
+    guard isDue || timer.hasRunOut(hasChanges: hasChanges, after: lastCheckpoint, now: runtime.now) else { return }
+    timer.reset()
+    // The log is the history for point-in-time recovery, so it is only shortened when its space is needed.
+    let keepsLog = !isDue && lastCheckpoint.failure == nil
+    if !keepsLog { noteCheckpoint(of: state, at: position) }
+    checkpoints.begin(Checkpoint(state: state, position: position), keepsLog: keepsLog)
   }
 
   private func noteCheckpoint(of state: ClusterState, at position: LogPosition) {
@@ -223,15 +228,17 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// Writes the log's record of a new checkpoint, and removes the markers of older ones.
   /// - Returns: the log's segments that are no longer needed. Surplus files do no harm.
   private func recordCheckpoint() -> ReleasedSegments? {
-    guard let marker = checkpoints.takeWritten() else { return nil }
+    guard let (marker, needsRecord) = checkpoints.takeWritten() else { return nil }
     do {
-      // etcd ignores a snapshot that the log doesn't mark as committed.
-      hardState.commit = max(hardState.commit, marker.position.index)
-      try append(
-        [LogRecord(.state, serialized(hardState)), LogRecord(.snapshot, serialized(marker.logRecord))],
-        nextIndex: nextIndex)
-      try? removeMarkers(except: marker)
-      return try writer().release(upTo: marker.position.index)
+      if needsRecord {
+        // etcd ignores a snapshot that the log doesn't mark as committed.
+        hardState.commit = max(hardState.commit, marker.position.index)
+        try append(
+          [LogRecord(.state, serialized(hardState)), LogRecord(.snapshot, serialized(marker.logRecord))],
+          nextIndex: nextIndex)
+        try? removeMarkers(except: marker)
+      }
+      return try writer().release(upTo: min(marker.position.index, checkpoints.releasableIndex))
     } catch {
       // The next append reports the error.
       return nil

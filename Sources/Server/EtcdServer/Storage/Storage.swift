@@ -23,8 +23,8 @@ public protocol Storage: AnyObject, Sendable {
   /// later call throws the same error: the node can still answer reads, but must be restarted to write.
   func append(_ entries: [RaftEntry], hardState: RaftHardState?) throws(EtcdError)
 
-  /// Starts a checkpoint in the background if the log has outgrown the last one, and completes one that has been
-  /// written. Otherwise does nothing.
+  /// Starts a checkpoint in the background if the log has outgrown the last one or the state has long been unsaved, and
+  /// completes one that has been written. Must also be called regularly while nothing is written.
   /// - Parameters:
   ///   - state: the state with every entry up to `position` applied, and none after it.
   ///   - position: the last entry applied; it has been appended.

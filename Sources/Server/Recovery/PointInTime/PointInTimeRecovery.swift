@@ -91,7 +91,7 @@ public struct PointInTimeRecovery {
     let index = start.position.index
     if let fingerprint = try file.map(DatabaseFingerprint.init), fingerprint.index >= index { return fingerprint }
     guard backup != nil else { return nil }
-    // etch writes its database rarely, so it can be older than the backup. The WAL has the entries in between.
+    // etch writes its database late, so it can be older than the backup. The WAL has the entries in between.
     let checkpoint = try file?.checkpoint() ?? .empty
     var replay = LogReplay(onto: checkpoint)
     var log = CommittedLog(after: checkpoint.position.index)
