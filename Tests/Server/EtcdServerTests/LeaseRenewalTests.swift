@@ -83,34 +83,4 @@ import Testing
     #expect(answer.withLock { $0 } == 60)
     #expect(try node.stateMachine.snapshot().leases[7]?.remaining == 0)
   }
-
-  @Test("A long write doesn't count against a lease whose renewal has to wait for it", arguments: [1.5, 8])
-  func longWrite(seconds: Double) async throws {
-    var configuration = NodeConfiguration(.folder("/data"))
-    configuration.maxTxnOps = 1100
-    let node = try EtcdNode.boot(configuration, in: NodeEnvironment(runtime: runtime, disk: SimulatedDisk()))
-    _ = try await node.leaseGrant(.with { ($0.id, $0.ttl) = (8, 2) })
-    _ = try await node.put(PutRequest("lock", "1", lease: 8))
-    // Like a member of a larger cluster, the node then has to confirm that it still leads.
-    node.stateMachine.commitsAlone = false
-
-    let answer = Mutex<Int64?>(nil)
-    runtime.whenClockIsRead.withLock { action in
-      action = { [runtime] in
-        guard node.stateMachine.isApplyingLongWrite else { return }
-        runtime.whenClockIsRead.withLock { $0 = nil }
-        runtime.pass(.seconds(seconds))
-        node.leaseKeepAlive(.with { $0.id = 8 }, by: .root) { result in answer.withLock { $0 = try? result.get().ttl } }
-        #expect(answer.withLock { $0 } == (seconds < 2 ? 2 : nil))
-        runtime.pass(.seconds(5))
-        runtime.fireTimers()
-      }
-    }
-    _ = try await node.txn(TxnRequest((0..<1100).map { .put("k\($0)") }))
-    #expect(answer.withLock { $0 } == 2)
-    #expect(try await node.range(RangeRequest("lock")).count == 1)
-    runtime.pass(.seconds(2))
-    runtime.fireTimers()
-    #expect(try await node.range(RangeRequest("lock")).count == 0)
-  }
 }

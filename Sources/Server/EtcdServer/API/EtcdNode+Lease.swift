@@ -36,7 +36,7 @@ extension EtcdNode {
     } catch {
       return then(.failure(error))
     }
-    whenLeaseKnown(of: request.id, or: then) { [self] in
+    whenLeaseKnown(of: request.id, isRenewal: true, or: then) { [self] in
       var response = LeaseKeepAliveResponse()
       response.id = request.id
       // The revision before the renewal: a client may conclude that the lease had its keys then.
@@ -116,14 +116,22 @@ extension EtcdNode {
   /// It may not have applied the grant yet: a new leader is still catching up, and another member may be faster. And if
   /// its disk or process has hung, a new leader may have revoked the lease.
   private func whenLeaseKnown<Response>(
-    of id: Int64, or refused: @escaping Completion<Response>, _ then: @escaping @Sendable () -> Void
+    of id: Int64, isRenewal: Bool = false, or refused: @escaping Completion<Response>,
+    _ then: @escaping @Sendable () -> Void
   ) {
     guard let isKnown = stateMachine.leaderKnowsLease(id) else { return then() }
     let silence = replicator?.silence ?? .zero
     if isKnown, silence <= configuration.heartbeatInterval * 3 { return then() }
     // A long write is no hang. A successor needs one election timeout to be elected, and adds another to every lease.
     if isKnown, silence < configuration.electionTimeout * 2, stateMachine.isApplyingLongWrite { return then() }
-    whenCurrent(or: refused, then)
+    // The wait may last as long as a write, which must not cost the client its lease.
+    guard isRenewal, !stateMachine.commitsAlone, let replicator, stateMachine.holdLease(id) else {
+      return whenCurrent(or: refused, then)
+    }
+    replicator.read { [self] error in
+      if let expiry = stateMachine.releaseLease(id) { scheduleExpiry(at: expiry) }
+      if let error { refused(.failure(error)) } else { then() }
+    }
   }
 
   public func leaseLeases(

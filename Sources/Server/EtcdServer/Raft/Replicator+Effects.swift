@@ -195,8 +195,10 @@ extension Replicator.Worker {
     if entries.contains(where: \.isMembershipChange) { try writeCommitIndex() }
     var rest = entries[...]
     while !rest.isEmpty {
-      // Raft has to apply a membership change before the next entry is applied.
-      let run = rest.prefix(1 + (rest.firstIndex { $0.isMembershipChange } ?? rest.endIndex - 1) - rest.startIndex)
+      // Raft has to apply a membership change before the next entry is applied. And a new lease could expire during
+      // a long write that follows, before its client has the ID to renew it.
+      let end = rest.firstIndex { $0.isMembershipChange || $0.isLeaseGrant } ?? rest.endIndex - 1
+      let run = rest[...end]
       rest = rest.dropFirst(run.count)
       let (results, leaseExpiry) = stateMachine.apply(run)
       if let leaseExpiry { notify(.leaseExpiry(at: leaseExpiry)) }

@@ -18,6 +18,7 @@ package struct AppliedEntry: Sendable {
   var excludesEtcd34 = false
 
   var isMembershipChange: Bool { if case .membership? = command { true } else { false } }
+  var isLeaseGrant: Bool { if case .leaseGrant? = command { true } else { false } }
 }
 
 extension AppliedEntry {

@@ -9,7 +9,6 @@ struct LongWrite {
   let outcome: ClusterState.Outcome
   let matches: WatchTable.Matches
   let begun: Duration
-  let ended: Duration
 }
 
 extension StateMachine.Core {
@@ -35,10 +34,7 @@ extension StateMachine.Core {
     results: inout [Result<ApplyResult, EtcdError>], awoken: inout [Waker]
   ) {
     var begun = prepared?.begun ?? machine.now
-    if let prepared {
-      isApplyingLongWrite = false
-      expiry.resumeClock(now: prepared.ended)
-    }
+    isApplyingLongWrite = false
     func result(of entry: AppliedEntry) -> Result<ApplyResult, EtcdError> {
       if entry.excludesEtcd34 { excludesEtcd34 = true }
       if let next = entry.position {

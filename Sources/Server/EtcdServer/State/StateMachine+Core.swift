@@ -22,6 +22,8 @@ extension StateMachine {
     var scheduledExpiry: Duration?
     /// True once no member can be running etcd 3.4, even if the cluster has no version yet.
     var excludesEtcd34 = false
+    /// For each lease, the renewals that arrived in time, and wait for this member to confirm that it leads.
+    var holdCounts: [Int64: Int] = [:]
     /// Called when an expired lease has been revoked, or when this member no longer leads.
     var awaitingRevocation: [Int64: [Waker]] = [:]
     /// The leases whose checkpoint is being proposed, each with the renewals that wait for it.

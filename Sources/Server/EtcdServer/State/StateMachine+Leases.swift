@@ -19,14 +19,37 @@ extension StateMachine.Core {
     scheduledExpiry = nil
     if isClosed || !isPrimary { return ([], nil) }
     // etcd's limit. It leaves room for other requests when many leases expire together.
-    return (expiry.takeExpired(now: now, limit: 500), expiryToSchedule())
+    let overdue = expiry.takeExpired(now: now, limit: 500)
+    return (overdue.filter { holdCounts[$0] == nil }, expiryToSchedule())
+  }
+
+  mutating func hold(_ id: Int64, now: Duration) -> Bool {
+    if let remaining = remainingTime(of: id, now: now), remaining <= .zero { return false }
+    holdCounts[id, default: 0] += 1
+    return true
+  }
+
+  /// The lease gets its full time even if the renewal has failed, because its client couldn't try again earlier.
+  mutating func release(_ id: Int64, now: Duration) -> Duration? {
+    if let count = holdCounts.removeValue(forKey: id), count > 1 { holdCounts[id] = count - 1 }
+    if let grant = state.leases[id], let remaining = expiry.remaining(id, now: now) {
+      // An election may have given it more.
+      expiry.set(id, deadline: now + max(remaining, .seconds(grant.timeToLive)))
+    }
+    return expiryToSchedule()
+  }
+
+  /// Negative if the lease has expired; nil if it is unknown.
+  private func remainingTime(of id: Int64, now: Duration) -> Duration? {
+    if holdCounts[id] == nil { return expiry.remaining(id, now: now) }
+    return state.leases[id].map { .seconds($0.timeToLive) }
   }
 
   mutating func beginLeaseCheckpoints(every interval: Duration, now: Duration) -> [LeaseCheckpoint] {
     guard isPrimary, awaitingCheckpoint.isEmpty else { return [] }
     return state.leases.ids.compactMap { id in
       guard let granted = state.leases[id]?.timeToLive, .seconds(granted) > interval,
-        let remaining = expiry.remaining(id, now: now), remaining > .zero
+        let remaining = remainingTime(of: id, now: now), remaining > .zero
       else { return nil }
       let seconds = Int64((remaining / .seconds(1)).rounded(.up))
       guard seconds < granted else { return nil }
@@ -50,7 +73,7 @@ extension StateMachine.Core {
   mutating func renew(_ id: Int64, now: Duration, retry: Waker) throws(EtcdError) -> StateMachine.Renewal {
     if isClosed { throw .stopped }
     if !isPrimary { return .notPrimary }
-    guard let grant = state.leases[id], let remaining = expiry.remaining(id, now: now) else { return .gone }
+    guard let grant = state.leases[id], let remaining = remainingTime(of: id, now: now) else { return .gone }
     if remaining <= .zero {
       // While this alarm is raised, leases can't be revoked.
       if state.alarms.contains(.corrupt) { throw .corrupt }
@@ -64,7 +87,7 @@ extension StateMachine.Core {
       return .postponed
     }
     // A later deadline needs no timer of its own: the timer for the old deadline finds it.
-    expiry.renew(id, for: .seconds(grant.timeToLive), now: now)
+    expiry.set(id, deadline: now + .seconds(grant.timeToLive))
     return .renewed(grant)
   }
 
@@ -80,7 +103,7 @@ extension StateMachine.Core {
     response.ttl = -1
     if let grant = state.leases[request.id] {
       response.grantedTtl = grant.timeToLive
-      response.ttl = expiry.remaining(request.id, now: now)?.components.seconds ?? grant.timeToLive
+      response.ttl = remainingTime(of: request.id, now: now)?.components.seconds ?? grant.timeToLive
     }
     return response
   }

@@ -114,17 +114,15 @@ extension StateMachine {
 
   private func applyToCopy(_ entry: AppliedEntry) -> LongWrite? {
     guard let command = entry.command else { return nil }
-    let begun = now
     let before = core.withLock { core in
       core.isApplyingLongWrite = true
-      // In a cluster, renewals may have to wait for this write. That time must not count against their leases.
-      if !core.commitsAlone { core.expiry.stopClock(at: begun + configuration.heartbeatInterval * 2) }
       return core.state
     }
+    let begun = now
     var after = before
     let outcome = after.apply(command, by: entry.caller)
     let matches = core.withLock { $0.watches }.matches(of: outcome.changes, at: after.store.revision)
-    return LongWrite(before: before, after: after, outcome: outcome, matches: matches, begun: begun, ended: now)
+    return LongWrite(before: before, after: after, outcome: outcome, matches: matches, begun: begun)
   }
 
   /// Replaces the state with a received one.
@@ -400,6 +398,18 @@ extension StateMachine {
       guard core.isPrimary else { return nil }
       return (core.timeToLive(request, now: now), request.keys ? core.state : nil)
     }
+  }
+
+  /// Keeps a lease from expiring until ``releaseLease(_:)``. Returns false if it has already expired.
+  func holdLease(_ id: Int64) -> Bool {
+    let now = now
+    return core.withLock { $0.hold(id, now: now) }
+  }
+
+  /// - Returns: the time at which to look for expired leases, unless that is already scheduled.
+  func releaseLease(_ id: Int64) -> Duration? {
+    let now = now
+    return core.withLock { $0.release(id, now: now) }
   }
 
   /// Gives a lease its full time again.

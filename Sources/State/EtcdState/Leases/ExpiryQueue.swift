@@ -13,9 +13,6 @@ public struct ExpiryQueue: Sendable {
   private var heap = Heap<Entry>()
   /// The time left of the leases whose clocks stand still.
   private var paused: [Int64: Duration] = [:]
-  /// When the clock of all leases stops, and for how long it has been stopped before. The stored times are by that clock.
-  private var stopTime: Duration?
-  private var stoppedDuration = Duration.zero
 
   private struct Entry: Comparable, Sendable {
     var time: Duration
@@ -26,17 +23,7 @@ public struct ExpiryQueue: Sendable {
 
   public init() {}
 
-  /// From this time until ``resumeClock(now:)``, no lease loses any time.
-  public mutating func stopClock(at time: Duration) { stopTime = time }
-
-  public mutating func resumeClock(now: Duration) {
-    if let time = stopTime.take() { stoppedDuration += max(.zero, now - time) }
-  }
-
-  private func leaseTime(at now: Duration) -> Duration { min(now, stopTime ?? now) - stoppedDuration }
-
   public mutating func set(_ id: Int64, deadline: Duration) {
-    let deadline = deadline - stoppedDuration
     deadlines[id] = deadline
     paused[id] = nil
     heap.insert(Entry(time: deadline, id: id))
@@ -46,38 +33,25 @@ public struct ExpiryQueue: Sendable {
     }
   }
 
-  /// Unlike a plain deadline, this is also exact while the clock is stopped.
-  public mutating func renew(_ id: Int64, for duration: Duration, now: Duration) {
-    set(id, deadline: leaseTime(at: now) + stoppedDuration + duration)
-  }
-
   /// Stops a lease's clock until it gets a deadline.
   public mutating func pause(_ id: Int64, remaining: Duration) { (deadlines[id], paused[id]) = (nil, remaining) }
 
   public mutating func remove(_ id: Int64) { (deadlines[id], paused[id]) = (nil, nil) }
 
   /// Time left, negative if expired; nil if the lease is unknown.
-  public func remaining(_ id: Int64, now: Duration) -> Duration? {
-    deadlines[id].map { $0 - leaseTime(at: now) } ?? paused[id]
-  }
+  public func remaining(_ id: Int64, now: Duration) -> Duration? { deadlines[id].map { $0 - now } ?? paused[id] }
 
   /// IDs in order of deadline, then ID. Paused leases come last.
   public var idsByDeadline: [Int64] {
     [deadlines, paused].flatMap { $0.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key) }
   }
 
-  /// The next time to call `takeExpired`; nil if no lease expires before the clock stops.
-  public var nextDeadline: Duration? {
-    guard let first = heap.min else { return nil }
-    let deadline = first.time + stoppedDuration
-    if let stopTime, deadline > stopTime { return nil }
-    return deadline
-  }
+  /// The next time to call `takeExpired`; nil if there are no leases.
+  public var nextDeadline: Duration? { heap.min?.time }
 
   /// Returns expired leases, at most `limit`. Each is returned again after ``retryInterval`` until it is removed or
   /// renewed.
   public mutating func takeExpired(now: Duration, limit: Int) -> [Int64] {
-    let now = leaseTime(at: now)
     var expired: [Int64] = []
     while expired.count < limit, let first = heap.min, first.time <= now {
       heap.removeMin()
