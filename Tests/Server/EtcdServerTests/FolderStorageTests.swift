@@ -329,4 +329,25 @@ import Testing
     #expect(endings.withLock { $0 } == ["the member must restart to accept writes"])
     #expect(!disk.paths.contains { $0.hasSuffix("space.tmp") })
   }
+
+  @Test("On a full disk, the only member still describes its leases, as an export needs", arguments: [false, true])
+  func leasesOnFullDisk(restarts: Bool) async throws {
+    let disk = SimulatedDisk()
+    let runtime = SteppedRuntime()
+    var node = try Self.boot(on: disk, segmentSize: 1, runtime: runtime)
+    _ = try await node.leaseGrant(.with { ($0.id, $0.ttl) = (7, 60) })
+    _ = try await node.put(PutRequest("a", "1", lease: 7))
+    disk.capacity = disk.used
+    if restarts {
+      disk.killProcess()
+      node = try Self.boot(on: disk, segmentSize: 1, runtime: runtime)
+    }
+    await #expect(throws: EtcdError.self) { try await Self.put("b", "1", on: node) }
+    runtime.pass(.seconds(100))
+    runtime.fireTimers()
+    let lease = try await node.leaseTimeToLive(.with { ($0.id, $0.keys) = (7, true) })
+    #expect(lease.ttl == 60)
+    #expect(lease.keys == ["a".data])
+    #expect(try await node.leaseTimeToLive(.with { $0.id = 8 }).ttl == -1)
+  }
 }

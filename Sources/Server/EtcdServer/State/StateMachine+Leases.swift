@@ -103,7 +103,9 @@ extension StateMachine.Core {
     response.ttl = -1
     if let grant = state.leases[request.id] {
       response.grantedTtl = grant.timeToLive
-      response.ttl = remainingTime(of: request.id, now: now)?.components.seconds ?? grant.timeToLive
+      // A sole member whose disk has failed doesn't lead. It revokes no lease, and its next start renews them all.
+      let remaining = isPrimary ? remainingTime(of: request.id, now: now) : .seconds(grant.renewal)
+      response.ttl = remaining?.components.seconds ?? grant.timeToLive
     }
     return response
   }

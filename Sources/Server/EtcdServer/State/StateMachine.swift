@@ -391,11 +391,11 @@ extension StateMachine {
   /// Whether this member knows the lease; nil unless it leads.
   func leaderKnowsLease(_ id: Int64) -> Bool? { core.withLock { $0.isPrimary ? $0.state.leases[id] != nil : nil } }
 
-  /// Nil unless this member leads. The response lacks the keys, which may be millions: they are in the state.
+  /// Nil if the leader has to be asked. The response lacks the keys, which may be millions: they are in the state.
   func timeToLive(_ request: LeaseTimeToLiveRequest) -> (response: LeaseTimeToLiveResponse, state: ClusterState?)? {
     let now = now
     return core.withLock { core in
-      guard core.isPrimary else { return nil }
+      guard core.isPrimary || core.commitsAlone else { return nil }
       return (core.timeToLive(request, now: now), request.keys ? core.state : nil)
     }
   }
