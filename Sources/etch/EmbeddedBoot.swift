@@ -95,7 +95,7 @@ struct EmbeddedBoot {
     }
     var node = try await opened(booted, at: urls)
     node.notice = booted.brokenLogCopy.map {
-      "removed an incomplete write from the end of the WAL; the original file is saved as \($0)"
+      "removed an incomplete write from the end of the WAL; the removed part is saved in \($0)"
     }
     if booted.storageFailure() != nil { node.notice = "the disk is full, so the node serves only reads" }
     return node

@@ -3,7 +3,7 @@ import Platform
 
 /// A log that has been read and locked. Its files are unchanged until ``resume()``.
 public struct RecoveredLog {
-  /// Where ``resume()`` keeps a copy of the last segment before it cuts off a torn batch; nil if there is none.
+  /// Where ``resume()`` keeps a copy of the end of the log before it cuts off a torn batch; nil if there is none.
   public let brokenCopy: String?
   private let writer: LogWriter
   private let tail: any DiskFile
@@ -69,13 +69,7 @@ public struct RecoveredLog {
   public func resume() throws(LogError) -> LogWriter {
     try logErrors { () throws(DiskError) in
       if let brokenCopy {
-        do throws(DiskError) {
-          try copyTail(from: 0, to: brokenCopy)
-        } catch {
-          // A full disk is often what tore the batch. The earlier ones stay in the segment itself.
-          guard error.reason == .full else { throw error }
-          try copyTail(from: lastBatch.lowerBound, to: brokenCopy)
-        }
+        try copyLastBatch(to: brokenCopy)
         try tail.truncate(to: lastBatch.upperBound)
         try tail.sync()
       }
@@ -89,13 +83,14 @@ public struct RecoveredLog {
   /// Releases the lock of a log that wasn't resumed.
   public func close() { tail.close() }
 
-  /// Damage can look like a torn batch, so what is cut off must not be lost. Zeros take no space in the copy.
-  private func copyTail(from first: Int, to path: String) throws(DiskError) {
+  /// Damage can look like a torn batch, so what is cut off must not be lost. A full disk is often what tore it, so
+  /// the copy has holes in place of zeros and of the earlier batches, which stay in the segment itself.
+  private func copyLastBatch(to path: String) throws(DiskError) {
     let copy = try writer.disk.open(path, .create)
     defer { copy.close() }
     let zeros = [UInt8](repeating: 0, count: 64 << 10)
     let size = try tail.size()
-    var offset = first
+    var offset = lastBatch.lowerBound
     while offset < size, let start = try tail.nextWritten(from: offset) {
       let bytes = try tail.read(zeros.count, at: start)
       if bytes != zeros { try copy.write(bytes, at: start) }

@@ -272,6 +272,7 @@ import Testing
     #expect(try await node.snapshot(SnapshotRequest(), at: EtcdNode.endpoint).next()?.blob.isEmpty == false)
     let refusal = await #expect(throws: EtcdError.self) { try await Self.put("c", "1", on: node) }
     #expect(refusal?.remedy?.contains("`etch --from-snapshot DATA-DIR`") == true)
+    if tearsWAL { #expect(refusal?.cause?.hasPrefix("the disk with the WAL is full") == true) }
     #expect(node.storageFailure()?.needsRestart == true)
     await node.close()
 
@@ -280,6 +281,11 @@ import Testing
     try await Self.put("c", "1", on: node)
     #expect(try await Self.all(on: node) == ["a": "1", "b": "1", "c": "1"])
     #expect(disk.paths.contains { $0.hasSuffix(".broken") } == tearsWAL)
+    for path in disk.paths where path.hasSuffix(".broken") {
+      let copy = try disk.read(path)
+      #expect(copy[15 << 10] == 1)
+      #expect(copy.firstRange(of: Array("localhost".utf8)) == nil, "the first batch was copied")
+    }
     await node.close()
   }
 

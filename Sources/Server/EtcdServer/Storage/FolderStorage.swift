@@ -9,7 +9,7 @@ import WAL
 /// A node's data directory, with etcd's layout:
 ///
 ///     member/wal/*.wal            the log
-///     member/wal/*.wal.broken     a segment as it was before its torn end was cut off
+///     member/wal/*.wal.broken     the torn end that was cut off a segment
 ///     member/snap/db              the last checkpoint
 ///     member/snap/*.snap          which entry that was, for etcd
 ///     member/lock                 held by the process that has the folder open
@@ -163,9 +163,14 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   private func noteFailure(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) -> EtcdError {
-    let failure = EtcdError(message, plainly: plainMessage, error)
+    var failure = EtcdError(message, plainly: plainMessage, error)
     guard case .disk(let cause) = error, cause.reason == .full, let remedy = cause.remedy else { return failure }
     isFull = true
+    if case .recovered = log {
+      failure.plainMessage = "the node cannot accept writes"
+      // Clients get no remedy, and the name of the copy that didn't fit would suggest damage.
+      failure.cause = "the disk with the WAL is full, and space must be freed: \(cause.systemText)"
+    }
     return failure.explained(
       remedy: "`etch --from-snapshot DATA-DIR` can still read and back up the keys. To write again, \(remedy)")
   }
