@@ -14,17 +14,17 @@ import WAL
   private let segment = "/d/member/wal/0000000000000000-0000000000000000.wal"
 
   /// Writes a folder that has only a log. Entry N puts the Nth of the commands.
-  private func writeLog(_ commands: [LogCommand], commit: UInt64) throws {
+  private func writeLog(_ commands: [LogCommand], commit: UInt64, term: UInt64 = 2, in folder: String = "/d") throws {
     var records = [
       LogRecord(.metadata, serialized(LogMetadata.with { $0.nodeID = 1 })), FolderStorage.emptySnapshotRecord,
     ]
     for (offset, command) in commands.enumerated() {
       var entry = try command.entry(id: 1, by: .anonymous, mayHaveEtcd34: false)
-      (entry.index, entry.term) = (UInt64(offset + 1), 2)
+      (entry.index, entry.term) = (UInt64(offset + 1), term)
       records.append(entry.logRecord)
     }
-    records.append(LogRecord(.state, serialized(RaftHardState.with { ($0.term, $0.commit) = (2, commit) })))
-    try LogWriter.create("/d/member/wal", on: disk, records, segmentSize: 16 << 10).close()
+    records.append(LogRecord(.state, serialized(RaftHardState.with { ($0.term, $0.commit) = (term, commit) })))
+    try LogWriter.create("\(folder)/member/wal", on: disk, records, segmentSize: 16 << 10).close()
   }
 
   private func change(_ text: String, in path: String, to bytes: [UInt8]) throws {
@@ -96,5 +96,36 @@ import WAL
     #expect(try await node.leaseTimeToLive(.with { $0.id = 1 }).ttl == 2)
     #expect(try await node.leaseLeases(LeaseLeasesRequest()).leases.map(\.id) == [1])
     await node.close()
+  }
+
+  @Test("An embedded cluster is read from its newest WAL, which needn't be the longest", arguments: 0..<3)
+  func embeddedCluster(first: Int) throws {
+    let nodes = (0..<3).map { "/d/node-\((first + $0) % 3)" }
+    try writeLog([put("a"), put("b")], commit: 2, term: 3, in: nodes[0])
+    try writeLog([put("a")], commit: 1, term: 3, in: nodes[1])
+    try writeLog([put("a"), put("x"), put("y")], commit: 1, in: nodes[2])
+    let refusal = #expect(throws: EtcdError.self) { try Backup("/d", on: disk) }
+    #expect(refusal?.remedy == "try /d/node-0, /d/node-1, /d/node-2")
+    try disk.replace("/d/nodes", with: Array("node-0\nnode-1\nnode-2\n".utf8))
+    let backup = try Backup("/d", on: disk)
+    #expect(try keys(backup) == ["a", "b"])
+    #expect(backup.notes.first?.hasPrefix("read \(nodes[0]):") == true)
+  }
+
+  @Test("A database file is outdated only while the WAL beside it has later writes")
+  func newerWAL() async throws {
+    var directory: String? { Backup.directoryWithNewerWAL(than: "/d/member/snap/db", on: disk) }
+    var node = try FolderStorageTests.boot(on: disk, "/d", runtime: SteppedRuntime())
+    try await FolderStorageTests.put("a", "1", on: node)
+    #expect(directory == "/d")
+    await node.close()
+    #expect(directory == nil)
+    node = try FolderStorageTests.boot(on: disk, "/d", runtime: SteppedRuntime())
+    _ = try await node.alarm(AlarmRequest())
+    #expect(directory == nil)
+    _ = try await node.leaseGrant(.with { $0.ttl = 60 })
+    #expect(directory == "/d")
+    try disk.remove(segment)
+    #expect(directory == nil)
   }
 }

@@ -56,6 +56,17 @@ public struct Backup: Sendable {
     _ = try restore.run(on: disk, from: memory)
   }
 
+  /// The data directory that a database file is in, if its WAL has later writes. Nil if that can't be determined.
+  public static func directoryWithNewerWAL(than path: String, on disk: any Disk = PosixDisk()) -> String? {
+    let suffix = "/snap/db"
+    guard path.hasSuffix(suffix) else { return nil }
+    let member = String(path.dropLast(suffix.count))
+    guard let index = try? Checkpoint(BoltReader(disk.open(path, .read)), records: []).position.index,
+      let log = try? LogSummary(of: "\(member)/wal", on: disk, after: index), log.lastChangeIndex > index
+    else { return nil }
+    return member.hasSuffix("/member") ? PosixDisk.folder(of: member) : member
+  }
+
   static func failure(_ path: String) -> String { "cannot read \(path)" }
 
   private mutating func noteAlarms() {

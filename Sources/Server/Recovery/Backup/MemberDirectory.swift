@@ -5,12 +5,12 @@ import WAL
 
 /// The files of a member, for reading only.
 struct MemberDirectory {
-  /// As the user has named it: the data directory, or `member` in it.
-  let path: String
+  /// As the user has named it: the data directory, or `member` in it. For an embedded cluster, that of one node.
+  private(set) var path: String
   let disk: any Disk
-  let hasLog: Bool
-  let walDirectory: String
-  private let member: String
+  private(set) var hasLog: Bool
+  private(set) var walDirectory: String
+  private var member: String
 
   var missingLogNote: String {
     """
@@ -37,6 +37,14 @@ struct MemberDirectory {
     if hasLog { return }
     if try Self.names(in: "\(member)/snap", on: disk).contains("db") { return }
     let inner = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
+    // Only an embedded cluster has this file. Other directories side by side may belong to different clusters.
+    if names.contains("nodes"), let newest = try Self.withNewestLog(of: inner, on: disk) {
+      self.path = newest
+      self.member = "\(newest)/member"
+      walDirectory = "\(newest)/member/wal"
+      hasLog = true
+      return
+    }
     let parent = base == "." ? ".." : PosixDisk.folder(of: base)
     let isSnapshotDirectory = names.contains("db") && (try? disk.exists("\(parent)/snap/db")) == true
     let isWALDirectory = names.contains { $0.hasSuffix(".wal") } && (try? disk.exists("\(parent)/wal")) == true
@@ -109,6 +117,15 @@ struct MemberDirectory {
     }
     do throws(EtcdError) { try history.finish() } catch { throw damage("the WAL is incomplete: \(error.cause ?? "")") }
     return (history, isTorn)
+  }
+
+  /// By Raft's rule for elections, this member has every committed write.
+  private static func withNewestLog(of paths: [String], on disk: any Disk) throws(EtcdError) -> String? {
+    var logs: [(path: String, end: LogPosition)] = []
+    for path in paths where try !names(in: "\(path)/member/wal", on: disk).isEmpty {
+      logs.append((path, try LogSummary(of: "\(path)/member/wal", on: disk).end))
+    }
+    return logs.max { ($0.end.term, $0.end.index) < ($1.end.term, $1.end.index) }?.path
   }
 
   /// Empty for a directory that doesn't exist.

@@ -1,0 +1,26 @@
+import DiskIO
+import EtcdAPI
+import EtcdServer
+import WAL
+
+/// How far a WAL reaches. Damaged records are skipped.
+struct LogSummary {
+  /// The last entry, or a later snapshot from the leader.
+  private(set) var end = LogPosition()
+  /// The last entry that may have changed the state.
+  private(set) var lastChangeIndex: UInt64 = 0
+
+  /// - Parameter index: the last entry that the caller doesn't need.
+  init(of walDirectory: String, on disk: any Disk, after index: UInt64 = 0) throws(EtcdError) {
+    try LogReader.forEachFind(in: walDirectory, on: disk, from: index) { find throws(EtcdError) in
+      if case .damage(.disk(let error)) = find { throw BackendFile.failure(error) }
+      guard case .record(let record, _, _) = find else { return }
+      if record.kind == .entry, let entry = record.decodedEntry {
+        end = LogPosition(index: entry.index, term: entry.term)
+        if entry.mayChangeState { lastChangeIndex = entry.index }
+      } else if let snapshot = record.snapshot, (snapshot.term, snapshot.index) > (end.term, end.index) {
+        end = LogPosition(index: snapshot.index, term: snapshot.term)
+      }
+    }
+  }
+}
