@@ -15,6 +15,8 @@ extension LocalNodes {
     restore.clusterID
   } reusesIDs: { restore in
     (try? SnapshotMembers(ofFile: restore.snapshot))?.areRecreated(by: restore) == true
+  } directoryWithNewerWAL: { file in
+    Backup.directoryWithNewerWAL(than: PosixDisk.withoutLinks(file))
   } members: { snapshot in
     let list = try SnapshotMembers(ofFile: snapshot)
     return (list.members, list.isOutdated)

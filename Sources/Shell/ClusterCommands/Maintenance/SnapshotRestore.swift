@@ -90,6 +90,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   let file = SnapshotFile(path: restoration.snapshot)
   do {
     try file.check(skippingHash: invocation[RestoreFlags.skipsHash])
+    try noteNewerWAL(than: restoration.snapshot, in: invocation.session)
     var guide: GuidedRestore?
     if invocation.isGiven(RestoreFlags.member) {
       guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
@@ -132,6 +133,15 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   } catch let error as EtcdError {
     throw ShellError(error)
   }
+}
+
+private func noteNewerWAL(than file: String, in session: Session) throws(ShellError) {
+  guard let directory = session.localNodes.directoryWithNewerWAL(file) else { return }
+  try session.notePossibleMistake(
+    Warning(
+      "the WAL in \(directory) has newer entries than \(file), so the restore may lack the latest writes",
+      remedy: "to include them, save a snapshot of the data directory, and restore that instead",
+      run: [.system("etch --from-snapshot \(directory) snapshot save latest.db")]))
 }
 
 /// The restore itself finds a member by the locks on its files, but those may have been moved aside.

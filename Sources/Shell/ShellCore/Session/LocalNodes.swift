@@ -76,6 +76,7 @@ public struct LocalNodes: Sendable {
   package let restore: @Sendable (SnapshotRestore) throws -> RestoredIdentity
   package let clusterID: @Sendable (SnapshotRestore) -> UInt64
   package let reusesIDs: @Sendable (SnapshotRestore) -> Bool
+  package let directoryWithNewerWAL: @Sendable (_ file: String) -> String?
   package let members: @Sendable (_ snapshot: String) throws -> MemberList
   package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse
   package let v2Content: @Sendable (_ directory: String, _ walDirectory: String) throws -> V2Content
@@ -107,6 +108,7 @@ public struct LocalNodes: Sendable {
   ///   - restore: restores a snapshot, and returns the new IDs of the member and the cluster.
   ///   - clusterID: tells which ID a restore would give the cluster.
   ///   - reusesIDs: tells whether a restore would give the cluster its old IDs.
+  ///   - directoryWithNewerWAL: finds the data directory of a database file, if its WAL has later writes.
   ///   - members: lists the members in a snapshot.
   ///   - hash: hashes the keys in a backend file up to a revision; 0 for the newest.
   ///   - v2Content: finds what clients have written to etcd's v2 store.
@@ -115,6 +117,7 @@ public struct LocalNodes: Sendable {
     restore: @escaping @Sendable (SnapshotRestore) throws -> RestoredIdentity,
     clusterID: @escaping @Sendable (SnapshotRestore) -> UInt64,
     reusesIDs: @escaping @Sendable (SnapshotRestore) -> Bool,
+    directoryWithNewerWAL: @escaping @Sendable (_ file: String) -> String? = { _ in nil },
     members: @escaping @Sendable (_ snapshot: String) throws -> MemberList,
     hash: @escaping @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse,
     v2Content: @escaping @Sendable (_ directory: String, _ walDirectory: String) throws -> V2Content
@@ -123,6 +126,7 @@ public struct LocalNodes: Sendable {
     self.restore = restore
     self.clusterID = clusterID
     self.reusesIDs = reusesIDs
+    self.directoryWithNewerWAL = directoryWithNewerWAL
     self.members = members
     self.hash = hash
     self.v2Content = v2Content
