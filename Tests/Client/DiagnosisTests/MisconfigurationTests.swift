@@ -47,6 +47,13 @@ struct MisconfigurationTests {
     #expect(regression(from: Scene(), to: otherFailing) == nil)
   }
 
+  @Test(arguments: [("No space left on device", "free some space"), ("Input/output error", "check the member's log")])
+  func remedyForReportedError(cause: String, remedy: String) {
+    let scene = Scene().with { $0["b"].status?.errors = ["cannot write the checkpoint: \(cause)"] }
+    let found: String? = scene.diagnosis.findings.first { $0.code == .memberError }?.remedy
+    #expect(found?.hasPrefix(remedy) == true)
+  }
+
   @Test func peerURLWithClientPort() {
     var scene = Scene()
     scene.members[2].peerUrls = ["http://c:2379"]

@@ -175,8 +175,14 @@ extension Rules {
     return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map {
       Finding(
         .memberError, isOutage ? .unhealthy : .degraded, of: probe, "\(probe.name) reports: \($0)",
-        remedy: "check the member's log")
+        remedy: remedy(forReported: $0))
     }
+  }
+
+  /// A status has only the text of each error, which ends with the operating system's message.
+  private static func remedy(forReported error: String) -> String {
+    guard error.hasSuffix("No space left on device") else { return "check the member's log" }
+    return "free some space on the member's disk, but don't delete files from its data directory"
   }
 }
 
