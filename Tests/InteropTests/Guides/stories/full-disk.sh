@@ -3,7 +3,8 @@
 # Needs: mounts
 
 mkdir n3
-mount -t tmpfs -o size=80m tmpfs n3
+# At its start, etcd reserves two WAL files of 64 MB at once, and fails if the spare one takes the space first.
+mount -t tmpfs -o size=160m tmpfs n3
 start n1 n2 n3
 etcdctl put key value
 while head -c 1000000 /dev/zero >>n3/filler; do :; done
