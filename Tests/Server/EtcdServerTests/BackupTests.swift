@@ -122,6 +122,7 @@ import WAL
     #expect(directory == nil)
     node = try FolderStorageTests.boot(on: disk, "/d", runtime: SteppedRuntime())
     _ = try await node.alarm(AlarmRequest())
+    node.propose(node.configuration.attributes(of: node.memberID), by: .root) { _ in }
     #expect(directory == nil)
     _ = try await node.leaseGrant(.with { $0.ttl = 60 })
     #expect(directory == "/d")

@@ -187,7 +187,7 @@ struct ClusterLog {
 
 extension RaftEntry {
   /// Recognises most entries without decoding them: a request for keys or leases begins with one of the fields 3 to 15.
-  fileprivate var isAboutKeys: Bool { type == .entryNormal && data.first.map { (3...15).contains($0 >> 3) } ?? true }
+  package var isAboutKeys: Bool { type == .entryNormal && data.first.map { (3...15).contains($0 >> 3) } ?? true }
 
   fileprivate var v2Request: V2Request? { type == .entryNormal ? V2Request(data) : nil }
 
