@@ -26,8 +26,6 @@ package struct FilteredScan {
       afterCompaction: readsValuesLater ? nil : afterCompaction)
   }
 
-  /// The number of keys that the scan will return; nil if only its end can tell. Known after the first page.
-  package var total: Int? { filter.isEmpty ? scan.count : nil }
   package var header: ResponseHeader? { scan.header }
   package var revision: Int64 { scan.revision }
 

@@ -26,8 +26,6 @@ extension Command {
     var largest: [(size: Int, kv: KeyValue)] = []
     var count = 0
     var size = 0
-    var bar: ProgressBar?
-    defer { bar?.end() }
     while let page = try await pages.next() {
       try Task.checkCancellation()
       let sizes = page.map { (size: $0.value.count, kv: $0) }
@@ -35,11 +33,7 @@ extension Command {
       size += page.reduce(0) { $0 + $1.key.count + $1.value.count }
       largest = Array((largest + sizes).sorted { $0.size > $1.size }.prefix(limit))
       for index in largest.indices { largest[index].kv.value = Data() }
-      if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.total) }
-      bar?.advance(by: page.count)
     }
-    bar?.end()
-    bar = nil
     try invocation.show(
       Records(
         ["key", "size", "mod revision"],
