@@ -26,7 +26,7 @@ struct HostRuleTests {
   private func diagnosis(_ scene: Scene, log: [String] = []) -> Diagnosis {
     var observation = scene.observation
     observation.host = LocalHost(installation, clientURLs: ["c:2379"])
-    observation.hostInspection = HostInspection(log: MemberLog(log.joined(separator: "\n")))
+    observation.hostInspection = HostInspection(log: MemberLog(log.joined(separator: "\n"), at: .distantPast))
     // The entries must seem recent however long the test is delayed.
     observation.time = .distantPast
     return Diagnosis(observation)
@@ -169,6 +169,13 @@ struct HostRuleTests {
     #expect(MemberLog(text, at: .now + 10).fatalEntry == nil)
     let old = #"{"PRIORITY":"2","MESSAGE":"cannot open database at /data/db (invalid database)"}"#
     #expect(MemberLog(old).showsDamagedData)
+  }
+
+  @Test("A warning that has stopped recurring explains nothing")
+  func endedWarning() {
+    let text = Array(repeating: entry("warn", "unhealthy peer", error: "refused"), count: 4).joined(separator: "\n")
+    #expect(MemberLog(text, at: .distantPast).frequentWarning?.count == 4)
+    #expect(MemberLog(text, at: .now + 10).frequentWarning == nil)
   }
 
   @Test("systemd's state and its own lines are shown instead of an earlier shutdown")

@@ -47,7 +47,7 @@ struct PeerTrafficTests {
       $0["b"].metrics = Scene.page("b", Scene.connections(to: ["a", "c"]))
       $0["b"].read = .success(.init(latency: .zero, revision: 50, term: 2))
     }
-    #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.text.hasSuffix("shows only that c is running"))
+    #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.text.contains("; c is running, but only the leader"))
     #expect(scene.members.map { scene.observation.doubt(aboutStopping: $0) != nil } == [true, true, false])
     scene["b"].read = .success(.init(latency: .zero, revision: 50, term: 3))
     #expect(scene.observation.unverifiedVoters.map(\.name) == ["a", "c"])

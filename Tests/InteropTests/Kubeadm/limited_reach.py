@@ -61,7 +61,7 @@ if __name__ == "__main__":
     restart = "--warnings-as-errors{} member restart {} --dry-run"
     assert (done := etch("leader", restart.format("=all", leader.name))).returncode == 0, done
     hidden.cut_off(leader)
-    assert f"only that {hidden.name} is running" in (done := etch("follower", "status")).stdout, done
+    assert f"; {hidden.name} is running, but" in (done := etch("follower", "status")).stdout, done
     for level, succeeds in ("", True), ("=all", False):
         done = etch("follower", restart.format(level, follower.name))
         assert "may lose quorum" in done.stderr and (done.returncode == 0) == succeeds, done

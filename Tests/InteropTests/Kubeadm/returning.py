@@ -73,3 +73,9 @@ if __name__ == "__main__":
     for node in nodes:
         check(node, sides)
     check(survivor, sides, "health 1s")
+
+    # The other side then hides its members, and must not get the password.
+    for node in survivor, lost[0]:
+        node.run(f"{node.etcdctl_command} user add root:secret; {node.etcdctl_command} auth enable")
+    for node in nodes:
+        check(node, sides[:3], "--user root:secret status")

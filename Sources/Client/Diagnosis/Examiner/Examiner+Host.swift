@@ -11,7 +11,8 @@ extension Examiner {
     // A long check also looks for the cause of a recent start.
     let uptime = probe.flatMap(observation.uptime) ?? .infinity
     let mayKeepRestarting = observation.window != nil && uptime < Limits.recentStart
-    guard condition != .serving || observation.members.count == 1 || mayKeepRestarting else { return }
+    let mayHaveSplitOff = observation.members.count == 1 || !observation.servers.isEmpty
+    guard condition != .serving || mayHaveSplitOff || mayKeepRestarting else { return }
     let isStopped =
       !condition.isResponding && condition != .foreign && probe?.mayRespondLater != true
       && probe?.isInaccessible != true

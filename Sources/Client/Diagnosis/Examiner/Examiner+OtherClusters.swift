@@ -3,7 +3,7 @@ import EtcdClient
 import Keyspace
 
 extension Examiner {
-  /// Asks every known machine about its cluster, if one of them seems to be outside this one. Otherwise returns nothing.
+  /// Asks every known machine about its cluster, if one of them seems to be outside this one. Otherwise empty.
   ///
   /// The host's configuration is asked too, because a cluster that has split off doesn't list the other side.
   func surveyServers(around observation: Observation) async -> [ServerSummary] {
@@ -15,7 +15,12 @@ extension Examiner {
     let outsiders = unlisted.filter { !observation.includes($0) }
     if outsiders.isEmpty, observation.probes(.foreign).isEmpty, observation.separateClusters.count < 2 { return [] }
     let responding = observation.probes.filter(observation.isFromExpectedMember) + observation.probes(.foreign)
-    return await summaries(at: responding.map(\.endpoint), dialTimeout: remote.dialTimeout) + outsiders
+    var servers = await summaries(at: responding.map(\.endpoint), dialTimeout: remote.dialTimeout)
+    // The user's login has revealed the members of this cluster.
+    for index in servers.indices where observation.includes(servers[index]) {
+      servers[index].members = observation.members
+    }
+    return servers + outsiders
   }
 }
 

@@ -30,7 +30,9 @@ extension Examiner {
       probe.status = status
       probe.header = status.header
     case .failure(let error):
-      probe.failure = error
+      // A member that is cut off waits to learn of the login, and reports that timeout as an invalid token.
+      let hasTimedOut = error.code == .unauthenticated && .now - start > .seconds(2 * Limits.longestWait)
+      probe.failure = hasTimedOut ? .timeout : error
       if case .otherCluster(let id) = error.connectionProblem { probe.header = .with { $0.clusterID = id } }
       if error.code != .permissionDenied { return probe }
     }

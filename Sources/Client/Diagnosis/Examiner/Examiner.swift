@@ -83,8 +83,8 @@ package struct Examiner: Sendable {
     async let servers = surveyServers(around: settled)
     observation.probes = await askAll(observation.probes) { await confirmingSlowness(of: $0) }
     add(await ports, to: &observation)
-    await inspectHost(in: &observation)
     observation.servers = await servers
+    await inspectHost(in: &observation)
     return observation
   }
 

@@ -18,6 +18,8 @@ struct MemberLog: Sendable {
   private static let readyMessage = "ready to serve client requests"
   /// In seconds. An attempt that is younger may not have reached the cause of a crash loop yet.
   private static let startupTime = 2.0
+  /// In seconds. etcd retries a peer every five, so the problem behind an older warning has ended.
+  private static let retryInterval = 7.0
   /// One of these is among the first lines of each run.
   private static let startPrefixes = ["Running: ", "etcd Version: ", "flag provided but", "invalid value "]
   /// The errors with which etcd rejects damaged or incomplete data.
@@ -29,11 +31,13 @@ struct MemberLog: Sendable {
   ]
 
   private let entries: [LogEntry]
+  private let time: Date
   private let latestAttempt: ArraySlice<LogEntry>
 
   init(_ text: String, at now: Date = .now) {
     let lines = text.utf8.split(separator: UInt8(ascii: "\n")).suffix(Self.linesMax)
     entries = lines.map { LogEntry(String(decoding: $0, as: UTF8.self)) }
+    time = now
     let latest = Self.lastAttempt(in: entries[...])
     let previous = Self.lastAttempt(in: entries[..<latest.startIndex])
     let hasOutcome = latest.contains { Self.isFailure($0) || Self.isShutdown($0) || $0.message == Self.readyMessage }
@@ -66,19 +70,23 @@ struct MemberLog: Sendable {
     return errors.contains { error in Self.damagePrefixes.contains { error.hasPrefix($0) } }
   }
 
-  /// The warning that the member has repeated most often towards the end of the log.
+  /// The warning that the member repeats most often, or did until it failed.
   var frequentWarning: (text: String, count: Int)? {
-    let start = (latestAttempt.compactMap(\.time).last ?? .distantPast) - Limits.recentLog
-    let texts = latestAttempt.filter { entry in
+    let end = latestAttempt.first { Self.isFailure($0) || Self.isShutdown($0) }?.time ?? time
+    let warnings = latestAttempt.filter { entry in
       guard let warning = LoggedWarning(entry) else { return false }
-      return warning.time >= start && !warning.isFromPortCheck
-    }.map(\.text)
+      return warning.time >= end - Limits.recentLog && !warning.isFromPortCheck
+    }
     // Repetitions differ in their ports, IDs and times.
-    let groups = Dictionary(grouping: texts) { $0.filter { !$0.isHexDigit } }.sorted { $0.key < $1.key }
-    guard let most = groups.map(\.value).max(of: \.count), let text = most.last,
-      Double(most.count) >= Limits.repeatedEvents
-    else { return nil }
-    return (text, most.count)
+    let groups = Dictionary(grouping: warnings) { $0.text.filter { !$0.isHexDigit } }.sorted { $0.key < $1.key }
+    let recurring = groups.map(\.value).filter {
+      Double($0.count) >= Limits.repeatedEvents && ($0.last?.time ?? end) >= end - Self.retryInterval
+    }
+    // A warning without an error, such as one about a slow request, is usually an effect.
+    guard let most = recurring.preferring({ $0[0].error != nil }).max(of: \.count), let last = most.last else {
+      return nil
+    }
+    return (last.text, most.count)
   }
 
   func shutdownCount(since start: Date) -> Int {

@@ -36,7 +36,7 @@ package struct Observation: Sendable {
   /// By member ID. Empty unless the processes were inspected.
   var processes: [UInt64: MemberProcess] = [:]
   var host: LocalHost?
-  /// Nil unless the host's member doesn't serve, has just started, or is the only member.
+  /// Nil unless the host's member doesn't serve, has just started, or may have split off.
   var hostInspection: HostInspection?
   /// Nil unless the cluster was sampled over time.
   var window: SamplingWindow?

@@ -103,6 +103,7 @@ extension Observation {
   var unverifiedVotersText: String? {
     let names = unverifiedVoters.map(\.title).sorted()
     if names.isEmpty { return nil }
-    return "a follower's traffic shows only that \(proseList(names)) \(names.count == 1 ? "is" : "are") running"
+    return
+      "\(proseList(names)) \(names.count == 1 ? "is" : "are") running, but only the leader can tell who still votes"
   }
 }

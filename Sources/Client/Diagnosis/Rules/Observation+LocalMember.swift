@@ -7,7 +7,10 @@ extension Observation {
   var remedyForRemovedMember: String {
     let urls = installation?.peerURLs.joined(separator: ",") ?? ""
     let command: SuggestedCommand = "member add \(installation?.name ?? "NAME") \(urls.isEmpty ? "URL" : urls) --wait"
-    return "keep its data directory, which may have writes that the cluster lacks. To join again, use `\(command.text)`"
+    return """
+      keep its data, which may have writes that the cluster lacks. If nobody removed it or restored the cluster, check \
+      the others for --force-new-cluster. To join again, use `\(command.text)`
+      """
   }
 
   /// Puts what the host shows about a member that doesn't serve at the top, whichever rule has noticed the problem.
@@ -20,7 +23,7 @@ extension Observation {
     else { return findings }
     var others = findings
     var finding = others.remove(at: index)
-    finding.evidence = inspection.evidence(about: finding.member == name ? "it" : name)
+    finding.evidence = inspection.evidence(about: finding.member == name ? "it" : "the local member")
     let isUnexplained = [.noAnswer, .memberDown, .memberUnknown, .memberUnstarted].contains(finding.code)
     if let probe = localProbe, finding.concerns(probe), inspection.hasExited || (isUnexplained && !probe.isInaccessible)
     {
@@ -42,6 +45,8 @@ extension Observation {
     } else if log.fatalEntry?.text.contains(MemberLog.removal) == true {
       if !isJoining { finding.remedy = remedyForRemovedMember }
     } else if inspection.showsDamagedData {
+      // The replacement has already begun.
+      if probe.member?.name == "" { return }
       finding.remedy = "its data appears to be damaged or incomplete, so"
       suggestReplacement(of: probe, in: &finding)
     } else if log.fatalEntry != nil || !log.systemdMessages.isEmpty {
@@ -49,6 +54,9 @@ extension Observation {
         inspection.lacksData
         ? "correct this problem. If the member has run before, don't start it without its data"
         : Self.remedyForFailure
+      if log.fatalEntry == nil, log.systemdMessages.first?.contains("code=killed") == true {
+        finding.remedy = "find out what killed the process, with `journalctl` and `dmesg`"
+      }
       if !inspection.lacksData, let start = installation?.safeStartCommands, !start.isEmpty {
         finding.remedy? += ". Then start the member"
         finding.commands = start
@@ -65,7 +73,7 @@ extension Observation {
         `help incidents quorum loss`
         """
       finding.remedy =
-        serving.isEmpty ? withoutQuorum : "correct what its log shows, and keep the member's data directory"
+        serving.isEmpty ? withoutQuorum : "check that the process is not frozen, and that it can connect to its peers"
     } else if !isJoining, inspection.unit?.hasProcess != true,
       inspection.hasExited || isHeardByPeers(probe.member) != true
     {

@@ -8,22 +8,29 @@ extension Rules {
   /// Peers retry several times a second, so a longer silence means that they have stopped.
   private static let peerRetrySeconds = 10.0
 
-  /// A member that starts without its data, and lists only itself in `--initial-cluster`, forms a working cluster. Only
-  /// its log shows that the other members still expect it.
-  static func splitOffMember(_ observation: Observation) -> [Finding] {
-    guard observation.members.count == 1, let probe = observation.serving.first else { return [] }
+  /// True if the log of this member shows that another cluster still expects it.
+  static func isCalledByStrangers(_ probe: Probe, _ observation: Observation) -> Bool {
     let start = observation.time - peerRetrySeconds
     let log = observation.localProbe == nil ? nil : observation.hostInspection?.log
     let warnings = log?.warnings(since: start) ?? []
     let calls = (warnings + observation.loggedWarnings(of: probe)).filter { warning in
       warning.time >= start && unknownPeerMessages.contains { warning.message.contains($0) }
     }
-    guard Double(calls.count) >= Limits.repeatedEvents else { return [] }
+    return Double(calls.count) >= Limits.repeatedEvents
+  }
+
+  /// A member that starts without its data, and lists only itself in `--initial-cluster`, forms a working cluster.
+  static func splitOffMember(_ observation: Observation) -> [Finding] {
+    guard observation.members.count == 1, let probe = observation.serving.first, isCalledByStrangers(probe, observation)
+    else { return [] }
     return [
       Finding(
         .splitOff, .degraded, of: probe,
         "\(probe.name) forms a cluster by itself, but other members keep contacting it, so it may have split off",
-        remedy: "run `etch --local status` on the other members' machines. Then \(remedyForSplit)")
+        remedy: """
+          run `etch --local status` on the other machines, and decide which side has the right data. Then stop the \
+          other side, but keep its data; see `help incidents split brain`
+          """)
     ]
   }
 
@@ -40,7 +47,7 @@ extension Rules {
     }
     guard observation.servers.isEmpty else { return [] }
     let remedy =
-      "run `etch --local status` on the other machines. If they were removed, add them with `member add NAME URL --wait`"
+      "run `etch --local status` on the other machines. If they were removed, use `member add NAME URL --wait`"
     return [Finding(.configuration, .note, of: member, text, remedy: remedy)]
   }
 

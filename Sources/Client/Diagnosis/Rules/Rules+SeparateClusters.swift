@@ -5,7 +5,7 @@ import Keyspace
 // Rules about machines that belong to different clusters. Nothing shows which side has the data that matters: after a
 // recovery, it is the side with fewer members, and perhaps the lower revision. So no advice favours a side.
 extension Rules {
-  static let remedyForSplit = """
+  private static let remedyForSplit = """
     save a snapshot of each cluster, and decide which has the right data before you stop or replace any member; see \
     `help incidents split brain`
     """
@@ -43,7 +43,11 @@ extension Rules {
     let unlisted = observation.servers.filter { server in
       !observation.probes.contains { $0.endpoint == server.endpoint }
     }
-    return unlisted.filter { $0.hasLeader && $0.members.flatMap(\.peerUrls).contains(where: ownURLs.contains) }.map {
+    func listsOwnMember(_ server: ServerSummary) -> Bool {
+      guard server.members.isEmpty else { return server.members.flatMap(\.peerUrls).contains(where: ownURLs.contains) }
+      return observation.localProbe.map { isCalledByStrangers($0, observation) } == true
+    }
+    return unlisted.filter { $0.hasLeader && listsOwnMember($0) }.map {
       Finding(.foreignCluster, .unhealthy, "\($0.address) belongs to another cluster", remedy: remedyForSplit)
     }
   }
@@ -132,7 +136,7 @@ extension [ServerSummary] {
     let names = self[0].members.map(\.title).sorted()
     return [
       "at \(addresses): cluster \(memberText(newest.clusterID))",
-      "  \(quorum); revision \(newest.revision); members: \(names.isEmpty ? "not listed without a login" : list(names))",
+      "  \(quorum); revision \(newest.revision); members: \(names.isEmpty ? "hidden by authentication" : list(names))",
     ]
   }
 }

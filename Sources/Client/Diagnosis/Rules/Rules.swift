@@ -32,7 +32,7 @@ enum Rules {
     if observation.alarms == nil, !observation.reached.isEmpty {
       omissions.append(Omission(.alarms, "no member returned the alarm list"))
     }
-    if observation.knowsOnlyOneMember, !observation.isAnyMemberResponding {
+    if observation.knowsOnlyOneMember, observation.members.isEmpty || !observation.isAnyMemberResponding {
       omissions.append(
         Omission(.peers, "run `status` on another member's machine, or pass its address with --endpoints"))
     }

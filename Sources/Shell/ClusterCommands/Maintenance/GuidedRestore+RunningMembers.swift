@@ -7,7 +7,7 @@ import ShellFlags
 import ShellLanguage
 
 extension GuidedRestore {
-  /// Says what the restore would discard, if the old cluster still answers. Only a member's machine knows how to ask it.
+  /// Says what the restore would discard, if the old cluster still answers. Only a member's machine can ask it.
   func noteRunningMembers() async throws(ShellError) {
     guard let installation, missingSettings == nil else { return }
     let session = invocation.session

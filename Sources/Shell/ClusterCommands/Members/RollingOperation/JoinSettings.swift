@@ -95,7 +95,7 @@ struct JoinSettings {
     }
     if urls.isEmpty { return remarks }
     if urls.contains(where: { $0.value.contains(Self.placeholder) }) { remarks.append("Fill in \(Self.placeholder).") }
-    remarks.append("A former member can keep its listening and client URLs.")
+    remarks.append("If the last three already have working values, keep those.")
     if urls.contains(where: { $0.value.contains("https:") }) {
       remarks.append("A new machine also needs certificates, and TLS settings like the other members'.")
     }

@@ -90,7 +90,7 @@ extension RollingOperation {
 }
 
 extension Invocation {
-  /// Precedes the question that a person is asked. A correct script may work through one follower, so it is only a note.
+  /// Precedes the question that a person is asked. A correct script may work through one follower, so it is a note.
   func noteUnverifiedQuorum(without members: [Member], in cluster: Observation) throws(ShellError) {
     guard let doubt = members.compactMap(cluster.doubt(aboutStopping:)).first else { return }
     try session.notePossibleMistake(Warning(doubt, remedy: "to check, add the leader's address to --endpoints"))
