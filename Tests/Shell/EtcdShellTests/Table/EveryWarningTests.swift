@@ -50,7 +50,8 @@ struct EveryWarningTests {
         return try Launch(arguments: arguments.map { Array($0.utf8) }, environment: [:], isInteractive: false).warnings
       }
       #expect(try warnings([]).isEmpty, "\(line)")
-      #expect(try warnings([flag]).count == 1, "\(line)")
+      let isUsed = flag == "--local" && line.hasPrefix("snapshot restore")
+      #expect(try warnings([flag]).count == (isUsed ? 0 : 1), "\(line)")
     }
   }
 
