@@ -278,7 +278,7 @@ def member_down_behind_a_forwarded_port():
     dead = chance.choice(start().members)
     cluster.forward(chance.choice(others(dead)))
     is_mended("member-down")
-    until(lambda: prints("can tolerate 1 more failure only if"))
+    until(lambda: prints("can tolerate at most 1 more failure"))
     dead.kill()
     expect("status", "member-down", dead, "degraded")
 
@@ -301,7 +301,7 @@ def frozen_member():
     cluster.endpoints = [chance.choice(others(frozen)).url]
     frozen.process.send_signal(signal.SIGSTOP)
     assert cluster.report("status --command-timeout 1s")["status"] == 5
-    expect("status --command-timeout 2s", "member-down", frozen, "degraded", "frozen")
+    expect("status --command-timeout 2s", "member-down", frozen, "degraded", "check the member's log")
 
 
 @incident
@@ -634,7 +634,7 @@ def slow_crash_loop() -> None:
         member.kill()
         member.start()
         member.await_service()
-    expect_warning("health 1s", "disconnections", member, "out-of-memory")
+    expect_warning("health 1s", "disconnections", member, "started only")
 
 
 @incident
