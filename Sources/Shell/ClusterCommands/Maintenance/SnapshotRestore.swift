@@ -104,7 +104,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     try await guide?.noteRunningMembers()
     if isDryRun {
       invocation.report(["folder": .text(restoration.folder)]) {}
-      guard let guide else { return invocation.note("the snapshot is intact; add `--member NAME` to see the steps") }
+      guard let guide else { return invocation.note("nothing was changed; add `--member NAME` to see the steps") }
       return guide.showProcedure(isRestored: false, hasAlarm: !alarms.isEmpty)
     }
     if let guide, movesOldData { return try await guide.replaceOldData() }
