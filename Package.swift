@@ -1,4 +1,4 @@
-// swift-tools-version: 6.3
+// swift-tools-version: 6.2
 
 import PackageDescription
 
@@ -242,8 +242,10 @@ let package = Package(
         ]),
       // Separate from TestSupport, so that the simulation can be built without Swift Testing.
       .target(name: "DiskSimulation", dependencies: ["DiskIO"], path: "Tests/DiskSimulation"),
+      .target(name: "CTestLoader", path: "Tests/CTestLoader", publicHeadersPath: "."),
       .target(
-        name: "TestSupport", dependencies: ["EtcdAPI", "DiskIO", "DiskSimulation", crypto, cryptoExtras, logging],
+        name: "TestSupport",
+        dependencies: ["CTestLoader", "EtcdAPI", "DiskIO", "DiskSimulation", crypto, cryptoExtras, logging],
         path: "Tests/TestSupport"),
       .executableTarget(name: "LoadBench", dependencies: ["Platform"], path: "Tests/Benchmarks/LoadBench"),
       .executableTarget(

@@ -57,9 +57,6 @@ private enum TaskThreads {
   }
 }
 
-#if objectFormat(MachO)
-  @section("__DATA,__mod_init_func")
-#else
-  @section(".init_array")
-#endif
-@used private let onLoad: @convention(c) () -> Void = { ParallelTests.prepare() }
+/// Called by `CTestLoader`.
+@_cdecl("etch_prepare_test_process")
+public func prepareTestProcess() { ParallelTests.prepare() }

@@ -13,7 +13,11 @@ public enum Peers {
     // Swift Testing doesn't report a cancelled case of a parameterised test.
     let name = Test.current.map { $0.displayName ?? $0.name } ?? ""
     FileHandle.standardError.write(Data("➜ Test case of \"\(name)\" skipped: \"\(missing)\"\n".utf8))
-    try Test.cancel(missing)
+    #if compiler(>=6.3)
+      try Test.cancel(missing)
+    #else
+      throw Program.Failure("\(missing), and Swift 6.2 can't skip a test that has started")
+    #endif
   }
 }
 

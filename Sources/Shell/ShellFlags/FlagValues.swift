@@ -35,8 +35,8 @@ package struct FlagValues: Sendable {
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
 
   /// The flag's value; nil when it was not given.
-  @specialized(where Value == Bool)
-  @specialized(where Value == Duration)
+  @_specialize(where Value == Bool)
+  @_specialize(where Value == Duration)
   package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
     guard !entries.isEmpty, let position = position(of: flag.flag.name) else { return nil }
     return flag.read(entries[position].value)

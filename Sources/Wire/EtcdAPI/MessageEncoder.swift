@@ -9,8 +9,8 @@ public struct MessageEncoder: ~Copyable {
   private var writer: FieldWriter
 
   /// Calls `body` with what `fill` has appended. The bytes are valid only during that call.
-  @specialized(where Result == Void)
-  @specialized(where Result == Data)
+  @_specialize(where Result == Void)
+  @_specialize(where Result == Data)
   public static func withBytes<Result>(
     of fill: (inout MessageEncoder) -> Void, _ body: (UnsafeRawBufferPointer) -> Result
   ) -> Result {
@@ -23,18 +23,18 @@ public struct MessageEncoder: ~Copyable {
   }
 
   /// Appends the fields of a message.
-  @specialized(where Content == PutRequest)
-  @specialized(where Content == TxnRequest)
-  @specialized(where Content == RequestHeader)
-  @specialized(where Content == PutResponse)
-  @specialized(where Content == RangeResponse)
-  @specialized(where Content == TxnResponse)
-  @specialized(where Content == DeleteRangeResponse)
-  @specialized(where Content == WatchResponse)
-  @specialized(where Content == LeaseGrantResponse)
-  @specialized(where Content == LeaseKeepAliveResponse)
-  @specialized(where Content == RaftMessage)
-  @specialized(where Content == RaftHardState)
+  @_specialize(where Content == PutRequest)
+  @_specialize(where Content == TxnRequest)
+  @_specialize(where Content == RequestHeader)
+  @_specialize(where Content == PutResponse)
+  @_specialize(where Content == RangeResponse)
+  @_specialize(where Content == TxnResponse)
+  @_specialize(where Content == DeleteRangeResponse)
+  @_specialize(where Content == WatchResponse)
+  @_specialize(where Content == LeaseGrantResponse)
+  @_specialize(where Content == LeaseKeepAliveResponse)
+  @_specialize(where Content == RaftMessage)
+  @_specialize(where Content == RaftHardState)
   public mutating func append<Content: Message>(_ message: Content) { writer.write(message) }
 
   /// Appends a message as a field of another.

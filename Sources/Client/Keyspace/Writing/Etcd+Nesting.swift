@@ -64,7 +64,7 @@ extension TxnRequest {
       before = nestOnce(before)
       after = nestOnce(after)
     }
-    request.success = before + operations[firstPut...].prefix(1) + after
+    request.success = before + Array(operations[firstPut...].prefix(1)) + after
     return request
   }
 

@@ -23,6 +23,9 @@ extension Command {
       _ = try await etcd.authEnable(AuthEnableRequest())
     } catch  where error.message == EtcdError.rootUserMissing {
       throw error.explained(remedy: "create the root user first", run: ["user add root"])
+    } catch {
+      // Without this clause, the compiler of Swift 6.2 crashes.
+      throw error
     }
     invocation.report("Authentication Enabled", ["enabled": .flag(true)])
   }

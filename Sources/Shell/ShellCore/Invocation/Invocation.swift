@@ -132,8 +132,8 @@ package struct Invocation: Sendable {
   package subscript(flag: TypedFlag<Int64>) -> Int64 { given(flag) ?? flag.fallback }
 
   /// The flag's value; nil when it was not given.
-  @specialized(where Value == Int64)
-  @specialized(where Value == Duration)
+  @_specialize(where Value == Int64)
+  @_specialize(where Value == Duration)
   package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
     assert(
       (command.flags + GlobalFlags.everywhere).contains { $0.name == flag.flag.name },
