@@ -18,12 +18,18 @@ extension ProcessDirectory {
   /// - Parameter name: the member that is configured to use the directory. In a container, it keeps seeing the original
   ///   after the directory has been replaced.
   package static func hasMember(using directory: String, named name: String?) -> Bool {
-    allIDs.map(ProcessDirectory.init(id:)).contains { process in
-      guard let own = process.dataDirectory, process.openFiles.contains(where: \.mayBeWAL) else { return false }
-      if isSameFile(own.link, directory) { return true }
-      let isNamed = name != nil && process.setting("name") == name
-      return own.path == directory && (isNamed || access(own.link, F_OK) != 0)
+    // The WAL comes last, because the directory of a process that has just exited also seems to be gone.
+    allIDs.map(ProcessDirectory.init(id:)).contains {
+      $0.isConfigured(toUse: directory, named: name) && $0.openFiles.contains(where: \.mayBeWAL)
     }
+  }
+
+  private func isConfigured(toUse directory: String, named name: String?) -> Bool {
+    guard let own = dataDirectory else { return false }
+    if isSameFile(own.link, directory) { return true }
+    guard own.path == directory, directory.hasPrefix("/") || isSameFile("\(path)/cwd", ".") else { return false }
+    let isNamed = name != nil && setting("name") == name
+    return isNamed || access(own.link, F_OK) != 0
   }
 
   /// The directory in etcd's flags or environment, and a path that leads to it from outside any container.

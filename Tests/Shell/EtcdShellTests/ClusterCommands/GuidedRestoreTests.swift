@@ -181,6 +181,17 @@ struct GuidedRestoreTests {
     #expect(text.contains("files have been moved"), "\(text)")
   }
 
+  @Test(
+    "A relative data directory belongs to a running member only in that member's working directory",
+    .enabled(if: FileManager.default.fileExists(atPath: "/proc")), arguments: [(".", 1), ("elsewhere", 0)])
+  func movedDirectory(workingDirectory: String, status: Int) async throws {
+    let restore = "'\(Program.etch)' snapshot restore '\(folder.file("backup.db"))' --member a --data-dir live"
+    try folder.write(
+      "mv live aside; mkdir elsewhere; cd \(workingDirectory); \(restore); echo status $?", to: "restore.sh")
+    let text = try await run("etch --data-dir live -c 'put a 1' -c '!sh restore.sh' || true")
+    #expect(text.contains("status \(status)\n") && text.contains("files have been moved") == (status == 1), "\(text)")
+  }
+
   @Test("snapshot status lists the members only at a terminal")
   func status() async throws {
     #expect(try await run("etch snapshot status backup.db").split(separator: "\n").count == 1)
