@@ -16,7 +16,7 @@ struct ScriptCheck {
 
   init(_ launch: Launch, _ console: Console) {
     self.console = console
-    let node = Session.Node(etcd: etcd, name: "nothing", isEmbedded: false)
+    let node = Session.Node(etcd: etcd, name: "nothing", kind: .remote)
     var settings = launch.settings
     settings.isReadOnly = settings.staysReadOnly && !settings.writes.isDryRun
     settings.writes = settings.writes.isAtomic ? .atomic : .direct

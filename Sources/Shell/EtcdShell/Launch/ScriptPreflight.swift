@@ -25,7 +25,7 @@ struct ScriptPreflight {
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     session = Session(
       node: Session.Node(
-        etcd: CallRecorder(imitating: nil, limit: 1), name: real.node.name, isEmbedded: real.node.isEmbedded),
+        etcd: CallRecorder(imitating: nil, limit: 1), name: real.node.name, kind: real.node.kind),
       console: Console(sink: Silence()), input: real.input, mode: .script, table: real.table, settings: settings
     ) { _ in throw CancellationError() }
     session.changeVariables { $0 = real.variables }

@@ -34,7 +34,8 @@ extension Shell {
       launch.nodeWarning = launch.mistakenConfigFile(of: local)
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
-    var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
+    var node = Session.Node(
+      etcd: local.etcd, name: name, kind: launch.isNodeUnasked ? .memoryByDefault : start.nodeKind)
     node.warnings = local.warnings
     node.clientFiles = local.clientFiles
     node.seedDidRun = local.seedDidRun
@@ -43,9 +44,6 @@ extension Shell {
     node.writerOfRevision = local.writerOfRevision
     node.dataDirectory = dataDirectory
     if case .copy(let source, _, _) = start { node.protectedFiles = ProtectedFiles(forCopyOf: source) }
-    if case .copy(_, directory: nil, _) = start { node.isTemporaryCopy = true }
-    if case .empty = start { node.isInMemory = true }
-    if case .cluster(_, directory: nil) = start { node.isInMemory = true }
     if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }
     node.urls = local.urls
     node.closePorts = local.closePorts
@@ -64,6 +62,11 @@ extension Session.Node {
 extension LocalNodes.Start {
   /// A copy always goes into a new directory, so that is no sign of a mistyped path.
   fileprivate var isCopy: Bool { if case .copy = self { true } else { false } }
+
+  fileprivate var nodeKind: Session.Node.Kind {
+    if directory != nil { return .durable }
+    return isCopy ? .temporaryCopy : .memory
+  }
 }
 
 extension Launch {

@@ -104,7 +104,6 @@ public struct Shell: Sendable {
     var node = try await open(&launch, console)
     if launch.embedded.listens, let note = noteOnServerVariables(in: environment) { node.warnings.append(note) }
     for warning in node.warnings { try warning.issue(on: console, with: launch.settings) }
-    node.isUnasked = launch.isNodeUnasked
     node.launchArguments = launch.node == .remote ? launchArguments : launch.nodeArguments
     node.isDefaultForPrograms = launch.isNodeDefaultForPrograms
     // A fault cannot be held back like a write.

@@ -130,7 +130,7 @@ extension Session {
 
   /// Records that keys, users or roles have changed.
   func noteWrite() {
-    guard script.noteWrite(), node.isTemporaryCopy, mode == .prompt else { return }
+    guard script.noteWrite(), node.kind == .temporaryCopy, mode == .prompt else { return }
     console.writeErrorLine("note: only this temporary copy was changed; to keep the result, use `export`")
   }
 

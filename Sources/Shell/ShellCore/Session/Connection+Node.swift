@@ -14,7 +14,7 @@ extension Connection {
     let adapted = KineAdapter(etcd) { request async throws(EtcdError) in try await etcd.watchWithoutID(request) }
     var node = Session.Node(
       etcd: CheckedEtcd(adapted), name: person + endpoints.joined(separator: ",") + routeText,
-      shortName: person + promptLabel, isEmbedded: false, executor: etcd.preferredExecutor)
+      shortName: person + promptLabel, kind: .remote, executor: etcd.preferredExecutor)
     node.user = user ?? (token == nil ? etcd.commonName : nil)
     node.style = color?.style ?? node.style
     // A session opens several clients with the same files.

@@ -15,11 +15,11 @@ extension Guards {
     let node = session.node
     // A person sees in the prompt which node is being checked.
     let isCheckedByPerson = parsed.effects.contains(.judgesHealth) && session.mode == .prompt
-    if node.isTemporaryCopy, parsed.effects.contains(.judgesHealth) {
+    if node.kind == .temporaryCopy, parsed.effects.contains(.judgesHealth) {
       session.console.writeErrorLine("note: this checks only the temporary copy, not the cluster that it came from")
     } else if let directory = node.dataDirectory, !isCheckedByPerson {
       try await check(directory, for: parsed)
-    } else if node.isUnasked, !session.script.hasWritten, !isCheckedByPerson {
+    } else if node.kind == .memoryByDefault, !session.script.hasWritten, !isCheckedByPerson {
       try checkUnaskedNode(for: parsed)
     }
   }

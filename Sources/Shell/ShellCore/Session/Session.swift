@@ -18,19 +18,26 @@ package final class Session: Sendable {
 
   /// The node in use.
   package struct Node: Sendable {
+    /// All but the first are embedded.
+    package enum Kind: Sendable {
+      case remote
+      /// Keeps its data in a data directory.
+      case durable
+      /// Starts empty, and its data ends with it.
+      case memory
+      /// The same, but only because the user has named no cluster.
+      case memoryByDefault
+      /// A snapshot or a replayed WAL that was loaded into memory.
+      case temporaryCopy
+    }
+
     package var etcd: any Etcd
     /// The node's addresses, its directory, or `memory`.
     package var name: String
     /// A shorter name for the prompt, and its style.
     package var shortName: String
     package var style = "1;36"
-    package var isEmbedded: Bool
-    /// True if the node's data ends with it.
-    package var isInMemory = false
-    /// True if the node is in memory only because the user has named no cluster.
-    package var isUnasked = false
-    /// True for a snapshot or a replayed WAL that was loaded into memory.
-    package var isTemporaryCopy = false
+    package let kind: Kind
     /// Controls an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
     /// Reports the calls of an embedded node's other clients; nil if it accepts none.
@@ -63,14 +70,18 @@ package final class Session: Sendable {
     package var seedDidRun: @Sendable () -> Void = {}
 
     package init(
-      etcd: any Etcd, name: String, shortName: String? = nil, isEmbedded: Bool, executor: (any TaskExecutor)? = nil
+      etcd: any Etcd, name: String, shortName: String? = nil, kind: Kind, executor: (any TaskExecutor)? = nil
     ) {
       self.etcd = etcd
       self.name = name
       self.shortName = shortName ?? name
-      self.isEmbedded = isEmbedded
+      self.kind = kind
       self.executor = executor
     }
+
+    package var isEmbedded: Bool { kind != .remote }
+    /// True if the node's data exists nowhere else, and ends with it.
+    package var isInMemory: Bool { kind == .memory || kind == .memoryByDefault }
   }
 
   private struct State {

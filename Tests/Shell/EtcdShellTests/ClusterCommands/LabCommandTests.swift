@@ -174,7 +174,7 @@ import Testing
       func name(_ member: UInt64, _ name: String) {}
       func observe(_ observer: @escaping @Sendable (LabEvent) -> Void) {}
     }
-    var node = Session.Node(etcd: StubEtcd(), name: "memory", isEmbedded: true)
+    var node = Session.Node(etcd: StubEtcd(), name: "memory", kind: .memory)
     node.lab = OneQuorum(LabQuorum(leader: leader, voterCount: count, reachableCount: reachable))
     return PromptText(node: node, settings: Settings(), isColored: isColored).prompt.text
   }
@@ -191,11 +191,11 @@ import Testing
 
   @Test("The prompt names a single node, or the remote ones")
   func single() {
-    let node = Session.Node(etcd: StubEtcd(), name: "memory", isEmbedded: true)
+    let node = Session.Node(etcd: StubEtcd(), name: "memory", kind: .memory)
     var settings = Settings()
     settings.isReadOnly = true
     #expect(PromptText(node: node, settings: settings, isColored: false).prompt.text == "etch:memory (read-only)> ")
-    let remote = Session.Node(etcd: StubEtcd(), name: "10.0.0.1:2379", isEmbedded: false)
+    let remote = Session.Node(etcd: StubEtcd(), name: "10.0.0.1:2379", kind: .remote)
     var text = PromptText(node: remote, settings: Settings(), isColored: false)
     #expect(text.prompt.text == "10.0.0.1:2379> ")
     text.outage = "no quorum 1/3"

@@ -240,10 +240,10 @@ struct LaunchTests {
     #expect(launch.connection.arguments() == ["--context", name])
 
     let session = Session(
-      node: Session.Node(etcd: StubEtcd(), name: "memory", isEmbedded: true),
+      node: Session.Node(etcd: StubEtcd(), name: "memory", kind: .memory),
       console: Console(sink: CapturedSession.Sink()), input: CapturedSession.NoInput(), mode: .script, table: .standard,
       startupFile: launch.startupFile, credentials: launch.credentials
-    ) { _ in Session.Node(etcd: StubEtcd(), name: "a:1", isEmbedded: false) }
+    ) { _ in Session.Node(etcd: StubEtcd(), name: "a:1", kind: .remote) }
     try await session.run(Statement(words: [Word("use"), Word(name)]))
     #expect(session.connection == expected)
   }
@@ -261,10 +261,10 @@ struct LaunchTests {
     #expect(try launch.connection.open(Console(sink: CapturedSession.Sink())).style == "1;97;41")
 
     let session = Session(
-      node: Session.Node(etcd: StubEtcd(), name: "memory", isEmbedded: true),
+      node: Session.Node(etcd: StubEtcd(), name: "memory", kind: .memory),
       console: Console(sink: CapturedSession.Sink()), input: CapturedSession.NoInput(), mode: .script, table: .standard,
       startupFile: launch.startupFile
-    ) { _ in Session.Node(etcd: StubEtcd(), name: "a:1", isEmbedded: false) }
+    ) { _ in Session.Node(etcd: StubEtcd(), name: "a:1", kind: .remote) }
     for (name, isReadOnly) in [("prod", true), ("dev", false), ("prod", true)] {
       try await session.run(Statement(words: [Word("use"), Word(name)]))
       #expect(session.settings.isReadOnly == isReadOnly)

@@ -125,7 +125,7 @@ struct GuardTests {
   ) async throws -> (session: Session, said: String, hasWritten: Bool, callCount: Int) {
     let spy = Spy(etcd)
     let session = Session(
-      node: Session.Node(etcd: spy, name: "spied", isEmbedded: false), console: Console(sink: spy),
+      node: Session.Node(etcd: spy, name: "spied", kind: .remote), console: Console(sink: spy),
       input: CapturedSession.NoInput(), mode: .prompt, table: table
     ) { _ in throw ShellError("this test opens no connections") }
     for statement in try Tokenizer.statements(in: setup) { try? await session.run(statement) }

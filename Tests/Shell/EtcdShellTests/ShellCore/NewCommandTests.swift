@@ -47,7 +47,7 @@ extension Command {
     let (node, sink) = (try EtcdNode.boot(), CapturedSession.Sink())
     for key in ["/app/a", "/app/b", "/apple"] { _ = try await node.put(PutRequest(key, "1")) }
     let session = Session(
-      node: Session.Node(etcd: node, name: "memory", isEmbedded: true), console: Console(sink: sink),
+      node: Session.Node(etcd: node, name: "memory", kind: .memory), console: Console(sink: sink),
       input: CapturedSession.NoInput(), mode: .script, table: CommandTable(CommandTable.standard.commands + [.newest])
     ) { _ in throw CancellationError() }
     for statement in try Tokenizer.statements(in: lines) { try await session.run(statement, on: session.console) }

@@ -66,8 +66,8 @@ final class Stage: Sendable {
   ) throws {
     self.node = node
     witness = Witness(base: node, whenCalled: whenCalled)
-    var used = Session.Node(etcd: witness, name: "memory", isEmbedded: true)
-    (used.isInMemory, used.lab) = (true, lab)
+    var used = Session.Node(etcd: witness, name: "memory", kind: .memory)
+    used.lab = lab
     session = Session(
       node: used, console: Console(sink: witness, isTerminal: isTerminal, passesControls: program != .etch),
       input: mode == .prompt ? AgreeingPerson(screen: witness) : CapturedSession.NoInput(), mode: mode,

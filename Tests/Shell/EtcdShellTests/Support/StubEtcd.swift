@@ -151,8 +151,7 @@ final class CapturedSession: Sendable {
     connection: Connection = Connection()
   ) {
     let console = Console(sink: sink, isTerminal: isTerminal)
-    var node = Session.Node(etcd: etcd, name: isRemote ? "remote" : "memory", isEmbedded: !isRemote)
-    node.isInMemory = !isRemote
+    var node = Session.Node(etcd: etcd, name: isRemote ? "remote" : "memory", kind: isRemote ? .remote : .memory)
     node.lab = lab
     node.user = connection.user
     session = Session(
