@@ -216,6 +216,7 @@ actor BrowsedCluster {
     let typed = words.map { Word($0) } + [Word("--")] + keys.map { Word([UInt8]($0), origin: .quoted) }
     // The browser's keys are absolute, not relative to the session's directory.
     try await session.run(
-      session.table.parse(typed), from: Viewpoint(revision: revision), on: Console(sink: notes, isTerminal: true))
+      session.table.parse(typed), from: Viewpoint(revision: revision),
+      on: Console(sink: notes, to: .terminal(isColored: false)))
   }
 }

@@ -55,7 +55,7 @@ extension Command {
       _ = try await loop.run(RefreshedOutput(title: title)) { request, answer in
         if !request.isFirst { try? await Task.sleep(for: pause) }
         let output = CollectedText()
-        let console = Console(sink: output, isTerminal: true, isColored: isColored)
+        let console = Console(sink: output, to: .terminal(isColored: isColored))
         await run(on: console)
         answer(.init(text: output.all, time: ClockTime.now.description))
       }

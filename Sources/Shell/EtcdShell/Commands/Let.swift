@@ -52,7 +52,7 @@ extension Command {
   private static func keepResult(of invocation: Invocation, as name: Word) async throws {
     let session = invocation.session
     let result = KeptResult(errors: session.console)
-    let output = Console(sink: result, isRedirected: true)
+    let output = Console(sink: result, to: .redirection())
     let leftOutCount = session.script.leftOut.count
     do {
       try await invocation.runInner(on: output)

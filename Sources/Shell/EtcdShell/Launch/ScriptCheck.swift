@@ -130,7 +130,7 @@ struct ScriptCheck {
       // `put /color #ff0000` has lost its value to a comment, and doesn't mean standard input.
       session.push(CheckInput(script: session.input, hasData: !statement.hasGluedComment))
       defer { session.pop() }
-      let output = isKept ? Console(sink: KeptResult(errors: session.console), isRedirected: true) : nil
+      let output = isKept ? Console(sink: KeptResult(errors: session.console), to: .redirection()) : nil
       do {
         try await etcd.rehearse { [session, parsed] in try await session.run(parsed, on: output) }
       } catch is ExitAfterReport {}

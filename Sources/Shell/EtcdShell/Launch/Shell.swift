@@ -30,8 +30,8 @@ public struct Shell: Sendable {
     let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
     func makeConsole(for terminal: Terminal) -> Console {
       Console(
-        sink: FileSink(), isTerminal: terminal.isOutputTerminal, isErrorTerminal: terminal.isErrorTerminal,
-        isColored: terminal.isColored, passesControls: program != .etch)
+        sink: FileSink(), to: terminal.isOutputTerminal ? .terminal(isColored: terminal.isColored) : .stream,
+        isErrorTerminal: terminal.isErrorTerminal, passesControls: program != .etch)
     }
     let terminal = Terminal(environment: environment)
     var console = makeConsole(for: terminal)

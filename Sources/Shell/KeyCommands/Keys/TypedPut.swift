@@ -18,7 +18,7 @@ struct TypedPut {
     var request = invocation.putRequestWithoutValue()
     let old = try await invocation.etcd.pair(request.key).0
     let result = KeptResult(errors: invocation.session.console)
-    let output = Console(sink: result, isRedirected: true)
+    let output = Console(sink: result, to: .redirection())
     do {
       try await invocation.runInner(on: output)
     } catch let failure as ExitAfterReport {

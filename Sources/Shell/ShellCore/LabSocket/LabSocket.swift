@@ -38,7 +38,7 @@ package struct LabSocket: Sendable {
 
   private static func respond(to request: LabRequest, in session: Session) async -> LabResponse {
     let output = CollectedText()
-    let console = Console(sink: output, isTerminal: request.isTerminal, isColored: request.isColored)
+    let console = Console(sink: output, to: request.isTerminal ? .terminal(isColored: request.isColored) : .stream)
     var failure: LabResponse.Failure?
     do {
       let parsed = try session.table.parse(request.words.map { Word($0) })

@@ -58,10 +58,10 @@ package final class Redirection: Sendable {
     let name = isPipe ? "the external program" : "the output file"
     if try HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
       // Even a read has to run, because its failure would stop the script.
-      try await invoke(Console(sink: DiscardedOutput(errors: session.console), isRedirected: true))
+      try await invoke(Console(sink: DiscardedOutput(errors: session.console), to: .redirection()))
     } else if parsed.isBackground {
       let file = try JobFile(line.paths(with: session.variables).first ?? "", after: sign, in: session)
-      try await invoke(Console(sink: file, isRedirected: true))
+      try await invoke(Console(sink: file, to: .redirection()))
     } else {
       try await Self.pipe(effects, to: line, sign, session, output, invoke)
     }
@@ -100,7 +100,7 @@ package final class Redirection: Sendable {
       spool = OutputSpool(replacing: replacedFile, errors: session.console)
     }
     let console = Console(
-      sink: spool ?? sink, isRedirected: true, replacedFile: replacedFile, isPlain: output?.isPlain == true && isStrict)
+      sink: spool ?? sink, to: .redirection(replacedFile: replacedFile, isPlain: output?.isPlain == true && isStrict))
     // `del --prev-kv > FILE` must not lose the only copy. The system shell still runs, and reports the file.
     let isSkipped = effects.onlyChangesCluster && line.isFileUnwritable(with: session.variables)
     let command = canceller.start {

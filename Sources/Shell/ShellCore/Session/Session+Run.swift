@@ -105,7 +105,7 @@ extension Session {
     if let recorder { etcd = recorder }
     let invocation = Invocation(
       parsed, session: self, viewpoint: position.viewpoint,
-      console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
+      console: page.map { Console(sink: $0, to: .terminal(isColored: console.isColored)) } ?? console,
       divertedOutput: other, etcd: etcd)
 
     let start = settings.showsTiming ? ContinuousClock.now : nil

@@ -64,7 +64,7 @@ package struct PromptRunner {
       return await runWithoutEditor(on: plain, after: script)
     }
     let sink = PromptSink(editor: editor)
-    let console = Console(sink: sink, isTerminal: true, isColored: plain.isColored)
+    let console = Console(sink: sink, to: .terminal(isColored: plain.isColored))
     let input = PromptInput(sink: sink)
     let session = makeSession(console, input, configuration.historyFile)
     let completer = Completer(session: session)

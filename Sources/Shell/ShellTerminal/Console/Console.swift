@@ -18,20 +18,25 @@ package final class Console: Sendable {
     var isFull: Bool { get }
   }
 
-  /// True if a person reads the results, on a terminal that knows the usual escapes.
-  package let isTerminal: Bool
+  /// Where the results go.
+  package enum Destination: Equatable, Sendable {
+    /// A terminal that knows the usual escapes.
+    case terminal(isColored: Bool)
+    /// Any other standard output.
+    case stream
+    /// A program, a file or a variable that the line names.
+    ///
+    /// - Parameters:
+    ///   - replacedFile: the file after `>`, which the first output empties.
+    ///   - isPlain: true if the output reaches a variable through programs.
+    case redirection(replacedFile: String? = nil, isPlain: Bool = false)
+  }
+
+  private let destination: Destination
   /// True if a person reads the errors and warnings.
   package let isErrorTerminal: Bool
-  /// True if results may be coloured: on a terminal, without NO_COLOR.
-  package let isColored: Bool
-  /// True if the results go to a program or a file that the line names.
-  package let isRedirected: Bool
-  /// The file after `>`, which the first output empties.
-  package let replacedFile: String?
   /// Takes the result that a command has beside its output, for `let`; nil if nothing keeps it.
   package let result: KeptResult?
-  /// True if the session's output format doesn't apply, because a variable keeps the result.
-  package let isPlain: Bool
   private let sink: any Sink
   private let passesControls: Bool
   private let buffer = Mutex<[UInt8]>([])
@@ -48,20 +53,23 @@ package final class Console: Sendable {
   ///   - isErrorTerminal: nil if the errors go where the results go.
   ///   - passesControls: writes control characters as they are, like etcdctl.
   package init(
-    sink: any Sink, isTerminal: Bool = false, isErrorTerminal: Bool? = nil, isColored: Bool = false,
-    isRedirected: Bool = false, replacedFile: String? = nil, isPlain: Bool = false, passesControls: Bool = false
+    sink: any Sink, to destination: Destination = .stream, isErrorTerminal: Bool? = nil, passesControls: Bool = false
   ) {
     self.sink = sink
-    self.isTerminal = isTerminal
-    self.isErrorTerminal = isErrorTerminal ?? isTerminal
-    self.isColored = isColored
-    self.isRedirected = isRedirected
-    self.replacedFile = replacedFile
+    self.destination = destination
+    self.isErrorTerminal = isErrorTerminal ?? destination.isTerminal
     self.passesControls = passesControls
     // A cast that fails would slow down every start.
     result = type(of: sink) == KeptResult.self ? sink as? KeptResult : nil
-    self.isPlain = isPlain || result != nil
   }
+
+  /// True if a person reads the results.
+  package var isTerminal: Bool { destination.isTerminal }
+  package var isColored: Bool { destination == .terminal(isColored: true) }
+  package var isRedirected: Bool { if case .redirection = destination { true } else { false } }
+  package var replacedFile: String? { if case .redirection(let file, _) = destination { file } else { nil } }
+  /// True if the session's output format doesn't apply, because a variable keeps the result.
+  package var isPlain: Bool { if case .redirection(_, isPlain: true) = destination { true } else { result != nil } }
 
   /// True if further output is discarded.
   var isFull: Bool { sink.isFull }
@@ -191,6 +199,10 @@ package final class Console: Sendable {
 
   /// True if so much output is held back that a job should stop printing if it can.
   package var isBackedUp: Bool { heldByteCount.load(ordering: .relaxed) > Self.heldByteLimit }
+}
+
+extension Console.Destination {
+  fileprivate var isTerminal: Bool { if case .terminal = self { true } else { false } }
 }
 
 extension Console.Sink {

@@ -21,7 +21,7 @@ struct ScanProgressTests {
   @Test("The bar makes way for results and for a pager")
   func makesWay() {
     let screen = CollectedText()
-    let console = Console(sink: screen, isTerminal: true)
+    let console = Console(sink: screen, to: .terminal(isColored: false))
     console.showStatus("1")
     console.write("half a")
     console.showStatus("2")

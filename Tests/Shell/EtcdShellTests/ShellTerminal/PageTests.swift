@@ -22,7 +22,7 @@ struct PageTests {
     let session = CapturedSession(StubEtcd(), mode: .prompt).session
     // `true` exits at once, like a user who leaves the pager.
     let page = Page(on: session.console, size: (columns: 80, rows: 3), program: ["true"])
-    let console = Console(sink: page, isTerminal: true)
+    let console = Console(sink: page, to: .terminal(isColored: false))
     try await page.run(on: nil) {
       while true {
         console.writeLine("one more")
@@ -43,7 +43,8 @@ struct PageTests {
     let session = CapturedSession(etcd, mode: .prompt, isTerminal: true).session
     let reader = LeavingReader()
     let listing = Task {
-      try await session.run(try Tokenizer.statements(in: "ls -l /a")[0], on: Console(sink: reader, isTerminal: true))
+      try await session.run(
+        try Tokenizer.statements(in: "ls -l /a")[0], on: Console(sink: reader, to: .terminal(isColored: false)))
     }
     await #expect(throws: (any Error).self) { try await listing.value }
     let lineCount = reader.lineCount.load(ordering: .relaxed)

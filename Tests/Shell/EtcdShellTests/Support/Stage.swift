@@ -69,7 +69,9 @@ final class Stage: Sendable {
     var used = Session.Node(etcd: witness, name: "memory", kind: .memory)
     used.lab = lab
     session = Session(
-      node: used, console: Console(sink: witness, isTerminal: isTerminal, passesControls: program != .etch),
+      node: used,
+      console: Console(
+        sink: witness, to: isTerminal ? .terminal(isColored: false) : .stream, passesControls: program != .etch),
       input: mode == .prompt ? AgreeingPerson(screen: witness) : CapturedSession.NoInput(), mode: mode,
       table: program == .etch ? .standard : .etcdctl, program: program,
       localNodes: .forTests, connection: Connection()

@@ -150,7 +150,7 @@ final class CapturedSession: Sendable {
     program: ProgramName = .etch, input: any LineInput = NoInput(), isRemote: Bool = false,
     connection: Connection = Connection()
   ) {
-    let console = Console(sink: sink, isTerminal: isTerminal)
+    let console = Console(sink: sink, to: isTerminal ? .terminal(isColored: false) : .stream)
     var node = Session.Node(etcd: etcd, name: isRemote ? "remote" : "memory", kind: isRemote ? .remote : .memory)
     node.lab = lab
     node.user = connection.user
