@@ -51,6 +51,14 @@ struct EmbeddedTutorialTests {
     #expect(hashes.count == 5 && Set(hashes).count == 1, "\(output)")
   }
 
+  @Test("prints the name of a member that has not published it yet")
+  func unpublishedName() async throws {
+    let output = try await folder.bash(
+      #""$ETCH" --nodes 3 -c 'member add b http://b:2380 --learner' -c 'member add c http://c:2380'"#)
+    let setting = try #require(output.text.matches(of: /ETCD_INITIAL_CLUSTER=(.*)/).last?.1, "\(output)")
+    #expect(setting.contains("b=http://b:2380") && setting.contains("c=http://c:2380"), "\(output)")
+  }
+
   @Test("can be paused before a new member starts")
   func paused() async throws {
     let output = try await folder.bash(
