@@ -9,7 +9,8 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
 import control_plane  # noqa: E402
 import hosts  # noqa: E402
 from machines import PATIENCE  # noqa: E402
-from procedure import Action, actions, as_ops, commands, follow, is_refused, read_steps, start_as_ops  # noqa: E402
+from procedure import (  # noqa: E402
+    Action, actions, as_ops, check_style, commands, follow, is_refused, read_steps, start_as_ops)
 
 if __name__ == "__main__":
     hosts.start(control_plane.parser(__doc__).parse_args(), size=0)
@@ -43,3 +44,4 @@ if __name__ == "__main__":
     is_refused(third, restore, "add --dry-run")
     follow(actions(as_ops(third, f"{restore} --dry-run"), third, {"pg3": third}))
     assert first.run(f"etcdctl --endpoints {third.url} get /origin --print-value-only") == "pg1"
+    check_style()

@@ -10,6 +10,8 @@ from machines import PATIENCE, STAGE
 from node import Node
 
 COMMAND_LENGTH_MAX = 160
+# Reported at the end, so that they don't hide a loss of data.
+awkward_commands: set[str] = set()
 
 
 class Action(NamedTuple):
@@ -59,7 +61,8 @@ def typed_lines(step: str) -> list[str]:
         flags = [f"--{name.lower().replace('_', '-')}={value}" for name, value in re.findall(r"ETCD_(\w+)=(.*)", step)]
         return [f"sudo sed -i '$a {' '.join(flags)}' {FLAGS_FILE}"]
     for line in commands(step):
-        assert len(line) <= COMMAND_LENGTH_MAX and not re.search(r"[;&|]|\b(if|sed|flock)\b", line), line
+        if len(line) > COMMAND_LENGTH_MAX or re.search(r"[;&|]|\b(if|sed|flock)\b", line):
+            awkward_commands.add(line)
     by_hand = [f"sudo systemctl {verb} etcd" for verb in ("stop", "start") if f"{verb} etcd" in step]
     return [line.replace("DATA-DIR", DATA) for line in commands(step)] or by_hand
 
@@ -94,3 +97,7 @@ def read_steps(process: subprocess.Popen[str]) -> str:
 def follow(steps: list[Action]) -> None:
     for node, line, _ in steps:
         as_ops(node, line)
+
+
+def check_style() -> None:
+    assert not awkward_commands, f"too long, or more than one command: {awkward_commands}"

@@ -14,7 +14,8 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
 import control_plane  # noqa: E402
 from machines import wait_until  # noqa: E402
 from node import KUBECTL, Node  # noqa: E402
-from procedure import Action, actions, as_ops, commands, follow, is_refused, read_steps, start_as_ops  # noqa: E402
+from procedure import (  # noqa: E402
+    Action, actions, as_ops, check_style, commands, follow, is_refused, read_steps, start_as_ops)
 
 DATA = "/var/lib/etcd"
 SHOP_KEYS = "/registry/namespaces/shop '/registry/*/shop/' '/registry/*/*/shop/'"
@@ -267,3 +268,4 @@ if __name__ == "__main__":
         began = time.monotonic()
         by_name[name]()
         print(f"{name}: passed in {time.monotonic() - began:.1f} s", flush=True)
+    check_style()

@@ -13,7 +13,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
 import control_plane  # noqa: E402
 import hosts  # noqa: E402
 from machines import wait_until  # noqa: E402
-from procedure import actions, as_ops, commands, follow  # noqa: E402
+from procedure import actions, as_ops, check_style, commands, follow  # noqa: E402
 
 
 def switch(node, verb: str) -> None:
@@ -79,3 +79,4 @@ if __name__ == "__main__":
         node.run(f"{node.etcdctl_command} user add root:secret; {node.etcdctl_command} auth enable")
     for node in nodes:
         check(node, sides[:3], "--user root:secret status")
+    check_style()

@@ -18,7 +18,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
 import control_plane  # noqa: E402
 import hosts  # noqa: E402
 from machines import PATIENCE, wait_until  # noqa: E402
-from procedure import Action, actions, as_ops, commands, follow, read_steps, start_as_ops  # noqa: E402
+from procedure import Action, actions, as_ops, check_style, commands, follow, read_steps, start_as_ops  # noqa: E402
 
 ROWS_MAX = 30
 # How long the final check may take after a slip. If it fails, the test goes on to repeat the procedure.
@@ -218,3 +218,4 @@ if __name__ == "__main__":
     generator.shuffle(chosen)
     for name, slip in chosen[:options.count]:
         run(name, slip)
+    check_style()

@@ -91,8 +91,7 @@ extension GuidedRestore {
         text: "On \(everyMachine), stop \(programs).\(others)", commands: installation?.stopCommandsForRestore ?? []))
     for member in restore.initialMembers {
       let directory = installedDirectory == nil ? path(restore.folder, for: member.name) : ""
-      var line: SuggestedCommand =
-        "\(command(restoring: member.name, into: directory)) --\(syntax: MemberData.flagName)"
+      var line = command(restoring: member.name, into: directory, movesOldData: true)
       if let local = invocation.session.connection.localArgument, local != "--local" { line = "\(local) \(line)" }
       steps.append(ManualStep(text: "On \(member.text), restore.", commands: [invocation.etchAsRoot(line)]))
     }
@@ -156,8 +155,10 @@ extension GuidedRestore {
   /// The command that was just run, for any member.
   ///
   /// - Parameter directory: empty for the default.
-  private func command(restoring name: String, into directory: String) -> SuggestedCommand {
-    var arguments = ["--member", name]
+  private func command(restoring name: String, into directory: String, movesOldData: Bool = false) -> SuggestedCommand {
+    // A survivor's command is the longest, and its --initial-cluster already has the name.
+    let isNameImplied = movesOldData && members == nil && otherMembers.isEmpty
+    var arguments = isNameImplied ? [] : ["--member", name]
     let wal = path(invocation[RestoreFlags.walDirectory], for: name)
     for (flag, value) in [(RestoreFlags.dataDirectory, directory), (RestoreFlags.walDirectory, wal)]
     where !value.isEmpty {
@@ -175,6 +176,7 @@ extension GuidedRestore {
       if restore.revisionBump > 0 { arguments.append(RestoreFlags.marksCompacted.spelling) }
     }
     if invocation[RestoreFlags.skipsHash] { arguments.append(RestoreFlags.skipsHash.spelling) }
+    if movesOldData { arguments.append(RestoreFlags.movesOldData.spelling) }
     let file = restore.snapshot.hasPrefix("-") ? "./\(restore.snapshot)" : restore.snapshot
     return "snapshot restore \(file) \(arguments: arguments)"
   }

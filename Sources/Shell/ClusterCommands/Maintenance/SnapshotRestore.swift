@@ -22,7 +22,8 @@ extension Command {
 
       Begin with --dry-run, which only prints the steps. They use --move-old-data, which refuses if the data belongs
       to another member or is in use. Repeating it changes nothing. Both flags find the data directory in the
-      machine's configuration unless you pass --data-dir.
+      machine's configuration unless you pass --data-dir. --move-old-data needs --member, unless --initial-cluster has
+      only one.
 
       Clients that use watches may have seen revisions that are newer than the snapshot. If you have such clients, pass
       `--bump-revision 1000000000 --mark-compacted`. These flags keep the revision from going backwards and force the
@@ -65,7 +66,7 @@ enum RestoreFlags {
   static let mapSize = Flag.ignored("initial-memory-map-size", of: "etcdutl")
 
   static let movesOldData = Flag.bool(
-    MemberData.flagName, "with --member, restore into the stopped member's data directory, and keep its old data")
+    MemberData.flagName, "restore into the stopped member's data directory, and keep its old data")
 
   static let dryRun = DryRun.described(
     "check the snapshot, and with --member print the steps, without changing anything")
@@ -83,8 +84,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   var restoration = try restoration(from: invocation)
   let movesOldData = invocation[RestoreFlags.movesOldData]
   let isDryRun = invocation[RestoreFlags.dryRun]
-  if movesOldData || isDryRun, invocation.isGiven(RestoreFlags.member), !invocation.isGiven(RestoreFlags.dataDirectory)
-  {
+  if movesOldData || isDryRun, invocation.restoredMember != nil, !invocation.isGiven(RestoreFlags.dataDirectory) {
     restoration.folder = try MemberData.configuredPath(in: installation, remedy: "pass --data-dir")
   }
   let file = SnapshotFile(path: restoration.snapshot)
@@ -92,7 +92,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     try file.check(skippingHash: invocation[RestoreFlags.skipsHash])
     try noteNewerWAL(than: restoration.snapshot, in: invocation.session)
     var guide: GuidedRestore?
-    if invocation.isGiven(RestoreFlags.member) {
+    if invocation.restoredMember != nil {
       guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
     }
     if let guide { restoration = guide.restore }
@@ -180,7 +180,7 @@ private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -
     let oldMembers = (try? invocation.session.localNodes.members(restore.snapshot).members) ?? []
     // A standalone server with the default settings has no peers.
     if oldMembers.allSatisfy({ $0.peerUrls == [defaultURL] }) { return nil }
-    if !invocation.isGiven(RestoreFlags.cluster), !invocation.isGiven(RestoreFlags.member) {
+    if !invocation.isGiven(RestoreFlags.cluster), invocation.restoredMember == nil {
       let names = Set(oldMembers.map { $0.name.isEmpty ? $0.host : $0.name }).sorted().joined(separator: ", ")
       return """
         the restored cluster has one member with the peer URL \(defaultURL), which other machines can't reach. etcd \
@@ -200,20 +200,20 @@ private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -
 private func restoration(from invocation: Invocation) throws(ShellError) -> SnapshotRestore {
   if invocation.session.conventions.needsDataDirectory { try invocation.require(RestoreFlags.dataDirectory) }
   // Without --member, an empty value selects the default, as in etcdutl.
-  if invocation.isGiven(RestoreFlags.member), invocation.given(RestoreFlags.dataDirectory) == "" {
+  if invocation.restoredMember != nil, invocation.given(RestoreFlags.dataDirectory) == "" {
     throw .badArguments(
       "--data-dir requires a path, but its value is empty", remedy: "specify the data directory to create",
       at: invocation.word(of: RestoreFlags.dataDirectory))
   }
   if invocation[RestoreFlags.movesOldData],
-    !invocation.isGiven(RestoreFlags.member) || invocation.isGiven(RestoreFlags.walDirectory)
+    invocation.restoredMember == nil || invocation.isGiven(RestoreFlags.walDirectory)
   {
     throw .badArguments(
       "--\(MemberData.flagName) requires --member, and cannot be combined with --wal-dir",
       remedy: "pass `--member NAME`, or move the old data yourself")
   }
   let path = invocation.words[0].text
-  let name = invocation.given(RestoreFlags.member) ?? invocation[RestoreFlags.name]
+  let name = invocation.restoredMember ?? invocation[RestoreFlags.name]
   let folder = invocation[RestoreFlags.dataDirectory].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.dataDirectory]
   let walDirectory =
     invocation[RestoreFlags.walDirectory].isEmpty ? "\(folder)/member/wal" : invocation[RestoreFlags.walDirectory]
@@ -231,7 +231,7 @@ private func restoration(from invocation: Invocation) throws(ShellError) -> Snap
 
 /// The members in `--initial-cluster`, checked by etcd's rules; empty if the snapshot is to provide them.
 private func initialMembers(_ name: String, _ invocation: Invocation) throws(ShellError) -> [InitialMember] {
-  let isGuided = invocation.isGiven(RestoreFlags.member)
+  let isGuided = invocation.restoredMember != nil
   if isGuided {
     for flag in [RestoreFlags.name, RestoreFlags.peerURLs] where invocation.isGiven(flag) {
       throw .badArguments(
@@ -260,6 +260,15 @@ private func initialMembers(_ name: String, _ invocation: Invocation) throws(She
 }
 
 extension Invocation {
+  /// The value of `--member`, which `--move-old-data` doesn't need if `--initial-cluster` has only one member.
+  fileprivate var restoredMember: String? {
+    if let name = given(RestoreFlags.member) { return name }
+    guard self[RestoreFlags.movesOldData], !isGiven(RestoreFlags.name), !isGiven(RestoreFlags.peerURLs),
+      let text = given(RestoreFlags.cluster), let members = try? InitialCluster(text).initialMembers, members.count == 1
+    else { return nil }
+    return members[0].name
+  }
+
   func report(_ restore: SnapshotRestore, as identity: LocalNodes.RestoredIdentity, saying sentence: String? = nil) {
     let member = memberText(identity.memberID)
     let cluster = memberText(identity.clusterID)

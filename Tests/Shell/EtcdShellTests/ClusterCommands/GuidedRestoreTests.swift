@@ -138,11 +138,23 @@ struct GuidedRestoreTests {
     try await run("\(restore) --move-old-data", status: 1)
   }
 
+  @Test("A survivor's command names it once, and still refuses another member's data")
+  func survivor() async throws {
+    let request = "etch snapshot restore backup.db --member a --data-dir old --initial-cluster a=http://127.0.0.1:1"
+    let step = commands(in: try await run("\(request) --dry-run"))
+    #expect(!step.contains("--member"), "\(step)")
+    let mistake = step.replacing("a=http://127.0.0.1:1", with: "b=http://127.0.0.2:1")
+    #expect(try await run(mistake, status: 1).contains("was not moved"))
+    try await run(step)
+    #expect(try await run("\(request) --move-old-data").contains("nothing to do"))
+  }
+
   @Test("Bad input is explained, and creates nothing")
   func badInput() async throws {
     let cases: [(arguments: String, status: Int32, text: String)] = [
       ("--member x", 1, "choose from a, b, c"), ("--member ''", 1, "no voting member named"),
       ("--member a --name a", 128, "omit --name"), ("--member a --data-dir .", 1, "contains backup.db, old"),
+      ("--move-old-data --initial-cluster \(Self.cluster)", 128, "requires --member"),
       ("--member a --data-dir ''", 128, "its value is empty"),
       ("--member a --data-dir single.db", 1, "Not a directory"),
       ("--member x --initial-cluster \(Self.cluster)", 1, "including this member"),
