@@ -37,26 +37,51 @@ struct TypedNameTests {
     return try Stage(on: node, mode: mode)
   }
 
+  private enum KeyState: CaseIterable { case missing, present, deleted }
+  private enum Spelling: CaseIterable { case quoted, escaped, substituted }
+
+  /// The results of a command, without the name of its key.
+  private struct Effect: Equatable {
+    let status: Int32
+    let lineCount: Int
+    let contents: [String]
+  }
+
+  private func effect(of command: Command, on key: String, _ state: KeyState, _ spelling: Spelling) async throws
+    -> Effect
+  {
+    let neighbours = ["/k/a", "/k/ab", "/k/b/c", "k/a", "k/b"]
+    let stage = try await stage(state == .missing ? neighbours : neighbours + [key, key + "/c"])
+    if state == .deleted { _ = try await stage.node.deleteRange(.with { $0.key = key.data }) }
+    await stage.run("let name = echo '\(key)'")
+    let word =
+      switch spelling {
+      case .quoted: "'\(key)'"
+      case .escaped: Self.escaped(key)
+      case .substituted: "$name"
+      }
+    let outcome = await stage.run(command.line(key: word))
+    let contents = try await stage.contents().map { "\($0.replacing(key, with: "KEY"))=\($1)" }
+    await stage.session.end()
+    return Effect(status: outcome.status, lineCount: outcome.output.count { $0 == "\n" }, contents: contents.sorted())
+  }
+
   @Test("A quoted, escaped or substituted name acts as a plain name does", arguments: commands)
   func literal(name: String) async throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let command = Command.named(name)
     let root = Bool.random(using: &random) ? "/k/" : "k/"
-    for segment in TestTier.sample(Self.segments.dropFirst(3).shuffled(using: &random), every: 3) {
-      let state = Int.random(in: 0..<3, using: &random)
-      let form = Int.random(in: 0..<3, using: &random)
-      func run(_ key: String) async throws -> [String] {
-        let stage = try await stage(["/k/a", "/k/ab", "/k/b/c", "k/a", "k/b"] + (state > 0 ? [key, key + "/c"] : []))
-        if state == 2 { _ = try await stage.node.deleteRange(.with { $0.key = key.data }) }
-        await stage.run("let name = echo '\(key)'")
-        let outcome = await stage.run(command.line(key: ["'\(key)'", Self.escaped(key), "$name"][form]))
-        let after = try await stage.contents().map { "\($0.replacing(key, with: "KEY"))=\($1)" }.sorted()
-        await stage.session.end()
-        return after + ["status \(outcome.status), \(outcome.output.count { $0 == "\n" }) lines"]
+    var hasSucceeded = false
+    for state in KeyState.allCases {
+      let plain = try await effect(of: command, on: root + "x", state, .quoted)
+      if plain.status == 0 { hasSucceeded = true }
+      for segment in TestTier.sample(Self.segments.dropFirst(3).shuffled(using: &random), every: 4) {
+        let spelling = Spelling.allCases.randomElement(using: &random)!
+        let special = try await effect(of: command, on: root + segment, state, spelling)
+        #expect(special == plain, "\(root + segment), \(state), \(spelling)")
       }
-      let plain = try await run(root + "x")
-      #expect(try await run(root + segment) == plain, "\(root + segment), state \(state), form \(form)")
     }
+    #expect(hasSucceeded, "two failures would be alike for any name")
   }
 
   @Test("A watch of a quoted name sees that key's creation, and nothing else")
