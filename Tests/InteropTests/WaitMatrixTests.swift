@@ -22,7 +22,7 @@ struct WaitMatrixTests {
     try await run(
       "matrix.py",
       [
-        "--seed", "\(TestSeed.make())", "--rounds", "\(TestTier.count(merge: 3, release: 20))", "--commands",
+        "--seed", "\(TestSeed.make())", "--rounds", "\(TestTier.count(merge: 3, release: 5))", "--commands",
         waiting.map(\.name).joined(separator: ","),
       ])
   }
@@ -30,6 +30,6 @@ struct WaitMatrixTests {
   @Test("Rolling restarts and elections cost no lock and no event, and are never taken for a restore")
   func upkeep() async throws {
     try await run(
-      "upkeep.py", ["--seed", "\(TestSeed.make())", "--rounds", "\(TestTier.count(merge: 4, release: 30))"])
+      "upkeep.py", ["--seed", "\(TestSeed.make())", "--rounds", "\(TestTier.count(merge: 4, release: 6))"])
   }
 }

@@ -12,7 +12,7 @@ public enum TestTier: String, Sendable {
 
   public static let current = ProcessInfo.processInfo.environment["ETCH_TEST_TIER"].flatMap(Self.init) ?? .everyday
 
-  private static let scale = TestEnvironment.number(in: "ETCH_TEST_SCALE", atLeast: 1) ?? 1
+  public static let scale = TestEnvironment.number(in: "ETCH_TEST_SCALE", atLeast: 1) ?? 1
 
   /// The number of generated cases to run, multiplied by ETCH_TEST_SCALE. By default, a tier runs as many as the one before.
   public static func count(everyday: Int, merge: Int? = nil, release: Int? = nil) -> Int {
@@ -23,6 +23,12 @@ public enum TestTier: String, Sendable {
   public static func count(merge: Int, release: Int? = nil) -> Int {
     if current == .release, let release { return release * scale }
     return merge * scale
+  }
+
+  /// A seeded sample of a large matrix, whose size is multiplied by ETCH_TEST_SCALE.
+  public static func draw<Case>(_ count: Int, from cases: some Sequence<Case>) -> [Case] {
+    var random = SeededGenerator(seed: TestSeed.value)
+    return Array(cases.shuffled(using: &random).prefix(count * scale))
   }
 
   /// Every `stride`th case in the everyday tier, and otherwise all cases.

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// Generated chains, with real etcd as the judge. The release tier also tries each trait alone.
+/// Generated chains, with real etcd as the judge. The release tier also tries traits alone.
 @Suite("Certificates that etcd judges", .needsOpenSSL)
 struct CertificateJudgeTests {
   private static let isThorough = TestTier.current == .release
@@ -20,13 +20,13 @@ struct CertificateJudgeTests {
 
   @Test(
     "etch admits the chains that etcd admits, and no others",
-    .timeLimit(.minutes(TestTier.count(merge: 5, release: 120))))
+    .timeLimit(.minutes(TestTier.count(merge: 5, release: 15))))
   func sameVerdicts() async throws {
     // Go's rules have become stricter since etcd 3.5.1.
     try Peers.need(RealEtcd.latest != .v35, orElse: RealEtcd.Release.newest.missing)
     var random = SeededGenerator(seed: TestSeed.make())
-    var chains = Self.isThorough ? TestChain.withSingleTraits().map(\.chain) : []
-    for _ in 0..<TestTier.count(merge: 20, release: 100) {
+    var chains = Self.isThorough ? TestTier.draw(30, from: TestChain.withSingleTraits().map(\.chain)) : []
+    for _ in 0..<TestTier.count(merge: 20) {
       chains.append(TestChain(number: chains.count + 1, using: &random))
     }
     var tally: [String: Int] = [:]

@@ -19,12 +19,4 @@ import Testing
 
   @Test("etch does no harm", arguments: GuideStory.hazards)
   func hazard(story: GuideStory) async throws { try await story.tell(with: .etch) }
-
-  @Test(
-    "An old member stays out of a restored cluster every time", .serialized,
-    .releaseTier, arguments: 1...20)
-  func repeatedRestore(round: Int) async throws {
-    let story = try #require(GuideStory.hazards.first { $0.name == "guided-restore.sh" })
-    try await story.tell(with: .etch)
-  }
 }

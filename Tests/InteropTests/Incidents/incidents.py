@@ -2,7 +2,7 @@
 """Stages incidents on real processes. Each checks that the cause and the member are named, runs the remedy as it is
 printed, does by hand what no command can, and checks that the finding is gone and writes work.
 
-    incidents.py --etch PATH --etcd PATH [--seed N] [--show] [INCIDENT…]
+    incidents.py --etch PATH --etcd PATH [--seed N] [--count N] [--show] [INCIDENT…]
 """
 
 import argparse
@@ -22,6 +22,9 @@ from collections.abc import Callable, Iterator
 from subprocess import DEVNULL
 
 from stage import OF_THE_MACHINE, Cluster, Relay, background, encoded, free_port, spawn, until
+
+# stage has added its folder to the path.
+import sampling
 
 INCIDENTS = {}
 QUOTA = ["--quota-backend-bytes", 2_000_000]
@@ -752,13 +755,12 @@ parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.R
 parser.add_argument("--etch", required=True)
 parser.add_argument("--etcd", required=True, help="the members' program: etcd, or etch under that name")
 parser.add_argument("--old-etcd", help="etcd 3.5.1, for version-skew")
-parser.add_argument("--seed", type=int, default=1)
 parser.add_argument("--show", action="store_true", help="print each report")
-parser.add_argument("names", nargs="*")
+sampling.add_arguments(parser)
 given = parser.parse_args()
 given.etcd_is_etch = os.path.samefile(given.etch, given.etcd)
 failed = []
-for name in given.names or INCIDENTS:
+for name in sampling.chosen(INCIDENTS, given):
     chance, cluster, began = random.Random(f"{given.seed} {name}"), None, time.monotonic()
     try:
         print(f"{name}:", INCIDENTS[name]() or f"passed in {time.monotonic() - began:.0f} s", flush=True)

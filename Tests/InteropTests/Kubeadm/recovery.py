@@ -12,6 +12,7 @@ import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
 import control_plane  # noqa: E402
+import sampling  # noqa: E402
 from machines import wait_until  # noqa: E402
 from node import KUBECTL, Node  # noqa: E402
 from procedure import (  # noqa: E402
@@ -259,12 +260,12 @@ if __name__ == "__main__":
     by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
     arguments = control_plane.parser(__doc__)
     arguments.add_argument("--stay", type=float, default=60, help="for how many seconds recovered objects must stay")
-    arguments.add_argument("names", nargs="*", default=list(by_name))
+    sampling.add_arguments(arguments)
     options = arguments.parse_args()
     nodes = control_plane.start(options, ["cp1"])
     cp1, cp2, cp3 = nodes.values()
     create_shop()
-    for name in options.names:
+    for name in sampling.chosen(by_name, options):
         began = time.monotonic()
         by_name[name]()
         print(f"{name}: passed in {time.monotonic() - began:.1f} s", flush=True)

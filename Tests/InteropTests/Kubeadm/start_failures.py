@@ -19,6 +19,7 @@ from typing import NamedTuple
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "SSH"))
 import control_plane  # noqa: E402
 import kubeadm  # noqa: E402
+import sampling  # noqa: E402
 from machines import STAGE, shell  # noqa: E402
 from node import ETCD_PKI, ETCDCTL, Node  # noqa: E402
 
@@ -211,9 +212,9 @@ def passes(name: str, node: Node, others: list[Node], logs: pathlib.Path | None)
 if __name__ == "__main__":
     arguments = control_plane.parser(__doc__)
     arguments.add_argument("--logs", type=pathlib.Path, help="an existing folder, for etcd's log after each failure")
-    arguments.add_argument("names", nargs="*", default=list(FAILURES))
+    sampling.add_arguments(arguments)
     options = arguments.parse_args()
     # The kubelet's longest back-off, so that etcd stays down while etch looks.
     *healthy, failing = control_plane.start(options, back_off=300).values()
-    results = [passes(name, failing, healthy, options.logs) for name in options.names]
+    results = [passes(name, failing, healthy, options.logs) for name in sampling.chosen(FAILURES, options)]
     sys.exit(0 if all(results) else 1)

@@ -2,7 +2,7 @@
 """Walks over real members under a writer: restarts, upgrades, replaces and defragments them, with interruptions and a second
 failure. Checks that no acknowledged write is lost, and prints the longest time without one.
 
-    walks.py --etch PATH --etcd PATH [--from-etcd PATH] [NAME…]
+    walks.py --etch PATH --etcd PATH [--from-etcd PATH] [--seed N] [--count N] [NAME…]
 """
 
 import argparse
@@ -24,12 +24,15 @@ from collections.abc import Callable, Iterator
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "Incidents"))
 from stage import DROPPED, REFUSED, Cluster, Member, Relay, background, encoded, free_port, spawn, until  # noqa: E402
 
+# stage has added its folder to the path.
+import sampling  # noqa: E402
+
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("--etch", required=True)
 parser.add_argument("--etcd", required=True, help="the members' program: etcd, or etch under that name")
 parser.add_argument("--from-etcd", help="the program that `upgrade` begins with")
 parser.add_argument("--verbose", action="store_true", help="print what etch prints")
-parser.add_argument("names", nargs="*")
+sampling.add_arguments(parser)
 given = parser.parse_args()
 
 WALKS: dict[str, Callable[[], None]] = {}
@@ -777,7 +780,7 @@ def fix_nospace_with_room() -> None:
 
 
 failures = 0
-for name in given.names or [name for name in WALKS if name != "upgrade" or given.from_etcd]:
+for name in sampling.chosen([name for name in WALKS if name != "upgrade" or given.from_etcd], given):
     began = time.monotonic()
     try:
         WALKS[name]()
