@@ -21,6 +21,7 @@ from grammar import FILES, KEYS, VARIABLES, Grammar
 
 EVERYTHING = {"key": "AA==", "range_end": "AA=="}
 NOTES = ["this is etch's own", "`export` sets only", "a separate shell", "`||` does not apply"]
+VARIABLE_FLAGS = [f"-v{name}" for name in VARIABLES]
 Result = collections.namedtuple("Result", "status state errors output")
 
 
@@ -94,52 +95,66 @@ class Stage:
         return "silent" if result.status == 0 else "stopped"
 
 
-def judge(stage, options, flags, counts):
+def against_bash(stage, options, generator, counts):
     """Yields what is wrong with the current script's results."""
+    flags = generator.choice([[], ["--strict"]]) + VARIABLE_FLAGS
     bash = stage.run(["bash", "-e", stage.script])
     result = stage.run([options.etch, *flags, "-f", stage.script])
     verdict = stage.verdict(result, bash)
-    counts["etch"][verdict] += 1
+    counts[verdict] += 1
     # A request that fails ends a command file, even in a pipeline.
     if verdict == "silent" or (verdict == "stopped" and not bash.errors):
-        yield f"{verdict}\n{bash}\n{result}"
+        yield f"{verdict} with {flags}\n{bash}\n{result}"
     if verdict == "refused":
         if stage.run([options.etch, *flags, "--check", "-f", stage.script]).status == 0:
             yield "refused, but not by --check"
         if stage.run([options.etch, *flags], stage.script.read_bytes()).status == 0:
             yield "refused, but not in a pipe"
-    if options.previous:
-        earlier = stage.run([options.previous, *flags, "-f", stage.script])
-        before = stage.verdict(earlier, bash)
-        counts["previous"][before] += 1
-        if before == "same" and earlier.output == bash.output and verdict != "same":
-            yield f"agreed before, but is now {verdict}\n{result.errors}"
+
+
+def against_previous(stage, options, _, counts):
+    """Yields the differences from the previous release, except where that release disagreed with Bash."""
+    bash = stage.run(["bash", "-e", stage.script])
+    for flags in [], ["--strict"], ["--warnings-as-errors"], ["--strict", "--warnings-as-errors"]:
+        old, new = [stage.run([etch, *flags, *VARIABLE_FLAGS, "-f", stage.script]) for etch in (options.previous, options.etch)]
+        if visible(new) == visible(old):
+            counts["same"] += 1
+        elif visible(new) == visible(bash):
+            counts["now agrees with Bash"] += 1
+        elif visible(old) != visible(bash) and stage.verdict(new, bash) == "refused":
+            counts["was wrong, and is now refused"] += 1
+        else:
+            yield f"differs with {flags}\nBash: {bash}\nold: {old}\nnew: {new}"
+
+
+def visible(result):
+    """What a script's caller may rely on."""
+    return result.status, result.state, result.output
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--etch", required=True, type=os.path.abspath)
-    parser.add_argument("--previous", type=os.path.abspath, help="an earlier release; what agreed there must still agree")
+    parser.add_argument("--previous", type=os.path.abspath, help="compare with this earlier release instead")
     parser.add_argument("--etcdctl", required=True)
     parser.add_argument("--port", required=True, type=int)
     parser.add_argument("--seed", default="1")
     parser.add_argument("--count", type=int, default=100)
     options = parser.parse_args()
-    counts, failures = collections.defaultdict(collections.Counter), 0
+    judge = against_previous if options.previous else against_bash
+    counts, failures = collections.Counter(), 0
     with tempfile.TemporaryDirectory() as folder:
         stage = Stage(options.port, options.etcdctl, pathlib.Path(folder))
         for number in range(options.count):
             generator = random.Random(f"{options.seed}/{number}")
             stage.script.write_text(Grammar(generator).script())
-            strictness = generator.choice([[], ["--strict"]])
-            for problem in judge(stage, options, strictness + [f"-v{name}" for name in VARIABLES], counts):
+            for problem in judge(stage, options, generator, counts):
                 failures += 1
-                print(f"--- script {number} {strictness}\n{stage.script.read_text()}=> {problem}", flush=True)
-    for program, verdicts in counts.items():
-        print(program, dict(verdicts.most_common()))
+                print(f"--- script {number}\n{stage.script.read_text()}=> {problem}", flush=True)
+    print(dict(counts.most_common()))
     if failures:
         sys.exit(f"{failures} failed")
-    if counts["etch"]["same"] < options.count / 5:
+    if counts["same"] < options.count / 5:
         sys.exit("too few scripts ran")
 
 
