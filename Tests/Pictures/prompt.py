@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes the README's picture from the screens of the running program. Needs tmux.
+"""Makes the README's picture from the screen of the running program. Needs tmux.
 
     Tests/Pictures/prompt.py .build/debug/etch > Sources/etch/etch.docc/prompt.svg
 """
@@ -15,7 +15,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-COLUMNS, ROWS = 88, 16
+COLUMNS, ROWS = 80, 24
 CELL_WIDTH, CELL_HEIGHT, MARGIN = 9, 19, 14
 BACKGROUND, FOREGROUND, GREY = "#1c2128", "#d5dae0", "#8b949e"
 # By the parameters of SGR.
@@ -28,7 +28,7 @@ KEYS = {
     "/app/flags/new-checkout": "off",
     "/app/flags/search": "on",
     "/app/leader": "web-2",
-    "/app/web.json": '{"listen":"0.0.0.0:8080","host":"shop.example.com","replicas":3,"certificate":"/etc/tls/shop.crt"}',
+    "/app/web.json": '{"listen":"0.0.0.0:8080"}',
 }
 
 
@@ -37,7 +37,7 @@ class Terminal:
 
     def __init__(self, program: str, home: str) -> None:
         self.command = ["tmux", "-u", "-f", os.devnull, "-S", os.path.join(home, "tmux")]
-        variables = [f"HOME={home}", "TERM=xterm-256color", "LC_ALL=C.UTF-8", "VISUAL=sed -i /replicas/s/3/5/"]
+        variables = [f"HOME={home}", "TERM=xterm-256color", "LC_ALL=C.UTF-8"]
         self.tmux("new-session", "-d", "-x", str(COLUMNS), "-y", str(ROWS), "env", "-i", *variables, program, "--nodes", "3")
 
     def tmux(self, *words: str) -> str:
@@ -54,23 +54,22 @@ class Terminal:
 
     def screen(self) -> list[str]:
         """The rows, with the escape sequences of their styles."""
-        return self.tmux("capture-pane", "-p", "-e", "-N").splitlines()
+        return self.tmux("capture-pane", "-p", "-e", "-N").rstrip().splitlines()
 
 
-def screens(terminal: Terminal) -> list[list[str]]:
+def staged_screen(terminal: Terminal) -> list[str]:
     terminal.type("", until=r"leads term.*node-. 3/3>$")
     for key, value in KEYS.items():
         terminal.type(f"\fput {key} {value}\r", until=rf"{key}.*OK, created [^\n]*\n[^\n]*>$")
     terminal.type("\fwatch /app/ --prefix &\r", until=r"watching.*>$")
     terminal.type("put /app/flags/new-checkout on\r", until=r"PUT.*>$")
-    terminal.type("edit /app/web.json\r", until=r"replicas 3 → 5.*replicas 3 → 5.*>$")
+    follower = "node-2" if "node-3" in terminal.screen()[0] else "node-3"
+    terminal.type(f"lab kill {follower}\r", until=r"2/3>$")
+    terminal.type("status\r", until=r"run: lab start.*>$")
     terminal.type("get /app/\t", until=r"> get /app/.*leader")
     # Selects the third candidate, and waits for the preview of its value.
     terminal.type("\t\t\t", until=r"> get /app/leader.*web-2")
-    prompt = terminal.screen()
-    terminal.type("\x15browse /app\r", until=r"4 entries.*2 keys")
-    terminal.type("jjj", until=r"replicas")
-    return [prompt, terminal.screen()]
+    return terminal.screen()
 
 
 @dataclass(frozen=True)
@@ -91,12 +90,12 @@ class Style:
         }.get(code, self)
 
 
-def shapes(screen: list[str], top: int) -> Iterator[str]:
+def shapes(screen: list[str]) -> Iterator[str]:
     """A window with the screen. Each run of text is stretched to its cells, so that columns line up in any font."""
-    yield f'<rect y="{top}" width="100%" height="{ROWS * CELL_HEIGHT + 2 * MARGIN}" rx="8" fill="{BACKGROUND}"/>'
+    yield f'<rect width="100%" height="100%" rx="8" fill="{BACKGROUND}"/>'
     style = Style()
     for row, line in enumerate(screen):
-        x, y = MARGIN, top + MARGIN + row * CELL_HEIGHT
+        x, y = MARGIN, MARGIN + row * CELL_HEIGHT
         for codes, text in re.findall(r"\x1b\[([0-9;]*)m|( +|[^\x1b ]+(?: [^\x1b ]+)*)", line):
             if not text:
                 for code in codes.split(";"):
@@ -113,17 +112,14 @@ def shapes(screen: list[str], top: int) -> Iterator[str]:
             x += width
 
 
-def picture(windows: list[list[str]]) -> str:
-    step = ROWS * CELL_HEIGHT + 3 * MARGIN
-    width, height = COLUMNS * CELL_WIDTH + 2 * MARGIN, len(windows) * step - MARGIN
+def picture(screen: list[str]) -> str:
+    width, height = COLUMNS * CELL_WIDTH + 2 * MARGIN, len(screen) * CELL_HEIGHT + 2 * MARGIN
     lines = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}"',
         '  font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" font-size="15">',
         "<!-- Made by Tests/Pictures/prompt.py -->",
     ]
-    for index, screen in enumerate(windows):
-        lines += shapes(screen, index * step)
-    return "\n".join([*lines, "</svg>"])
+    return "\n".join([*lines, *shapes(screen), "</svg>"])
 
 
 def main() -> None:
@@ -132,7 +128,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as home:
         terminal = Terminal(os.path.abspath(sys.argv[1]), home)
         try:
-            print(picture(screens(terminal)))
+            print(picture(staged_screen(terminal)))
         finally:
             terminal.tmux("kill-server")
 
