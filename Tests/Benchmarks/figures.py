@@ -55,7 +55,7 @@ def save(file: pathlib.Path, conditions: page.Conditions, results: list[Result])
 def restore(file: pathlib.Path) -> tuple[page.Conditions, list[Result]]:
     saved = json.loads(file.read_text())
     results = [Result(**row) for row in saved["results"]]
-    return page.Conditions(**{**saved["conditions"], "is_resumed": True}), results
+    return page.Conditions(**saved["conditions"]), results
 
 
 def show(result: Result) -> None:

@@ -77,7 +77,6 @@ class Conditions:
     versions: str
     rounds: int
     minutes: float = 0
-    is_resumed: bool = False
 
 
 def median(rounds: list[Figures], column: str) -> float:
@@ -131,8 +130,7 @@ def paragraph(text: str) -> str:
 
 def markdown(conditions: Conditions, results: list[Result]) -> str:
     run = (f"These results were measured on {conditions.date} with {conditions.versions}. The machine had {conditions.machine}. "
-           f"The following commands generated this page in {conditions.minutes:.0f} minutes"
-           f"{', in a run that was interrupted and resumed' if conditions.is_resumed else ''}:")
+           f"The following commands generated this page in {conditions.minutes:.0f} minutes:")
     parts = ["# Benchmarks", "Performance measurements, and how to reproduce them.", paragraph(run), COMMANDS,
              paragraph(METHOD.format(rounds=conditions.rounds)), paragraph(NOTATION)]
     for title, text in TABLES.items():

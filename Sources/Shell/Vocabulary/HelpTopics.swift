@@ -76,7 +76,7 @@ package enum HelpTopics {
     ("metrics prometheus grafana alerting observability monitoring", ["metrics", "health"]),
     ("systemd daemon tuning", ["serving"]),
     ("k8s kubectl apiserver", ["kubernetes"]),
-    ("kubeadm tunnel bastion", ["connecting"]),
+    ("kubeadm tunnel bastion docker", ["connecting"]),
     ("guarantees durability", ["promises"]),
     ("changelog news", ["changes"]),
     ("etcdctl etcdutl", ["etcd-tools"]),

@@ -17,8 +17,8 @@ extension Command {
       It does not check the members' data, their disks or the traffic between followers; `health` does. A member that
       has split off looks like a cluster of one, unless you pass all endpoints or use --local.
 
-      With `-w json`, each member's row includes the cluster's verdict and the findings that apply to that member or
-      to the whole cluster.
+      In a pipe or a log, `-w table` labels the columns. With `-w json`, each member's row includes the cluster's
+      verdict and the findings that apply to that member or to the whole cluster.
       """,
     examples: ["status"], effects: .judgesHealth, output: .records
   ) { invocation in

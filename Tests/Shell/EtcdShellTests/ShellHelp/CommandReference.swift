@@ -9,7 +9,7 @@ struct CommandReference {
   /// The flags that several commands describe identically. No two have the same name, so a name identifies one.
   private var sharedFlags: [Flag] = []
 
-  private static let minimumUsesToShare = 3
+  private static let minimumUsesToShare = 2
 
   init(table: CommandTable) {
     self.table = table
@@ -49,7 +49,12 @@ struct CommandReference {
       command.aliases.isEmpty ? "" : " Alias: " + command.aliases.map { "`\($0)`" }.joined(separator: ", ") + "."
     // Indented lines are laid out by hand.
     let details = command.details.split(separator: "\n\n").map { paragraph in
-      paragraph.hasPrefix(" ") || paragraph.contains("\n ") ? code(String(paragraph)) : prose(String(paragraph))
+      if let first = table.commands.first(where: { $0.details.hasSuffix("\n\n" + paragraph) }),
+        first.name != command.name
+      {
+        return "See also `\(first.name)`."
+      }
+      return paragraph.hasPrefix(" ") || paragraph.contains("\n ") ? code(String(paragraph)) : prose(String(paragraph))
     }
     var parts = ["### `\(command.usage)`", prose(command.summary) + "." + aliases]
     parts.append(code(command.examples.joined(separator: "\n")))

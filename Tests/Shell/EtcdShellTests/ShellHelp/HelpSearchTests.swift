@@ -21,7 +21,8 @@ struct HelpSearchTests {
     arguments: [
       ("backup", "snapshot save"), ("disk full", "fix nospace"), ("count", "du"), ("rename", "mv"),
       ("HEALTH", "status"), ("permission", "role grant-permission"), ("delete", "del"), ("quoting", "scripts"),
-      ("quotes", "scripts"), ("variables", "let"), ("pipes", "scripts"), ("how many keys", "du"),
+      ("command files", "scripts"), ("docker", "connecting"), ("quotes", "scripts"), ("variables", "let"),
+      ("pipes", "scripts"), ("how many keys", "du"),
       ("delete many keys", "del"),
       ("switch cluster", "use"), ("expire", "put"), ("tls", "access"), ("what changed yesterday", "log"),
       ("troubleshooting", "incidents"), ("rbac", "access"), ("mtls", "access"), ("CA", "access"),

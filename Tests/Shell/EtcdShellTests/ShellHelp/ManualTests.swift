@@ -87,6 +87,29 @@ struct ManualTests {
     }
   }
 
+  @Test("The commands in the text pass --check")
+  func inlineCommands() async throws {
+    let table = CommandTable.standard
+    let notForScripts = [
+      // Only for the prompt.
+      "diff -r /config/prod /config/staging", "diff --prefix /app/ 5m", "cd /app && ls",
+      // A line for Bash, a fragment, and an example of a mistake.
+      "source <(etch completion bash)", "lease keep-alive &", "del a b",
+    ]
+    let lines = ManualDocument.all.flatMap(\.codeSpans).map { String($0.trimmingPrefix(/(sudo )?etch (--local )?/)) }
+      .filter { line in
+        let words = line.split(separator: " ").map(String.init)
+        // Shorter spans only name a command or a flag. Capitals and brackets are placeholders.
+        return words.count { !$0.hasPrefix("-") } >= 3 && table.firstWords.contains(words[0])
+          && !line.contains(/\b[A-Z]+\b|[…\[$]|<\w/)
+      }
+    try #require(lines.count > 50)
+    let folder = TemporaryFolder()
+    try folder.write(lines.filter { !notForScripts.contains($0) }.joined(separator: "\n"), to: "lines")
+    let output = try await folder.bash(#"touch backup.db; cat -n lines; "$ETCH" --check -f lines"#)
+    #expect(output.status == 0, "\(output)")
+  }
+
   @Test("Every type on the architecture page exists")
   func types() throws {
     let sources = ManualDocument.root.appending(path: "Sources")
