@@ -1,4 +1,5 @@
-# Runs the README's commands on each system. For a tag, it also keeps the packages as artifacts. It publishes nothing.
+# Runs the README's commands on each system, and lint and the tests against real etcd on one. For a tag, it also keeps the
+# packages as artifacts. It publishes nothing.
 name: Build
 
 on:
@@ -38,6 +39,22 @@ jobs:
           name: packages-${{ runner.arch }}
           path: packages
           if-no-files-found: error
+
+  checks:
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+      # The tests create network namespaces and mounts.
+      options: --init --privileged
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - name: Provide pip
+        run: |
+          apt-get update && apt-get install -y python3-venv
+          python3 -m venv /opt/python && echo /opt/python/bin >>"$GITHUB_PATH"
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run install lint build interop
 
   macos:
     runs-on: macos-26
