@@ -15,7 +15,12 @@ extension GuidedRestore {
     // The snapshot may come from an unrelated cluster, which must not be contacted.
     if !installation.hasAddress(among: stored.flatMap(\.peerUrls)) { stored = [] }
     let servers = await session.connection.serversOfThisMachine(including: stored, reportingTo: invocation.console)
-    let old = servers.filter { $0.header != nil && $0.header?.clusterID != clusterID }
+    // Comparing the optional header with nil here crashes the optimiser of Swift 6.3.
+    let restoredID = clusterID
+    let old = servers.filter { server in
+      guard let id = server.header?.clusterID else { return false }
+      return id != restoredID
+    }
     guard let newest = old.compactMap(\.header?.revision).max() else { return }
     let hasQuorum = old.contains(where: \.hasLeader)
     let lost = max(0, newest - snapshotRevision)
