@@ -542,7 +542,7 @@ complete -c etch -n '__etch_at snapshot status' -F
 complete -c etch -n '__etch_at snapshot restore' -l member -x -d 'the member to restore, using the names and peer URLs in the snapshot'
 complete -c etch -n '__etch_at snapshot restore' -l data-dir -r -F -d 'the data directory to create; defaults to the member\'s name followed by .etcd'
 complete -c etch -n '__etch_at snapshot restore' -l dry-run -d 'check the snapshot, and with --member print the steps, without changing anything'
-complete -c etch -n '__etch_at snapshot restore' -l move-old-data -d 'with --member, restore into the stopped member\'s data directory, and keep its old data'
+complete -c etch -n '__etch_at snapshot restore' -l move-old-data -d 'restore into the stopped member\'s data directory, and keep its old data'
 complete -c etch -n '__etch_at snapshot restore' -l wal-dir -r -F -d 'write the WAL to this directory instead of the data directory'
 complete -c etch -n '__etch_at snapshot restore' -l name -x -d 'the name of the restored member'
 complete -c etch -n '__etch_at snapshot restore' -l initial-cluster -x -d 'the members of the new cluster, as NAME=PEER-URL,NAME=PEER-URL'
