@@ -37,11 +37,14 @@ struct ReverseProxyTests {
     let proxy = try await start(.nginx, before: server.clientPort)
     let reports = Mutex<[String?]>([])
     let etcd = try RemoteEtcd(proxy.clientURL)
-    let watch = try await WatchStream.$observer.withValue({ report in
+    let observer = Observer<WatchReport> { report in
       reports.withLock {
         if case .notReceiving(let error) = report { $0.append(error.message) } else { $0.append(nil) }
       }
-    }) { try await etcd.watch(.with { $0.key = .init("/w".utf8) }) }
+    }
+    let watch = try await WatchStream.$observer.withValue(observer) {
+      try await etcd.watch(.with { $0.key = .init("/w".utf8) })
+    }
     let reader = Task { while try await watch.responses.next() != nil {} }
     defer { reader.cancel() }
     server.kill()

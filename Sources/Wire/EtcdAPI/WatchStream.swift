@@ -1,7 +1,7 @@
 /// An open watch.
 public struct WatchStream: Sendable {
   /// Receives the reports of the remote watches that the current task opens. Called on any thread.
-  @TaskLocal package static var observer: (@Sendable (WatchReport) -> Void)?
+  @TaskLocal package static var observer: Observer<WatchReport>?
 
   public private(set) var responses: ResponseStream<WatchResponse>
   /// Nil for a node in this process, whose watches are always current.

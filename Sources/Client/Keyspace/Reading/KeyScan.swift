@@ -18,9 +18,9 @@ package struct KeyScan {
   /// The bytes of values to print at a time. Their text can be several times as large, and is copied on its way out.
   package static let printedBytes = 1 << 20
 
-  package typealias Observer = @Sendable (_ done: Int, _ total: Int) -> Void
+  package typealias Progress = (done: Int, total: Int)
   /// Is told how many keys a scan has returned, whenever its caller asks for more.
-  @TaskLocal package static var observer: Observer?
+  @TaskLocal package static var observer: Observer<Progress>?
 
   private typealias Page = (response: RangeResponse, time: Duration)
 
@@ -121,7 +121,7 @@ package struct KeyScan {
 
   /// - Parameter held: the number of returned keys that the caller has yet to work on.
   func reportProgress(held: Int = 0) {
-    if header != nil { Self.observer?(returnedCount - pending.count - held, count) }
+    if header != nil { Self.observer?((done: returnedCount - pending.count - held, total: count)) }
   }
 
   private var isAtEnd: Bool { ranges.isAtEnd || isStreamComplete }

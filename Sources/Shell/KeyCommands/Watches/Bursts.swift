@@ -26,8 +26,8 @@ final class Bursts: Sendable {
   init(after quiet: Duration) { self.quiet = quiet }
 
   /// Passes a watch's reports on, and counts an outage as a change, because it may conceal a restore.
-  var observer: @Sendable (WatchReport) -> Void {
-    { [outer = WatchStream.observer] report in
+  var observer: Observer<WatchReport> {
+    Observer { [outer = WatchStream.observer] report in
       outer?(report)
       if report == .resumed { self.note(self.state.withLock { $0.burst?.response } ?? WatchResponse()) }
     }

@@ -116,7 +116,7 @@ extension Session {
       if parsed.command.effects.isDisjoint(with: Self.waitingEffects) {
         try await run(invocation, on: page, within: timeout)
       } else {
-        try await WatchStream.$observer.withValue({ invocation.show($0) }) {
+        try await WatchStream.$observer.withValue(Observer { invocation.show($0) }) {
           try await run(invocation, on: page, within: timeout)
         }
       }
@@ -160,7 +160,7 @@ extension Session {
     // On the session's console, so that the bar never goes into a pager.
     let bar = ProgressBar(on: console, total: nil)
     defer { bar.end() }
-    let observer: KeyScan.Observer = { bar.show($0, of: $1) }
+    let observer = Observer<KeyScan.Progress> { bar.show($0.done, of: $0.total) }
     try await KeyScan.$observer.withValue(invocation.showsScanProgress ? observer : nil) {
       guard let page else { return try await invocation.run() }
       try await page.run(on: node.executor) { try await invocation.run() }
