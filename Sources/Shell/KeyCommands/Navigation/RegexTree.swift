@@ -1,3 +1,5 @@
+import StoredValues
+
 /// The syntax tree of a regular expression that needs no backtracking.
 indirect enum RegexTree {
   /// A part of the pattern that matches one character.
@@ -33,7 +35,9 @@ indirect enum RegexTree {
     case .sequence(let parts):
       let runs = parts.map(\.literalByte).split(separator: nil).map { [$0.compactMap(\.self)] }
       func shortest(_ texts: [[UInt8]]) -> Int { texts.map(\.count).min() ?? 0 }
-      return (runs + parts.map(\.requiredTexts)).max { shortest($0) < shortest($1) } ?? [[]]
+      let candidates = (runs + parts.map(\.requiredTexts)).sorted { shortest($0) > shortest($1) }
+      // In `image:.*nginx`, the longest text is a field name, which can't rule out any object.
+      return candidates.first { shortest($0) > 2 && StoredTraces(ofAny: $0) != nil } ?? candidates.first ?? [[]]
     }
   }
 

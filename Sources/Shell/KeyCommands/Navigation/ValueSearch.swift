@@ -18,8 +18,7 @@ struct ValueSearch {
     while !pattern.backtracks, patterns.count < ParallelMap.threadCount {
       patterns.append(try LinePattern(word, ignoresCase: ignoresCase))
     }
-    // Looking for the traces of many texts takes longer than decoding.
-    traces = pattern.requiredTexts.count <= 8 ? StoredTraces(ofAny: pattern.requiredTexts) : nil
+    traces = StoredTraces(ofAny: pattern.requiredTexts)
   }
 
   /// The matching lines of each value. After a cancellation, the search must not be used again.

@@ -16,8 +16,9 @@ package struct StoredTraces {
 
   private var traces = [Array(#"\u"#.utf8), Array(#"\/"#.utf8)]
 
-  /// Nil if one of the texts could appear without a trace.
+  /// Nil if one of the texts could appear without a trace, or if they are so many that decoding is faster.
   package init?(ofAny texts: [[UInt8]]) {
+    guard texts.count <= 8 else { return nil }
     for text in texts {
       let words = text.split { !Self.isInWord($0) }.filter(Self.leavesTrace)
       guard let word = words.max(by: { $0.count < $1.count }) else { return nil }

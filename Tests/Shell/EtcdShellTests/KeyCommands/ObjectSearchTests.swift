@@ -54,7 +54,9 @@ struct ObjectSearchTests {
     }
   }
 
-  @Test("A rare word needs no decoding", arguments: ["traefik", "image: traefik", #"^.*(traefik|haproxy)\d+"#])
+  @Test(
+    "A rare word needs no decoding",
+    arguments: ["traefik", "image: traefik", "containers.*traefik", #"^.*(traefik|haproxy)\d+"#])
   mutating func tracesAreUseful(pattern: String) throws {
     let texts = try LinePattern(Word(pattern), ignoresCase: false).requiredTexts
     #expect(StoredTraces(ofAny: texts)?.appear(in: objects()[0]) == false)
