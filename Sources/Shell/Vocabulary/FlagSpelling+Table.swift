@@ -56,7 +56,7 @@ extension FlagSpelling {
   private static let withoutEquivalent: [Self] = [
     Self(
       "-v -o -x -F -A -B -C", of: "grep",
-      .advice("to use this flag, pipe the values to the system's grep: `get --prefix PREFIX | grep …`")),
+      .advice("pipe the values to the system's grep: `get --prefix PREFIX | grep …`, with -w yaml for Kubernetes")),
     Self(
       "-delete", of: "find",
       .advice("use `rm` with a pattern for each depth, as in `rm /tmp/lock* /tmp/*/lock*`; it asks before it deletes")),

@@ -63,8 +63,8 @@ extension Command {
       await invocation.warnOfWildcard(in: invocation.directory(at: 1))
     } else if listing.isEmpty {
       invocation.noteEmpty("no values match \(invocation.words[0].shown)", under: invocation.directory(at: 1))
-      if RegexTokens(invocation.words[0].text).all.contains(#"\|"#) {
-        invocation.hint(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
+      if invocation.session.console.isErrorTerminal, RegexTokens(invocation.words[0].text).all.contains(#"\|"#) {
+        invocation.note(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
       }
     }
     if encryptedCount > 0 {
