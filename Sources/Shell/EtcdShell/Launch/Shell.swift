@@ -30,7 +30,7 @@ public struct Shell: Sendable {
     let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
     func makeConsole(for terminal: Terminal) -> Console {
       Console(
-        sink: FileSink(), to: terminal.isOutputTerminal ? .terminal(isColored: terminal.isColored) : .stream,
+        sink: FileSink(), to: terminal.destination,
         isErrorTerminal: terminal.isErrorTerminal, passesControls: program != .etch)
     }
     let terminal = Terminal(environment: environment)

@@ -156,7 +156,7 @@ extension Session {
     if let timeout {
       return try await CommandTimeout.$current.withValue(timeout) { try await run(invocation, on: page, within: nil) }
     }
-    guard console.isTerminal else { return try await invocation.run() }
+    guard console.showsProgress else { return try await invocation.run() }
     // On the session's console, so that the bar never goes into a pager.
     let bar = ProgressBar(on: console, total: nil)
     defer { bar.end() }
@@ -181,7 +181,7 @@ extension Session {
 extension Invocation {
   /// A command that writes has its own progress bar. One that waits may have the whole screen, or be in the background.
   fileprivate var showsScanProgress: Bool {
-    audience == .person && divertedOutput == nil && !command.effects.writes
+    audience != .etcdctl && divertedOutput == nil && !command.effects.writes
       && command.effects.isDisjoint(with: Session.waitingEffects)
   }
 

@@ -22,6 +22,8 @@ package final class Console: Sendable {
   package enum Destination: Equatable, Sendable {
     /// A terminal that knows the usual escapes.
     case terminal(isColored: Bool)
+    /// A regular file as standard output.
+    case file
     /// Any other standard output.
     case stream
     /// A program, a file or a variable that the line names.
@@ -66,6 +68,8 @@ package final class Console: Sendable {
   /// True if a person reads the results.
   package var isTerminal: Bool { destination.isTerminal }
   package var isColored: Bool { destination == .terminal(isColored: true) }
+  /// False in a pipeline, whose last program may have the screen.
+  package var showsProgress: Bool { isTerminal || (destination == .file && isErrorTerminal) }
   package var isRedirected: Bool { if case .redirection = destination { true } else { false } }
   package var replacedFile: String? { if case .redirection(let file, _) = destination { file } else { nil } }
   /// True if the session's output format doesn't apply, because a variable keeps the result.
@@ -168,12 +172,12 @@ package final class Console: Sendable {
   private func drain(_ buffer: inout [UInt8]) {
     guard !buffer.isEmpty else { return }
     send(buffer, toErrors: false)
-    isInLine.store(buffer.last != UInt8(ascii: "\n"), ordering: .relaxed)
+    isInLine.store(destination != .file && buffer.last != UInt8(ascii: "\n"), ordering: .relaxed)
     buffer.removeAll(keepingCapacity: true)
   }
 
   private func send(_ bytes: [UInt8], toErrors: Bool) {
-    eraseStatus()
+    if toErrors || destination != .file { eraseStatus() }
     let isHeld = heldOutput.withLock { heldOutput in
       heldOutput?.append((bytes, toErrors))
       return heldOutput != nil

@@ -34,7 +34,7 @@ package final class ProgressBar: Sendable {
   package func end() { console.showStatus(nil) }
 
   private func draw(total: Int?, newCount: (Int) -> Int) {
-    guard console.isTerminal else { return }
+    guard console.showsProgress else { return }
     let count: Int? = state.withLock { state in
       state.count = min(total ?? .max, newCount(state.count))
       let elapsed = ContinuousClock.now - start

@@ -18,6 +18,14 @@ package struct Terminal {
     isErrorTerminal = isatty(STDERR_FILENO) == 1
     isColored = isOutputTerminal && !isDumb && environment["NO_COLOR"]?.isEmpty ?? true
   }
+
+  /// Where standard output goes.
+  package var destination: Console.Destination {
+    if isOutputTerminal { return .terminal(isColored: isColored) }
+    var status = stat()
+    return fstat(STDOUT_FILENO, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? .file : .stream
+  }
+
   /// The current size of the terminal; nil if the output isn't one.
   package static var size: (columns: Int, rows: Int)? {
     var size = winsize()

@@ -18,6 +18,18 @@ struct ScanProgressTests {
     #expect(shell.sink.errors.contains("80%\u{1b}[K" + Self.erase) == isTerminal)
   }
 
+  @Test("The bar stays while results go to a file, and never appears beside a pipe")
+  func redirected() {
+    let sink = CapturedSession.Sink()
+    let console = Console(sink: sink, to: .file, isErrorTerminal: true)
+    console.showStatus("1")
+    console.write(String(repeating: "x", count: 100_000))
+    console.showStatus("2")
+    #expect(console.showsProgress && sink.errors == "\r1\u{1b}[K\r2\u{1b}[K")
+    #expect(!Console(sink: sink, to: .stream, isErrorTerminal: true).showsProgress)
+    #expect(!Console(sink: sink, to: .file).showsProgress)
+  }
+
   @Test("The bar makes way for results and for a pager")
   func makesWay() {
     let screen = CollectedText()
