@@ -117,12 +117,13 @@ def against_previous(stage, options, _, counts):
     bash = stage.run(["bash", "-e", stage.script])
     for flags in [], ["--strict"], ["--warnings-as-errors"], ["--strict", "--warnings-as-errors"]:
         old, new = [stage.run([etch, *flags, *VARIABLE_FLAGS, "-f", stage.script]) for etch in (options.previous, options.etch)]
+        was_wrong = visible(old) != visible(bash) and stage.verdict(old, bash) != "refused"
         if visible(new) == visible(old):
             counts["same"] += 1
         elif visible(new) == visible(bash):
             counts["now agrees with Bash"] += 1
-        elif visible(old) != visible(bash) and stage.verdict(new, bash) == "refused":
-            counts["was wrong, and is now refused"] += 1
+        elif was_wrong and stage.verdict(new, bash) in ("refused", "noted"):
+            counts["was wrong, and is now refused or noted"] += 1
         else:
             yield f"differs with {flags}\nBash: {bash}\nold: {old}\nnew: {new}"
 

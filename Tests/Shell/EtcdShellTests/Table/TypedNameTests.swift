@@ -37,7 +37,7 @@ struct TypedNameTests {
     return try Stage(on: node, mode: mode)
   }
 
-  private enum KeyState: CaseIterable { case missing, present, deleted }
+  private enum KeyState: CaseIterable { case missing, present, leased, deleted }
   private enum Spelling: CaseIterable { case quoted, escaped, substituted }
 
   /// The results of a command, without the name of its key.
@@ -53,6 +53,10 @@ struct TypedNameTests {
     let neighbours = ["/k/a", "/k/ab", "/k/b/c", "k/a", "k/b"]
     let stage = try await stage(state == .missing ? neighbours : neighbours + [key, key + "/c"])
     if state == .deleted { _ = try await stage.node.deleteRange(.with { $0.key = key.data }) }
+    if state == .leased {
+      let lease = try await stage.node.leaseGrant(.with { $0.ttl = 3600 })
+      _ = try await stage.node.put(PutRequest(key, "port", lease: lease.id))
+    }
     await stage.run("let name = echo '\(key)'")
     let word =
       switch spelling {
