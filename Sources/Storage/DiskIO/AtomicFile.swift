@@ -58,13 +58,6 @@ public final class AtomicFile {
 
   public func append(_ bytes: [UInt8]) throws(DiskError) {
     try contents.write(bytes, at: appendedSize)
-    #if os(Linux)
-      // Starts writing each full chunk to the disk, so that the final sync has little to wait for.
-      let chunkSize = 4 << 20
-      for chunk in appendedSize / chunkSize..<(appendedSize + bytes.count) / chunkSize {
-        posix_fadvise(descriptor, off_t(chunk * chunkSize), off_t(chunkSize), POSIX_FADV_DONTNEED)
-      }
-    #endif
     appendedSize += bytes.count
   }
 
