@@ -98,6 +98,8 @@ package final class Redirection: Sendable {
     var spool: OutputSpool?
     if let replacedFile, line.isOnlyFile, effects.onlyCopiesKeys {
       spool = OutputSpool(replacing: replacedFile, errors: session.console)
+      // No program needs the screen, so it can show the progress.
+      session.console.takeTerminalBack()
     }
     let console = Console(
       sink: spool ?? sink, to: .redirection(replacedFile: replacedFile, isPlain: output?.isPlain == true && isStrict))

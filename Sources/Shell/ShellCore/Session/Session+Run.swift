@@ -181,7 +181,7 @@ extension Session {
 extension Invocation {
   /// A command that writes has its own progress bar. One that waits may have the whole screen, or be in the background.
   fileprivate var showsScanProgress: Bool {
-    audience != .etcdctl && divertedOutput == nil && !command.effects.writes
+    audience != .etcdctl && (divertedOutput == nil || console.replacedFile != nil) && !command.effects.writes
       && command.effects.isDisjoint(with: Session.waitingEffects)
   }
 

@@ -172,7 +172,8 @@ package final class Console: Sendable {
   private func drain(_ buffer: inout [UInt8]) {
     guard !buffer.isEmpty else { return }
     send(buffer, toErrors: false)
-    isInLine.store(destination != .file && buffer.last != UInt8(ascii: "\n"), ordering: .relaxed)
+    let isAtLineStart = buffer.last == UInt8(ascii: "\n") || buffer.last == UInt8(ascii: "\r")
+    isInLine.store(destination != .file && !isAtLineStart, ordering: .relaxed)
     buffer.removeAll(keepingCapacity: true)
   }
 

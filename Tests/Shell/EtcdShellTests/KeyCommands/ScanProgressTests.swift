@@ -8,12 +8,16 @@ import Testing
 @Suite("The progress of long reads", .timeLimit(.minutes(5)))
 struct ScanProgressTests {
   private static let erase = "\r\u{1b}[K"
+  private let folder = TemporaryFolder()
 
-  @Test("Only a terminal shows a bar", arguments: [("grep x", true), ("du", true), ("export /", true), ("du", false)])
+  @Test(
+    "Only a terminal shows a bar",
+    arguments: [("grep x", true), ("du", true), ("export /", true), ("du > FILE", true), ("du", false)])
   func slowScan(line: String, isTerminal: Bool) async {
     let etcd = StubEtcd(keys: (10..<50).map { "/a/\($0)" }, delay: .milliseconds(1010))
     let shell = CapturedSession(etcd, isTerminal: isTerminal)
-    #expect(await shell.run(ScriptReader(name: "test", text: Array(line.utf8))) == 0)
+    let script = line.replacing("FILE", with: folder.file("out"))
+    #expect(await shell.run(ScriptReader(name: "test", text: Array(script.utf8))) == 0)
     #expect(shell.sink.errors.contains("\r 32 / 40 [") == isTerminal)
     #expect(shell.sink.errors.contains("80%\u{1b}[K" + Self.erase) == isTerminal)
   }
@@ -34,6 +38,8 @@ struct ScanProgressTests {
   func makesWay() {
     let screen = CollectedText()
     let console = Console(sink: screen, to: .terminal(isColored: false))
+    // As after a pipeline.
+    console.writeRaw(" \r")
     console.showStatus("1")
     console.write("half a")
     console.showStatus("2")
@@ -42,6 +48,6 @@ struct ScanProgressTests {
     console.lendTerminal()
     console.showStatus("4")
     console.takeTerminalBack()
-    #expect(screen.all == "\r1\u{1b}[K\(Self.erase)half a line\n\r3\u{1b}[K\(Self.erase)")
+    #expect(screen.all == " \r\r1\u{1b}[K\(Self.erase)half a line\n\r3\u{1b}[K\(Self.erase)")
   }
 }
