@@ -16,7 +16,8 @@ extension Command {
     flags: [ignoresCase, keysOnly, Scope.prefix],
     details: """
       Prints key:line for every line that matches the pattern. The search reads every value under the directory.
-      Kubernetes objects are searched both as YAML and in their stored form.
+      Kubernetes objects are searched both as YAML and in their stored form. A script gets the stored lines if they
+      match; -w yaml always prints lines of YAML.
 
       The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
       `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
