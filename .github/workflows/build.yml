@@ -52,7 +52,7 @@ jobs:
       - name: Provide pip
         run: |
           apt-get update && apt-get install -y python3-venv
-          python3 -m venv /opt/python && echo /opt/python/bin >>"$GITHUB_PATH"
+          python3 -m venv "$RUNNER_TEMP/python" && echo "$RUNNER_TEMP/python/bin" >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run install lint build interop
 
