@@ -59,7 +59,7 @@ struct MemberAddition {
     } else {
       try await invocation.show(.memberAdd(response))
     }
-    let cluster = response.members.map { (session.name(of: $0), $0.peerUrls) }
+    let cluster = response.members.map { (session.name(of: $0) ?? "", $0.peerUrls) }
     console.writeLine("")
     let settings = StartSettings(name: name, peerURLs: isV2Style ? nil : urls, cluster: cluster)
     settings.lines(for: invocation.audience).forEach(console.writeLine)

@@ -217,8 +217,7 @@ extension Invocation {
     let members = try? list.get()
     let id = UInt64(text, radix: 16)
     if let id, members?.contains(where: { $0.id == id }) ?? true { return id }
-    let added = session.addedMembers
-    let named = members?.filter { ($0.name.isEmpty ? added[$0.id] : $0.name) == text } ?? []
+    let named = members?.filter { session.name(of: $0) == text } ?? []
     if named.count == 1 { return named[0].id }
     if named.count > 1 {
       throw ShellError.badArguments(

@@ -262,8 +262,8 @@ package final class Session: Sendable {
 
   /// The names of members that this session has added. A member reports its name only once it has started.
   package var addedMembers: [UInt64: String] { state.withLock { $0.addedMembers } }
-  /// Empty if the member has not published its name yet, unless this session has added it.
-  package func name(of member: Member) -> String { member.name.isEmpty ? addedMembers[member.id] ?? "" : member.name }
+  /// Nil if the member has not published its name yet, unless this session has added it.
+  package func name(of member: Member) -> String? { member.name.isEmpty ? addedMembers[member.id] : member.name }
   package func nameMember(_ id: UInt64, _ name: String) { state.withLock { $0.addedMembers[id] = name } }
 
   /// The input for commands that read their own lines: the innermost script, or the prompt.

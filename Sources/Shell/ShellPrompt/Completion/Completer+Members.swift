@@ -12,7 +12,7 @@ extension Completer {
       for member in try await session.etcd.memberList(.init()).members {
         let state = state(of: member)
         let id = memberText(member.id)
-        guard let name = member.name.isEmpty ? session.addedMembers[member.id] : member.name else {
+        guard let name = session.name(of: member) else {
           ids.append(.init(id, state, rule: .prefixOnly))
           continue
         }
