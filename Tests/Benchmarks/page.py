@@ -40,8 +40,8 @@ connections, each with one request in flight."""
 # The tables in their order, each with the text before it.
 TABLES = {
     ONE_NODE: "Each range request is a linearizable read of one key.",
-    WATCHES: "Throughput and CPU time are measured at full load. The delay is the time from sending a put to receiving its "
-             "event. It is measured at 20 puts per second in the first row, and at 1,000 in the second.",
+    WATCHES: "Throughput and CPU time are measured at full load. The delay from a put to its event is "
+             "measured at 20 puts per second in the first row, and at 1,000 in the second.",
     THREE_MEMBERS: "All requests go to the leader, and range requests are linearizable. CPU time is the total for all members.",
     RECOVERY: "In the failover test, 8 clients write to the followers. Each retries after an error or a timeout of 200 ms.",
     REPLAY: "`etch --replay` reads the WAL of an etcd member, checks the result against that member's database, and exits. etcd "
@@ -50,22 +50,16 @@ TABLES = {
     MEMORY: "",
     LARGE_JOBS: "",
     SHELL: "",
-    MANY_KEYS: "These tests run against an etcd server. A separate script, `Tests/Benchmarks/scaling.py`, checks that each bulk "
-               "command uses at most twelve times as much CPU for ten times as many keys. Some commands miss this target. "
-               "etcd's own CPU time often grows slightly more than twelvefold, even with etcdctl, and far more when "
-               "[reading history](time-travel.md#limits).",
+    MANY_KEYS: "The server is etcd. For ten times as many keys, some commands need over twelve times as much CPU, and so does "
+               "etcd, above all when [reading history](time-travel.md#limits). `Tests/Benchmarks/scaling.py` measures this.",
     WORST_LAYOUT: "Each command ran once on each of eight layouts of 300,000 keys. The baseline is `etcdctl get --prefix`, with "
                   "`--keys-only` in the first five rows. `Tests/Benchmarks/layouts.py` prints all commands on all layouts.",
     KUBERNETES: "kube-apiserver wrote one object of each kind, which was then copied: 30,000 Events, 10,000 Pods, 6,000 "
                 "ReplicaSets, 3,000 ConfigMaps, and 1,000 Secrets of 100 kB. The baseline is `etcdctl get --prefix`.",
-    FAR: "These tests reach an etcd server through a relay that adds 50 ms to each round trip, without limiting bandwidth. Each "
-         "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` "
-         "commands. Round trips are the time divided by 50 ms. For Tab, most of that time is etcd's, which counts every key "
-         "in a range even if only the first is requested.",
-    HEALTH: "These tests run against a three-member etcd cluster. CPU time includes the cluster's idle load. The time for "
-            "`health` includes its five-second sampling period.",
-    INSTRUCTIONS: "These are user-space instruction counts from a single run under valgrind. `Tests/Benchmarks/instructions.py` "
-                  "fails if a count exceeds its budget.",
+    FAR: "A relay before etcd adds 50 ms to each round trip, without limiting bandwidth. The `--batch` baseline is a script of "
+         "`put` commands. Round trips are the time divided by 50 ms; for Tab, etcd spends most of it counting keys.",
+    HEALTH: "The cluster has three etcd members, whose CPU time includes their idle load. `health` samples for five seconds.",
+    INSTRUCTIONS: "User-space instructions, from one run under valgrind.",
     DISK: "The disk's sync rate limits the throughput of a single writer. Concurrent writers can exceed it by sharing a sync.",
 }
 
@@ -119,9 +113,8 @@ def generator_limit(results: list[Result]) -> str:
     if not shares:
         return ""
     share, busiest = max(shares, key=lambda pair: pair[0])
-    return (f"The load generator, LoadBench, is single-threaded and shares the CPU with the servers, so it can become the "
-            f"bottleneck. Its highest utilisation was {share:.0%}, in the test \"{busiest.name}\". When only one request is in "
-            f"flight, the measured time includes LoadBench's own processing.")
+    return (f"The load generator, LoadBench, has one thread and shares the CPU with the servers, so it can limit a result. Its "
+            f"highest utilisation was {share:.0%}, in \"{busiest.name}\".")
 
 
 def paragraph(text: str) -> str:
@@ -129,8 +122,8 @@ def paragraph(text: str) -> str:
 
 
 def markdown(conditions: Conditions, results: list[Result]) -> str:
-    run = (f"These results were measured on {conditions.date} with {conditions.versions}. The machine had {conditions.machine}. "
-           f"The following commands generated this page in {conditions.minutes:.0f} minutes:")
+    run = (f"Measured on {conditions.date} with {conditions.versions}, on {conditions.machine}. "
+           f"These commands generated this page in {conditions.minutes:.0f} minutes:")
     parts = ["# Benchmarks", "Performance measurements, and how to reproduce them.", paragraph(run), COMMANDS,
              paragraph(METHOD.format(rounds=conditions.rounds)), paragraph(NOTATION)]
     for title, text in TABLES.items():
