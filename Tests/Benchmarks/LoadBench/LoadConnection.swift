@@ -50,9 +50,11 @@ final class LoadConnection {
   init(endpoint: String, method: String) {
     descriptor = Self.connect(to: endpoint)
     // :method POST and :scheme http have their place in HPACK's static table. The others are added to the dynamic one.
-    headers =
-      [0x83, 0x86] + Self.field(0x44, "/etcdserverpb.\(method)") + Self.field(0x41, "localhost")
-      + Self.field(0x5f, "application/grpc") + [0x40, 2] + Array("te".utf8) + [8] + Array("trailers".utf8)
+    let fields: [[UInt8]] = [
+      [0x83, 0x86], Self.field(0x44, "/etcdserverpb.\(method)"), Self.field(0x41, "localhost"),
+      Self.field(0x5f, "application/grpc"), [0x40, 2], Array("te".utf8), [8], Array("trailers".utf8),
+    ]
+    headers = Array(fields.joined())
     output = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
     append(Self.frameHeader(6, .settings) + [0, 4] + Self.bytes(Self.window))
     append(Self.windowUpdate(0, Self.window))

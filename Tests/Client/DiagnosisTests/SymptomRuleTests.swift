@@ -53,7 +53,10 @@ struct SymptomRuleTests {
       return steady(["a": uptime(seconds) + lines]).with { $0["a"].status?.raftIndex = index }.findings
     }
     #expect(findings() == ["restored"])
-    #expect(findings(index: 49) + findings(compacted: 45) + findings(watchers: 0) + findings(seconds: 9000) == [])
+    #expect(findings(index: 49).isEmpty)
+    #expect(findings(compacted: 45).isEmpty)
+    #expect(findings(watchers: 0).isEmpty)
+    #expect(findings(seconds: 9000).isEmpty)
   }
 
   @Test("A slow client that always fails gets a warning, and a small share of failures only a note")

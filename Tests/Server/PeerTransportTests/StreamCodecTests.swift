@@ -43,10 +43,10 @@ import Testing
     let message: [UInt8] = [0x08, 3, 0x10, 2, 0x18, 1, 0x20, 3, 0x28, 3, 0x30, 7, 0x40, 7]
     let entry: [UInt8] = [0x08, 0, 0x10, 3, 0x18, 8, 0x22, 2, 2, 2]
     func number(_ value: UInt8) -> [UInt8] { [0, 0, 0, 0, 0, 0, 0, value] }
-    #expect(
-      Array(bytes.readableBytesView)
-        == [2] + number(UInt8(message.count)) + message + [1] + number(1) + number(UInt8(entry.count)) + entry
-        + number(7))
+    let parts: [[UInt8]] = [
+      [2], number(UInt8(message.count)), message, [1], number(1), number(UInt8(entry.count)), entry, number(7),
+    ]
+    #expect(Array(bytes.readableBytesView) == Array(parts.joined()))
   }
 
   @Test("Appends arrive unchanged, whether consecutive, repeated, or in a new term")

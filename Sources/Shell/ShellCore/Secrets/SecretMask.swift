@@ -75,6 +75,6 @@ extension Word {
   /// The word's text with one mask that covers all of the ranges.
   func masking(_ ranges: [Range<Int>]) -> String {
     guard let start = ranges.map(\.lowerBound).min(), let end = ranges.map(\.upperBound).max() else { return text }
-    return String(decoding: bytes[..<start] + Secrets.mask.utf8 + bytes[end...], as: UTF8.self)
+    return String(decoding: Array(bytes[..<start]) + Array(Secrets.mask.utf8) + bytes[end...], as: UTF8.self)
   }
 }
