@@ -22,6 +22,8 @@ struct UnattendedGuardTests {
     (.stopsOnlyWithAll, "job del --prefix /env/ --exclude 'production|staging'"),
     (.stops, "job del --prefix /app/ --exclude secret"),
     (.stops, "job cp -r /app /copy --exclude secret"),
+    (.stops, "job del --prefix /old/ --exclude leader"),
+    (.stops, "job mv -r /env /moved --exclude prod"),
     (.stops, "echo 'port: 81' >a.yaml; job import a.yaml --into /app --prune --exclude secret"),
     (.stopsOnlyWithAll, "echo 'port: 81' >a.yaml; job import a.yaml --into /old --prune --exclude /old/leader"),
     (

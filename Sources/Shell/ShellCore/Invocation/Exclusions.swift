@@ -40,53 +40,60 @@ final class Exclusions: Sendable {
     "--exclude \(Quoting.quoted(text)) matches none of the selected keys"
   }
 
-  /// True if the last name in the pattern, or in a list that was mistaken for one, is a segment of the key or a
-  /// misspelling of one.
-  fileprivate static func nearlyMatches(_ text: [UInt8], _ key: Data, allowingTypos allowsTypos: Bool) -> Bool {
+  /// The number of edits between the last name in the pattern, or in a list that was mistaken for one, and a segment of
+  /// the key. Nil unless the name is such a segment, the beginning of one, or a misspelling.
+  fileprivate static func distance(from text: [UInt8], to key: Data) -> Int? {
     let segments = key.split(separator: DirectoryPath.separator).map { String(decoding: $0, as: UTF8.self) }
-    return text.filter { !Word.isWildcard($0) }.split(separator: UInt8(ascii: ",")).contains { pattern in
+    return text.filter { !Word.isWildcard($0) }.split(separator: UInt8(ascii: ",")).flatMap { pattern in
       let name = String(decoding: pattern.split(separator: DirectoryPath.separator).last ?? [], as: UTF8.self)
-      return segments.contains { $0 == name || (allowsTypos && isMisspelling(name, of: $0)) }
-    }
+      return segments.compactMap { distance(from: name, to: $0) }
+    }.min()
   }
 
-  /// `secret` is a misspelling of `secrets`, but `leader` is not one of `leader_election`, nor `v2` of `v1`.
-  private static func isMisspelling(_ name: String, of segment: String) -> Bool {
-    name.filter { !$0.isNumber } != segment.filter { !$0.isNumber }
-      && NearMiss.best(for: name, among: [segment]) != nil
-      && NearMiss.distance(Array(name.lowercased().utf8), Array(segment.lowercased().utf8)) <= 2
+  private static func distance(from name: String, to segment: String) -> Int? {
+    if name == segment { return 0 }
+    // `v2` is not a misspelling of `v1`.
+    guard name.filter({ !$0.isNumber }) != segment.filter({ !$0.isNumber }),
+      NearMiss.best(for: name, among: [segment]) != nil
+    else { return nil }
+    return max(1, NearMiss.distance(Array(name.lowercased().utf8), Array(segment.lowercased().utf8)))
   }
 }
 
 extension Invocation {
   /// The same changes, with a warning if a mistyped exclusion fails to protect one of their keys.
   ///
-  /// - Parameter expectsNewNames: true for an import, whose file may well add a name that resembles an exclusion.
+  /// - Parameter expectsNewNames: true for an import, whose file may well add a name that resembles an exclusion, or
+  ///   drop `leader_election` while `leader` is excluded. Those get only a note.
   package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
     // If the warning would stop the command, no change may pass until every exclusion has matched.
     let holdsBack = session.isAttended || session.settings.isStrict || session.settings.treatsWarningsAsErrors
     return ChangeSet(isRepeatable: changes.isRepeatable) { take in
       var held: [ChangeSet.Step] = []
-      var nearMatches: [[UInt8]: Data] = [:]
+      var nearMatches: [[UInt8]: (key: Data, isMistake: Bool)] = [:]
       try await changes.walk { step in
         let unused = exclusions.unused
-        for text in unused where nearMatches[text] == nil {
-          nearMatches[text] =
-            step.changes.last { change in
-              Exclusions.nearlyMatches(text, change.key, allowingTypos: change.kind != .create || !expectsNewNames)
-            }?.key
+        for text in unused {
+          for change in step.changes.reversed() where nearMatches[text]?.isMistake != true {
+            guard let distance = Exclusions.distance(from: text, to: change.key) else { continue }
+            nearMatches[text] = (change.key, !expectsNewNames || distance <= (change.kind == .create ? 0 : 2))
+          }
         }
         held.append(step)
         if unused.isEmpty || !holdsBack { for step in exchange(&held, with: []) { try await take(step) } }
       }
       for text in exclusions.unused {
-        guard let key = nearMatches[text] else { continue }
+        guard let (key, isMistake) = nearMatches[text] else { continue }
         exclusions.forget(text)
-        try session.warn(
-          Warning(
-            Exclusions.message(for: text), cause: "it does not protect \(Quoting.quoted(key))",
-            remedy: "correct the pattern; omit it only if no key needs its protection", refusal: .strictOrTyped))
+        let message = Exclusions.message(for: text)
+        let cause = "it does not protect \(Quoting.quoted(key))"
+        if isMistake {
+          let remedy = "correct the pattern; omit it only if no key needs its protection"
+          try session.warn(Warning(message, cause: cause, remedy: remedy, refusal: .strictOrTyped))
+        } else {
+          try session.notePossibleMistake(Warning(message, cause: cause))
+        }
       }
       try noteUnusedExclusions()
       for step in held { try await take(step) }
