@@ -102,6 +102,14 @@ package struct SecretFinder {
   /// - Parameter rest: the words from the next operator on.
   private func secrets(inCommand typed: ArraySlice<Item>, before rest: ArraySlice<Item>) -> [Secret] {
     guard depth < Self.depthLimit else { return typed.flatMap { $0.secret() } }
+    // A line may be copied with its prompt, whose last word can be a directory.
+    if typed.first?.text.hasPrefix("etch:") == true,
+      let end = typed.prefix(4).firstIndex(where: { $0.text.hasSuffix(">") })
+    {
+      var finder = nested
+      finder.directory = typed[end].word.bytes.dropLast()
+      return finder.secrets(inCommand: typed[(end + 1)...], before: rest)
+    }
     let names = arguments(in: typed, of: nil).drop { item in
       item.word.assignment != nil || item.word.looksLikeEndpoint || PastedCommand.prefixes.contains(item.text)
     }

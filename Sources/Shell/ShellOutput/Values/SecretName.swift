@@ -1,3 +1,5 @@
+import StoredValues
+
 /// What the name of a key, field or variable says about its value. Names match broadly, and are then exempt if they
 /// only describe a credential, as `password_file` and `token_ttl` do.
 enum SecretName {
@@ -7,6 +9,8 @@ enum SecretName {
   case topic
   /// `/auth/admin`, `jwt_prod`
   case withinTopic
+  /// `password_file`, `token_url`: where a credential is, unless someone has put the credential itself here.
+  case location
   /// `tenant_id`: a generated value is expected here.
   case identifier
   case ordinary
@@ -29,11 +33,12 @@ enum SecretName {
   ]
   /// As a last word, these name a property of a credential.
   private static let properties: Set = [
-    "algorithm", "count", "days", "dir", "enabled", "expiration", "expiry", "field", "file", "host",
-    "interval", "issuer", "length", "lifetime", "limit", "message", "method", "mode", "name", "path", "policy", "port",
-    "regex", "replicas", "seconds", "size", "timeout", "ttl", "type",
+    "algorithm", "count", "days", "enabled", "expiration", "expiry", "field", "host",
+    "interval", "issuer", "length", "lifetime", "limit", "message", "method", "mode", "name", "policy", "port",
+    "rate", "ratio", "regex", "replicas", "seconds", "size", "threshold", "timeout", "ttl", "type",
   ]
   private static let addresses: Set = ["endpoint", "uri", "url"]
+  private static let locations = addresses.union(["dir", "file", "path"])
   /// As a last word, these name something public, unless the name has a credential, as `secret_id` does.
   private static let identifiers: Set = [
     "checksum", "commit", "digest", "domain", "email", "env", "id", "image", "ip", "leader", "level", "owner",
@@ -41,26 +46,38 @@ enum SecretName {
     "uuid", "version",
   ]
 
+  /// Every name that suggests a secret contains one of these.
+  private static let cues =
+    credentialFragments + (topicEndings + credentialWords + ["key", "pw"]).map { Array($0.utf8) }
+
+  /// A quick test for the many words of a value. False only if the name doesn't suggest a secret.
+  static func maySuggestSecret(_ name: ArraySlice<UInt8>) -> Bool {
+    let lowerCaseBit: UInt8 = 0x20
+    return name.map { $0 | lowerCaseBit }.withUnsafeBytes { cues.contains(where: $0.contains(text:)) }
+  }
+
   init(_ name: some Collection<UInt8>) {
     let segments = Array(name).split(separator: UInt8(ascii: "/"))
     let wordsBySegment = segments.map(Self.words)
     let words = Array(wordsBySegment.joined())
     let last = words.last ?? ""
-    let hasCredential = segments.indices.contains { index in
-      let parent = index > 0 ? wordsBySegment[index - 1].last : nil
-      if index == segments.count - 1, Self.describesCredential(wordsBySegment[index], after: parent ?? "") {
-        return false
-      }
-      return Self.namesCredential(segments[index], words: wordsBySegment[index], after: parent ?? "")
+    func parent(of index: Int) -> String { wordsBySegment[..<index].last?.last ?? "" }
+    let credential = segments.indices.first {
+      Self.namesCredential(segments[$0], words: wordsBySegment[$0], after: parent(of: $0))
     }
-    if hasCredential {
+    if let credential,
+      credential < segments.count - 1
+        || !Self.describesCredential(wordsBySegment[credential], after: parent(of: credential))
+    {
       self = .credential
+    } else if credential != nil, Self.locations.contains(last) {
+      self = .location
     } else if Self.identifiers.contains(last) {
       self = words.contains("session") ? .ordinary : .identifier
     } else if Self.isTopic(last) {
       self = .topic
     } else {
-      let isProperty = Self.properties.contains(last) || Self.addresses.contains(last)
+      let isProperty = Self.properties.contains(last) || Self.locations.contains(last)
       self = words.contains(where: Self.isTopic) && !isProperty ? .withinTopic : .ordinary
     }
   }
@@ -74,7 +91,7 @@ enum SecretName {
 
   private static func describesCredential(_ words: [String], after parent: String) -> Bool {
     guard let first = words.first, let last = words.last else { return false }
-    if addresses.contains(last) { return !isSecretAddress(words, after: parent) }
+    if locations.contains(last) { return !isSecretAddress(words, after: parent) }
     return properties.contains(last) || (["max", "min", "num"].contains(first) && last == "tokens")
   }
 
@@ -85,12 +102,11 @@ enum SecretName {
 
   private static func namesCredential(_ segment: ArraySlice<UInt8>, words: [String], after parent: String) -> Bool {
     if words == ["private"] || words == ["webhooks"] || isSecretAddress(words, after: parent) { return true }
+    if !maySuggestSecret(segment) || unrelatedWords.contains(words.joined()) { return false }
     return zip([parent] + words, words).contains { previous, word in
       if unrelatedWords.contains(word) { return false }
-      let bytes = Array(word.utf8)
-      if credentialWords.contains(word) || word.hasSuffix("pw") || credentialFragments.contains(where: bytes.contains) {
-        return true
-      }
+      let hasFragment = Array(word.utf8).withUnsafeBytes { credentialFragments.contains(where: $0.contains(text:)) }
+      if hasFragment || credentialWords.contains(word) || word.hasSuffix("pw") { return true }
       guard let ending = ["key", "keys"].first(where: word.hasSuffix), previous != "public" else { return false }
       return kindsOfKey.contains(where: (previous + word).dropLast(ending.count).hasSuffix)
         || (word == "key" && [".key", "_key", "_KEY"].contains { segment.contains($0.utf8) })

@@ -23,6 +23,10 @@ package enum Secrets {
   /// More characters than a preview shows, so that a token is recognised even if only its start would be visible.
   private static let headLength = 256
   private static let switches: Set = ["", "0", "1", "true", "false", "yes", "no", "on", "off", "null"]
+  private static let markers = ["PRIVATE KEY", "kind: Secret"].map { Array($0.utf8) }
+  /// By byte, whether it separates names and values.
+  private static let isSeparator = (UInt8.min...UInt8.max).map { " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains($0) }
+  private static let shortestToken = 12
 
   package static func isSecret(_ value: Data, named name: some Collection<UInt8>) -> Bool {
     (value.count > sizeLimit && KubernetesObject(value) == nil) || evidence(for: value, named: name) != .none
@@ -90,24 +94,25 @@ package enum Secrets {
 
   private static func evidence(inText bytes: [UInt8], _ name: SecretName) -> Evidence {
     let isNamed = isCredential(bytes[...], name)
-    if isNamed, name.suggestsSecret { return .name }
-    let text = String(decoding: bytes, as: UTF8.self)
-    let pieces = text.split { $0.isWhitespace || $0 == "\"" }
-    if text.contains("PRIVATE KEY") || text.contains("kind: Secret") || pieces.contains(where: hasAccount) {
-      return .content
-    }
-    let looksGenerated = name != .identifier && hasGeneratedToken(pieces.joined(separator: " ").prefix(headLength))
+    if isNamed, name != .withinTopic { return .name }
+    let pieces = bytes.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }
+    let hasMarker = bytes.withUnsafeBytes { markers.contains(where: $0.contains(text:)) }
+    if hasMarker || pieces.contains(where: hasAccount) { return .content }
+    let head = String(decoding: Array(pieces.prefix(headLength).joined(separator: " ".utf8)), as: UTF8.self)
+    let looksGenerated = name != .identifier && hasGeneratedToken(head.prefix(headLength))
     return max(evidence(inAssignmentsOf: bytes), isNamed || looksGenerated ? .appearance : .none)
   }
 
   /// True if the name suggests a credential, and the value doesn't rule that out. A password may well be `1234`.
   private static func isCredential(_ value: ArraySlice<UInt8>, _ name: SecretName) -> Bool {
-    guard name.suggestsSecret || name == .withinTopic else { return false }
+    guard name.suggestsSecret || name == .withinTopic || name == .location else { return false }
     let text = String(decoding: value.trimmed, as: UTF8.self)
     if switches.contains(text.lowercased()) || text.wholeMatch(of: /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/) != nil {
       return false
     }
     if name == .credential { return true }
+    // A path or a URL has a separator after at most one plain word or variable, or else an extension.
+    if name == .location { return text.prefixMatch(of: /(?:[a-z\d_~-]*|[A-Z_${}]+)[.:\/]|[\w\/.-]+\.[a-z\d]+$/) == nil }
     if text.wholeMatch(of: /\w+:\/\/[\w.:-]+(?:\/v?\d?)?|[\w.-]+\.[\w-]+:\d{2,5}|\d+(?:\.\d+){3}/) != nil {
       return false
     }
@@ -116,11 +121,11 @@ package enum Secrets {
 
   /// `password=x`, `token: x`, `<secret>x`, and less certainly `--password x`.
   private static func evidence(inAssignmentsOf text: [UInt8]) -> Evidence {
-    let tokens = text.split(whereSeparator: " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains)
+    let tokens = text.split { isSeparator[Int($0)] }
     var found = Evidence.none
-    for (token, next) in zip(tokens, tokens.dropFirst()) where !token.starts(with: "//".utf8) {
+    for (token, next) in zip(tokens, tokens.dropFirst()) where SecretName.maySuggestSecret(token) {
       let name = SecretName(token)
-      guard name.suggestsSecret else { continue }
+      guard name.suggestsSecret, !token.starts(with: "//".utf8) else { continue }
       let gap = text[token.endIndex..<next.startIndex]
       let value = text[next.startIndex...].prefix(headLength).prefix { !"\n\"',;&<}".utf8.contains($0) }
       // In `auth:8080`, the name is that of a host.
@@ -132,9 +137,15 @@ package enum Secrets {
   }
 
   /// `postgres://joe:x@host`, `joe:x@tcp(host)/db`
-  private static func hasAccount(_ text: Substring) -> Bool { text.drop { $0 != ":" }.contains("@") }
+  private static func hasAccount(_ text: ArraySlice<UInt8>) -> Bool {
+    text.drop { $0 != UInt8(ascii: ":") }.contains(UInt8(ascii: "@"))
+  }
 
   package static func hasGeneratedToken(_ text: Substring) -> Bool {
+    // Bytes are much faster to split than characters, and rule out most prose.
+    guard Array(text.utf8).split(separator: UInt8(ascii: " ")).contains(where: { $0.count >= shortestToken }) else {
+      return false
+    }
     func runs(ofAtLeast length: Int, where isPart: (Character) -> Bool) -> [Substring] {
       text.split { !$0.isASCII || !isPart($0) }.filter { $0.count >= length && $0.contains(where: \.isLetter) }
     }
@@ -144,7 +155,8 @@ package enum Secrets {
       let isCamelCase = run.allSatisfy(\.isLetter) && (1...run.count / 4).contains(run.count(where: \.isUppercase))
       return Set(run).count >= 8 && !isCamelCase
     }
-    let mixed = runs(ofAtLeast: 12) { $0.isLetter || $0.isNumber || "+/_-!#$%&*@".contains($0) }.filter { run in
+    let mixed = runs(ofAtLeast: shortestToken) { $0.isLetter || $0.isNumber || "+/_-!#$%&*@".contains($0) }.filter {
+      run in
       run.contains(where: \.isNumber) && run.contains(where: \.isUppercase) && run.contains(where: \.isLowercase)
     }
     return !hexadecimal.isEmpty || !alphanumeric.isEmpty || !mixed.isEmpty
