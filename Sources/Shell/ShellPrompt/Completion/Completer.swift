@@ -75,10 +75,9 @@ final class Completer: Sendable {
     if typed.isInsideWord {
       let all = found
       found.keepFitting(value)
-      // Directly before a word, Tab may also insert another argument.
-      if found.words.isEmpty, typed.start == cursor, typed.rest.first == UInt8(ascii: "-") {
+      if found.words.isEmpty, Self.mayEndAtCursor(typed, expectation) {
         found = all
-        range = cursor..<cursor
+        range = typed.start..<cursor
         suffix = " "
       }
     }
@@ -96,6 +95,16 @@ final class Completer: Sendable {
     completion.shared = Self.sharedText(of: found).map { flag + $0 }
     if typed.isInsideWord || (!takesEscapes && completion.shared?.contains("\\") == true) { completion.shared = "" }
     return completion
+  }
+
+  /// True if a new word may have been typed directly before another, as in `get --pre▏/app`. A key is never split.
+  private static func mayEndAtCursor(_ line: TypedLine, _ expectation: Expectation) -> Bool {
+    guard line.isBare else { return false }
+    guard let first = line.typed.first else { return line.rest.first == UInt8(ascii: "-") }
+    switch expectation {
+    case .command, .member, .flag: return first != DirectoryPath.separator && !line.rest.contains(UInt8(ascii: "="))
+    default: return false
+    }
   }
 
   /// Nil if no variable matches the end of the word.

@@ -162,7 +162,8 @@ struct EveryCompletionTests {
     arguments: [
       ("put /app/st▏/port 2", ["put /app/staging/port 2"]), ("put /app/ti▏meout", ["put /app/timeout"]),
       ("put /app/st▏/new 2", ["put /app/staging/new 2"]), ("put ▏/app/new 2", []),
-      ("get /app/t▏im", ["get /app/timeout"]),
+      ("get /app/t▏im", ["get /app/timeout"]), ("get --pre▏/app", ["get --prefix /app"]), ("ge▏/app", ["get /app"]),
+      ("get --pre▏app", ["get --prefix app"]), ("/app/ti▏xyz", []),
       ("get /app/st▏rt@2", ["get /app/staging/port@2"]), ("get /app/st▏/*", ["get /app/staging/*"]),
       ("get /app/ti▏; ls", ["get /app/timeout; ls"]), ("put '/app/ti▏ 5", ["put /app/timeout 5"]),
       ("get /app/ti▏xyz", []), ("get --pre▏fix /app", ["get --prefix /app"]),
