@@ -34,6 +34,24 @@ struct ShellScriptTests {
     }
   }
 
+  @Test(
+    "A refusal begins with the smallest fix",
+    arguments: [
+      ("job -f seed.sh", "remedy: add a space"), ("job --dry-run -f seed.sh", "not a dry run"),
+      ("job -c 'etcdctl del /a; date'", "remedy: put"),
+      ("job -c 'etcdctl get /*'", "remedy: select keys with --prefix"),
+    ])
+  func remedy(command: String, expected: String) async throws {
+    let output = try await run("etcdctl del /a >/dev/null", as: command)
+    #expect(output.errorText.contains(expected), "\(output)")
+    #expect(output.errorText.contains("run the file") == command.hasSuffix("seed.sh"), "\(output)")
+  }
+
+  @Test("The common beginning of etcdctl's variables is a prefix of keys")
+  func exportedPrefix() async throws {
+    #expect(try await run("put ETCDCTL_A 1\nexport ETCDCTL_").text.contains("ETCDCTL_A"))
+  }
+
   @Test("The prompt refuses the same syntax")
   func prompt() throws {
     let terminal = try PseudoTerminal.run(Program.etch, arguments: ["-v", "LOG=log", "-v", "TWO=a b"], columns: 200)

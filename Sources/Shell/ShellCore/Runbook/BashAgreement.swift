@@ -82,7 +82,10 @@ struct BashAgreement {
     // Bash leaves a pattern as it is if no file matches.
     guard (text.unquoted + unquotedValues).contains(where: Word.isWildcard) else { return }
     if SystemCalls.paths(matching: value.text).contains(where: { $0 != value.text }) {
-      throw refuse("an unquoted wildcard that matches local files")
+      throw Difference(
+        syntax: "an unquoted wildcard that matches local files", word: word,
+        remedy: argument.flatMap { parsed?.command.parameter(at: $0).kind } == .value
+          ? nil : "select keys with --prefix, or put the word in quotes")
     }
   }
 

@@ -61,6 +61,6 @@ package indirect enum LineKind: Sendable {
 extension Word {
   /// True for `ETCDCTL_NAME` and `ETCDCTL_NAME=VALUE`.
   package var namesClientVariable: Bool {
-    bytes.starts(with: "ETCDCTL_".utf8) && Word.isVariableName(bytes.prefix { $0 != UInt8(ascii: "=") })
+    bytes.dropLast().starts(with: "ETCDCTL_".utf8) && Word.isVariableName(bytes.prefix { $0 != UInt8(ascii: "=") })
   }
 }

@@ -139,7 +139,9 @@ package struct Runbook: Sendable {
       error.remedy = remedy
       return error
     }
-    return kind.pasted == nil || line.warnings.isEmpty ? advisingBash(error) : alsoAdvisingBash(error)
+    guard kind.pasted != nil, !line.warnings.isEmpty, let correction = error.remedy else { return advisingBash(error) }
+    if readsFile { error.remedy = "\(correction); or \(bashRemedy)" }
+    return error
   }
 
   /// The error with the remedy for all of the shell syntax that etch lacks.
@@ -158,8 +160,11 @@ package struct Runbook: Sendable {
     return error
   }
 
+  /// False for lines from the prompt or from `-c`.
+  private var readsFile: Bool { ![nil, "-c"].contains(session.input.scriptName) }
+
   var bashRemedy: String {
-    guard session.input.scriptName != nil else {
+    guard readsFile else {
       return """
         put literal text in single quotes; or put ! before the line to run it in the system shell, without this \
         session's connection
@@ -168,6 +173,7 @@ package struct Runbook: Sendable {
     // A plain `bash FILE` could write to another cluster, but etcdctl rejects the variable together with its flag.
     let command = session.node.isEmbedded ? "etch -- bash" : "ETCDCTL_ENDPOINTS=HOST:PORT bash"
     return "run the file with Bash: `\(command) FILE`, or `bash FILE` if it has --endpoints"
+      + ((connected ?? session).settings.writes.isDryRun ? " (that is not a dry run)" : "")
   }
 
   /// Nil if a variable is set neither in the session nor in etch's environment.
