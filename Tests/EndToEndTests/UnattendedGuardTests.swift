@@ -13,6 +13,8 @@ struct UnattendedGuardTests {
     put /app/port 80
     put /old/leader_election 1
     put /old/port 80
+    put /files/local.conf 1
+    put /files/port 80
     put /leased/a 1 --ttl 1h
     """
 
@@ -23,6 +25,7 @@ struct UnattendedGuardTests {
     (.stops, "job del --prefix /app/ --exclude secret"),
     (.stops, "job cp -r /app /copy --exclude secret"),
     (.stops, "job del --prefix /old/ --exclude leader"),
+    (.stops, "echo 'port: 81' >a.yaml; job import a.yaml --into /files --prune --exclude local"),
     (.stops, "job mv -r /env /moved --exclude prod"),
     (.stops, "echo 'port: 81' >a.yaml; job import a.yaml --into /app --prune --exclude secret"),
     (.stopsOnlyWithAll, "echo 'port: 81' >a.yaml; job import a.yaml --into /old --prune --exclude /old/leader"),

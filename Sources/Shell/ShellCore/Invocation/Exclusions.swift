@@ -56,6 +56,8 @@ final class Exclusions: Sendable {
     guard name.filter({ !$0.isNumber }) != segment.filter({ !$0.isNumber }),
       NearMiss.best(for: name, among: [segment]) != nil
     else { return nil }
+    // A forgotten extension, as of `config.json`, is a single slip.
+    if segment.hasPrefix(name + "."), segment.count - name.count <= ".json".count { return 1 }
     return max(1, NearMiss.distance(Array(name.lowercased().utf8), Array(segment.lowercased().utf8)))
   }
 }
