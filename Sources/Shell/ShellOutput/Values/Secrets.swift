@@ -66,7 +66,8 @@ package enum Secrets {
 
   /// The fields of a webhook include its secret address. Other topics, such as `auth`, are mostly just services.
   private static func rootName(forKey name: some Collection<UInt8>) -> [UInt8] {
-    name.contains("webhook".utf8) ? Array("webhook".utf8) : []
+    let webhook = Array("webhook".utf8)
+    return Array(name).withUnsafeBytes { $0.contains(text: webhook) } ? webhook : []
   }
 
   /// A field's name is its path, as if the document were split into keys.
@@ -107,12 +108,17 @@ package enum Secrets {
   private static func isCredential(_ value: ArraySlice<UInt8>, _ name: SecretName) -> Bool {
     guard name.suggestsSecret || name == .withinTopic || name == .location else { return false }
     let text = String(decoding: value.trimmed, as: UTF8.self)
-    if switches.contains(text.lowercased()) || text.wholeMatch(of: /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/) != nil {
+    if switches.contains(text.lowercased()) { return false }
+    // A regular expression is slow to set up.
+    if value.contains(UInt8(ascii: "/")), text.wholeMatch(of: /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/) != nil {
       return false
     }
     if name == .credential { return true }
-    // A path or a URL has a separator after at most one plain word or variable, or else an extension.
-    if name == .location { return text.prefixMatch(of: /(?:[a-z\d_~-]*|[A-Z_${}]+)[.:\/]|[\w\/.-]+\.[a-z\d]+$/) == nil }
+    // A path or a URL has a separator after at most one plain word or variable, or else an extension. A query may
+    // contain a key.
+    if name == .location {
+      return text.contains("?") || text.prefixMatch(of: /(?:[a-z\d_~-]*|[A-Z_${}]+)[.:\/]|[\w\/.-]+\.[a-z\d]+$/) == nil
+    }
     if text.wholeMatch(of: /\w+:\/\/[\w.:-]+(?:\/v?\d?)?|[\w.-]+\.[\w-]+:\d{2,5}|\d+(?:\.\d+){3}/) != nil {
       return false
     }
@@ -125,7 +131,7 @@ package enum Secrets {
     var found = Evidence.none
     for (token, next) in zip(tokens, tokens.dropFirst()) where SecretName.maySuggestSecret(token) {
       let name = SecretName(token)
-      guard name.suggestsSecret, !token.starts(with: "//".utf8) else { continue }
+      guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }
       let gap = text[token.endIndex..<next.startIndex]
       let value = text[next.startIndex...].prefix(headLength).prefix { !"\n\"',;&<}".utf8.contains($0) }
       // In `auth:8080`, the name is that of a host.
