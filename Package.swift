@@ -387,12 +387,6 @@ case "merge", "release": package.targets.append(interopTests)
 case let tier: fatalError("ETCH_TEST_TIER is '\(tier)'; use everyday, merge or release")
 }
 
-// Debian's Swift 6.2 lacks the library of the overlay between Testing and Foundation, which no test needs.
-for target in package.targets where target.isTest {
-  target.swiftSettings =
-    (target.swiftSettings ?? []) + [.unsafeFlags(["-Xfrontend", "-disable-cross-import-overlays"])]
-}
-
 /// The modules in one folder of `Sources`, listed from the bottom layer up: a module may import only those above it in this
 /// file.
 func layer(_ name: String, _ modules: Target...) -> [Target] {
