@@ -113,7 +113,7 @@ def against_bash(stage, options, generator, counts):
 
 
 def against_previous(stage, options, _, counts):
-    """Yields the differences from the previous release, except where that release disagreed with Bash."""
+    """Yields the differences from the previous release, except where that release disagreed with Bash or failed."""
     bash = stage.run(["bash", "-e", stage.script])
     for flags in [], ["--strict"], ["--warnings-as-errors"], ["--strict", "--warnings-as-errors"]:
         old, new = [stage.run([etch, *flags, *VARIABLE_FLAGS, "-f", stage.script]) for etch in (options.previous, options.etch)]
@@ -124,6 +124,8 @@ def against_previous(stage, options, _, counts):
             counts["now agrees with Bash"] += 1
         elif was_wrong and stage.verdict(new, bash) in ("refused", "noted"):
             counts["was wrong, and is now refused or noted"] += 1
+        elif new.status == old.status == bash.status and stage.verdict(new, bash) == "refused":
+            counts["failed halfway, and now before its first line"] += 1
         else:
             yield f"differs with {flags}\nBash: {bash}\nold: {old}\nnew: {new}"
 
