@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures etch beside etcd, and writes the manual's benchmarks page and the README's figures. Takes about 30 minutes on 2 cores.
+"""Measures etch beside etcd, and writes the manual's benchmarks page and the README's figures. Takes about 45 minutes on 2 cores.
 
     for product in etch LoadBench; do .ci/build-release --product $product; done
     Tests/Benchmarks/figures.py --etcd "$(.ci/newest-etcd)"
@@ -73,6 +73,8 @@ def chosen_rows(title: str, programs: Programs, options: argparse.Namespace) -> 
 
 def measure_all(programs: Programs, options: argparse.Namespace, file: pathlib.Path) -> tuple[page.Conditions, list[Result]]:
     conditions, earlier = restore(file) if options.resume else (conditions_now(programs, options.rounds), [])
+    # Some rows have the number of rounds in their name, and would otherwise be measured again as new rows.
+    options.rounds = conditions.rounds
     results = {(result.table, result.name): result for result in earlier}
     for title in SECTIONS:
         minutes_before = conditions.minutes
@@ -96,7 +98,7 @@ def main() -> None:
     flags = parser(__doc__)
     flags.add_argument("pattern", nargs="?", type=re.compile, default="", help="of the rows to measure, as --list prints them")
     flags.add_argument("--list", action="store_true", help="print the names of the rows")
-    flags.add_argument("--rounds", type=int, default=5)
+    flags.add_argument("--rounds", type=int, default=3)
     flags.add_argument("--scale", type=float, default=1, help="of the numbers of keys and requests, such as 0.01 for a trial")
     flags.add_argument("--resume", action="store_true", help="go on with the saved results")
     options = flags.parse_args()
