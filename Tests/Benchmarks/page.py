@@ -12,6 +12,7 @@ ONE_NODE, WATCHES, THREE_MEMBERS, RECOVERY, MEMORY = "One node", "Watches", "Thr
 LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large server workloads", "The shell", "The shell with many keys", "Health checks"
 FAR, INSTRUCTIONS, DISK = "The shell with network latency", "Instructions", "Hardware limits"
 REPLAY, WORST_LAYOUT, KUBERNETES = "Replaying a WAL", "The worst key layout", "Kubernetes objects"
+LONG_OPERATIONS = "Long operations"
 
 # The columns that several sections have.
 RATE, CPU, P99 = "Requests per second", "Server CPU per operation, µs", "p99, ms"
@@ -49,6 +50,7 @@ TABLES = {
             "the result to disk. These tests run at most three rounds.",
     MEMORY: "",
     LARGE_JOBS: "",
+    LONG_OPERATIONS: "Each operation ran once, on 1,000,000 keys.",
     SHELL: "",
     MANY_KEYS: "The server is etcd. For ten times as many keys, some commands need over twelve times as much CPU, and so does "
                "etcd, above all when [reading history](time-travel.md#limits). `Tests/Benchmarks/scaling.py` measures this.",

@@ -5,7 +5,7 @@ from functools import partial
 
 import long_operations
 from cluster import Cluster, encoded
-from page import ETCD_CPU, LARGE_JOBS, MANY_KEYS, SECONDS, SHELL_CPU
+from page import ETCD_CPU, LARGE_JOBS, LONG_OPERATIONS, MANY_KEYS, SECONDS, SHELL_CPU
 from processes import run
 from programs import PREFIX, VALUE
 from rows import Figures, Row, Section, Trial, once
@@ -23,7 +23,7 @@ def server(section: Section) -> Iterator[list[Row]]:
         found = measured[name]()[operation]
         return {SECONDS: found.operation, SLOWEST_PROBE: 1000 * found.livez}
 
-    yield [Row(LARGE_JOBS, f"{operation} with {keys:,} keys (measured once)", [SECONDS, SLOWEST_PROBE],
+    yield [Row(LONG_OPERATIONS, operation, [SECONDS, SLOWEST_PROBE],
                partial(waits, "etch", operation), partial(waits, "etcd", operation), rounds=1)
            for operation in long_operations.OPERATIONS]
 
