@@ -25,9 +25,10 @@ struct ShellScriptTests {
       "export ETCDCTL_API=3; date", "etcdctl get /a | grep a && exit $?",
     ])
   func refused(line: String) async throws {
-    for command in [
+    let commands = [
       "job -f seed.sh", "job < seed.sh", "job -c 'source seed.sh'", "job --check -f seed.sh", "cat seed.sh | job",
-    ] {
+    ]
+    for command in TestTier.sample(commands, every: commands.count, for: line) {
       let output = try await run("etcdctl put /a 1\n\(line)\nput /b 1", as: command)
       #expect(output.status != 0 && output.errorText.contains("run the file with Bash"), "\(command): \(output)")
       #expect(output.text == (command.hasPrefix("cat") ? "OK\n" : ""), "\(command): \(output)")

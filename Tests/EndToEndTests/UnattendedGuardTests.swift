@@ -62,7 +62,7 @@ struct UnattendedGuardTests {
     (.stopsOnlyWithAll, "job -c 'etcdctl put /f 1' -c 'rm /f'"),
   ]
 
-  @Test(arguments: jobs)
+  @Test(arguments: TestTier.sample(jobs, every: 3))
   func job(verdict: Verdict, script: String) async throws {
     let server = try await RealEtcd.start(.etch)
     defer { server.kill() }
