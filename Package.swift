@@ -387,6 +387,12 @@ case "merge", "release": package.targets.append(interopTests)
 case let tier: fatalError("ETCH_TEST_TIER is '\(tier)'; use everyday, merge or release")
 }
 
+// The compiler reads a whole module again for each batch of 25 files. It still makes at least one batch per core.
+let largeBatches = SwiftSetting.unsafeFlags(["-driver-batch-size-limit", "100"], .when(configuration: .debug))
+for target in package.targets where target.type != .system {
+  target.swiftSettings = (target.swiftSettings ?? []) + [largeBatches]
+}
+
 /// The modules in one folder of `Sources`, listed from the bottom layer up: a module may import only those above it in this
 /// file.
 func layer(_ name: String, _ modules: Target...) -> [Target] {
