@@ -62,7 +62,7 @@ import Testing
     }
   }
 
-  @Test("Opens the folder of an embedded node", arguments: releases)
+  @Test("Opens the folder of an embedded node", arguments: TestTier.sample(releases, every: releases.count - 1))
   func embeddedNode(release: String) async throws {
     let folder = TemporaryFolder()
     let data = try await unpack("single", of: release, in: folder)

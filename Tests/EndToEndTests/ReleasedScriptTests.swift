@@ -11,7 +11,9 @@ import Testing
       .sorted()
   }
 
-  @Test("A script has the results, the status and the effect that it had with its release", arguments: try scripts())
+  @Test(
+    "A script has the results, the status and the effect that it had with its release",
+    arguments: TestTier.sample(try scripts(), every: 4))
   func script(name: String) async throws {
     let path = "\(Self.folder)/\(name)"
     let recorded = try String(contentsOfFile: path.replacing(/etch$/, with: "txt"), encoding: .utf8)

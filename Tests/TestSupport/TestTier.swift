@@ -31,11 +31,11 @@ public enum TestTier: String, Sendable {
     return Array(cases.shuffled(using: &random).prefix(count * scale))
   }
 
-  /// Every `stride`th case in the everyday tier, and otherwise all cases.
+  /// Every `stride`th case in the everyday tier, and all cases in other tiers or while output is recorded.
   ///
   /// - Parameter name: chooses the first case, so that the tests of different commands cover all cases between them.
   public static func sample<Case>(_ cases: [Case], every stride: Int, for name: String = "") -> [Case] {
-    if current != .everyday || cases.isEmpty { return cases }
+    if current != .everyday || Recording.output.isOn || cases.isEmpty { return cases }
     let first = name.utf8.reduce(0) { $0 + Int($1) } % min(stride, cases.count)
     return Swift.stride(from: first, to: cases.count, by: stride).map { cases[$0] }
   }

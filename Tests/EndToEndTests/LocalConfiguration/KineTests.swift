@@ -60,7 +60,9 @@ struct KineTests {
     }
   }
 
-  @Test("Reads and listings have every key", arguments: KineImitation.Release.allCases)
+  @Test(
+    "Reads and listings have every key", arguments: TestTier.sample(KineImitation.Release.allCases.reversed(), every: 3)
+  )
   func reads(release: KineImitation.Release) async throws {
     let kine = Self.filled(release)
     let (low, high) = (Self.keys[450], Self.keys[1250])
@@ -114,7 +116,9 @@ struct KineTests {
     }
   }
 
-  @Test("What kine would get wrong without an error is refused", arguments: KineImitation.Release.allCases)
+  @Test(
+    "What kine would get wrong without an error is refused",
+    arguments: TestTier.sample(KineImitation.Release.allCases.reversed(), every: 3))
   func refusals(release: KineImitation.Release) async throws {
     let kine = KineImitation(release)
     for key in ["/a", "/b", "top"] { kine.write(key, "old") }

@@ -1,5 +1,6 @@
 import EtcdServer
 import Foundation
+import TestSupport
 import Testing
 
 @testable import EtcdShell
@@ -13,6 +14,8 @@ struct BadInputTests {
     let status = await captured.run(ScriptReader(name: "line", text: script))
     return (status, captured.sink.errors)
   }
+
+  private static let longSize = TestTier.current == .everyday ? 2 << 20 : 10 << 20
 
   static let binaries: [(name: String, bytes: [UInt8], status: Int32, errors: String)] = [
     (
@@ -39,21 +42,21 @@ struct BadInputTests {
       """
     ),
     (
-      "a value of 10 MiB", Array("put a ".utf8) + [UInt8](repeating: 0x78, count: 10 << 20), 1,
+      "a long value", Array("put a ".utf8) + [UInt8](repeating: 0x78, count: longSize), 1,
       """
       line:1:1: etcdserver: request is too large
-        cause:  the request is 10485761 bytes; the limit is 1572864
+        cause:  the request is \(longSize + 1) bytes; the limit is 1572864
         remedy: split the request, or store large values elsewhere and keep only their location in etcd
 
       """
     ),
     (
-      "a command of 10 MiB", [UInt8](repeating: 0x78, count: 10 << 20), 1,
-      "line:1:1: unknown command \"\(String(repeating: "x", count: 64))… (10485760 bytes)\"\n"
+      "a long command", [UInt8](repeating: 0x78, count: longSize), 1,
+      "line:1:1: unknown command \"\(String(repeating: "x", count: 64))… (\(longSize) bytes)\"\n"
         + "  remedy: use `help` to list the commands\n"
     ),
     (
-      "a quote of 10 MiB that is never closed", Array("put a '".utf8) + [UInt8](repeating: 0x0A, count: 10 << 20), 128,
+      "a long quote that is never closed", Array("put a '".utf8) + [UInt8](repeating: 0x0A, count: longSize), 128,
       "line:1:7: the quote ' is never closed\n"
     ),
   ]

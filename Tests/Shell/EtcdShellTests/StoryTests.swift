@@ -30,7 +30,9 @@ import Testing
     }
   }
 
-  @Test("bash prints what each story of ScriptStories.txt says", arguments: Story.all(in: "Scripts/ScriptStories.txt"))
+  @Test(
+    "bash prints what each story of ScriptStories.txt says",
+    arguments: TestTier.sample(Story.all(in: "Scripts/ScriptStories.txt"), every: 3))
   func runInBash(story: Story) async throws {
     let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
     // Most stories cause this warning. LaunchStories.txt tests it.

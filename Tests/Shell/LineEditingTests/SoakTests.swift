@@ -52,7 +52,7 @@ struct SoakTests {
     try soak(with: Self.keys + Self.commandKeys, mode: mode, seed: seed)
   }
 
-  @Test("Random keys never break the completion menu", arguments: ["emacs", "vi"], seeds)
+  @Test("Random keys never break the completion menu", arguments: TestTier.sample(["emacs", "vi"], every: 2), seeds)
   func randomMenuKeys(mode: String, seed: UInt64) throws {
     try soak(with: Self.menuKeys, mode: mode, seed: seed, drawsMenu: true)
   }

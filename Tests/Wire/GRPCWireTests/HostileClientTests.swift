@@ -161,7 +161,7 @@ import Testing
     }
   }
 
-  @Test("Calls with incomplete messages are ended when they use too much memory")
+  @Test("Calls with incomplete messages are ended when they use too much memory", .mergeTier)
   func incompleteMessages() async throws {
     var limits = ServerLimits()
     limits.maxMessageSize = 2 << 20

@@ -93,7 +93,7 @@ import Testing
     #expect(!test.hasEnded)
   }
 
-  @Test("Cancelling a thousand calls a second is allowed indefinitely")
+  @Test("Cancelling a thousand calls a second is allowed indefinitely", .mergeTier)
   func steadyResets() {
     var test = CodecUnderTest(.server)
     for count in UInt32(1)...20_000 {
@@ -128,7 +128,7 @@ import Testing
     }
   }
 
-  @Test("A PING for every call, as Go's clients send, is allowed indefinitely")
+  @Test("A PING for every call, as Go's clients send, is allowed indefinitely", .mergeTier)
   func pings() {
     var test = CodecUnderTest(.server)
     let pings = ByteBuffer(bytes: (0..<1000).flatMap { _ in TestFrame(.ping, [1, 2, 3, 4, 5, 6, 7, 8]).bytes })

@@ -21,7 +21,7 @@ import Testing
     async let starting = AccessCluster.start(nil)
     let etcd = besideEtcd ? try await AccessCluster.start(RealEtcd.program("etcd", RealEtcd.newest)) : nil
     let etch = try await starting
-    for role in [AccessCluster.Role.learner, .follower, .leader] {
+    for role in TestTier.sample([AccessCluster.Role.learner, .follower, .leader], every: 2) {
       async let ours = rows(of: etch, at: role)
       let theirs = try await rows(of: etcd, at: role)
       compare(try await ours, with: theirs, at: "the \(role)")

@@ -51,7 +51,7 @@ import Testing
     arguments: CommandTable.standard.commands.filter { !scripts(for: $0).isEmpty }.map(\.name))
   func survives(name: String) async throws {
     let command = try #require(CommandTable.standard[name])
-    for script in TestTier.sample(Self.scripts(for: command), every: 9, for: name) {
+    for script in TestTier.sample(Self.scripts(for: command), every: 18, for: name) {
       let folder = TemporaryFolder()
       // The destination of make-mirror must be no real server.
       let lines = script.map { $0.replacing(/[\w.]+:\d*379/, with: "unix://nowhere:1") }

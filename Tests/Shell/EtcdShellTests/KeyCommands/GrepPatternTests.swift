@@ -77,7 +77,9 @@ struct GrepPatternTests {
     #expect(try matches(of: rareSyntax + pattern, in: [line, "/a - products"]) == [line])
   }
 
-  @Test("Deep nesting is an error", arguments: ["[", "(", "[]", "[^]", #"[\]"#, #"[\Q]\E"#, "[[:alpha:]", "(?:["])
+  @Test(
+    "Deep nesting is an error",
+    arguments: TestTier.sample(["[", "(", "[]", "[^]", #"[\]"#, #"[\Q]\E"#, "[[:alpha:]", "(?:["], every: 3))
   func deepNesting(opening: String) {
     let error = #expect(throws: ShellError.self) { try matches(of: String(repeating: opening, count: 5000), in: []) }
     #expect(error?.cause?.contains("nested") == true)

@@ -8,7 +8,8 @@ import Testing
 struct ProgramLaunchTests {
   @Test(
     "bash prints what each story says",
-    arguments: Story.all(in: "Launch/LaunchStories.txt") + Story.all(in: "Launch/IsolationStories.txt"))
+    arguments: TestTier.sample(
+      Story.all(in: "Launch/LaunchStories.txt") + Story.all(in: "Launch/IsolationStories.txt"), every: 3))
   func story(story: Story) async throws {
     let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
     try story.expect(story.input + output.text.lines().filter { !$0.isEmpty })

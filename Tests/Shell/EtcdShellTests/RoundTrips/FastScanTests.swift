@@ -39,7 +39,9 @@ struct FastScanTests {
     }
   }
 
-  @Test("returns what one request does, while others write and calls fail", arguments: 0..<7, FarEtcd.Stream.allCases)
+  @Test(
+    "returns what one request does, while others write and calls fail",
+    arguments: TestTier.sample(Array(0..<7), every: 3), FarEtcd.Stream.allCases)
   func sameKeys(shape: Int, stream: FarEtcd.Stream) async throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let pairs = (0..<600).map { number in
@@ -210,7 +212,9 @@ struct FastScanTests {
     }
   }
 
-  @Test("needs fewer round trips than pages for regular keys, and uses every page that it asks for", arguments: 0..<7)
+  @Test(
+    "needs fewer round trips than pages for regular keys, and uses every page that it asks for",
+    arguments: TestTier.sample(Array(0..<7), every: 3))
   func roundTrips(shape: Int) async throws {
     var random = SeededGenerator(seed: 1)
     let keys = Set((0..<25_000).map { Self.key($0, shape: shape, &random) }).sorted { $0.lexicographicallyPrecedes($1) }

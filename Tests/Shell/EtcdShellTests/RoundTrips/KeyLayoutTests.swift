@@ -43,7 +43,7 @@ struct KeyLayoutTests {
     return captured.sink.output
   }
 
-  @Test("A listing is complete, and keeps its bounds", arguments: Layout.allCases)
+  @Test("A listing is complete, and keeps its bounds", arguments: TestTier.sample(Layout.allCases, every: 3))
   func listing(layout: Layout) async throws {
     let keys = layout.keys(30_000)
     let counts = keys.reduce(into: [String: Int]()) { counts, key in
@@ -66,7 +66,9 @@ struct KeyLayoutTests {
     #expect(etcd.asked == (requests: 2, keys: 1100))
   }
 
-  @Test("No command that reads a directory sends a request for each entry", arguments: Layout.allCases)
+  @Test(
+    "No command that reads a directory sends a request for each entry",
+    arguments: TestTier.sample(Layout.allCases, every: 3))
   func everyCommand(layout: Layout) async throws {
     let stored = StubEtcd(keys: layout.keys(4500))
     let readers = CommandTable.standard.commands.filter {
@@ -84,7 +86,9 @@ struct KeyLayoutTests {
     }
   }
 
-  @Test("A tree of limited depth is the top of the whole tree", arguments: Layout.allCases, 1...3)
+  @Test(
+    "A tree of limited depth is the top of the whole tree", arguments: TestTier.sample(Layout.allCases, every: 3), 1...3
+  )
   func depth(layout: Layout, depth: Int) async throws {
     let etcd = StubEtcd(keys: layout.keys(1500))
     let deeper = String(repeating: "  ", count: depth + 1)
@@ -92,7 +96,7 @@ struct KeyLayoutTests {
     #expect(try await output(of: "tree --depth \(depth) /a", on: etcd).split(separator: "\n").elementsEqual(top))
   }
 
-  @Test("A large file in random order is compared in one scan")
+  @Test("A large file in random order is compared in one scan", .mergeTier)
   func unsortedFile() async throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let keys = Layout.smallDirectories.keys(45_000).shuffled(using: &random)

@@ -8,7 +8,7 @@ struct ChildProgramTests {
   /// In these stories, a `sleep 600` that survives keeps a pipe open, so that the story times out.
   @Test(
     "bash prints what each story of ChildProgramStories.txt says",
-    arguments: Story.all(in: "Scripts/ChildProgramStories.txt"))
+    arguments: TestTier.sample(Story.all(in: "Scripts/ChildProgramStories.txt"), every: 3))
   func run(story: Story) async throws {
     let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
     try story.expect(story.input + output.text.lines().filter { !$0.isEmpty })

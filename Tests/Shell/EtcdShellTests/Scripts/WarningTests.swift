@@ -122,7 +122,7 @@ struct WarningTests {
 
   @Test(
     "A warning stops its command before anything has changed",
-    arguments: TestTier.sample(nodes + files + lines, every: 4)) func stops(mistake: Mistake) async throws
+    arguments: TestTier.sample(nodes + files + lines, every: 8)) func stops(mistake: Mistake) async throws
   {
     let runs = try await runs(of: mistake)
     #expect(runs[0].contains(mistake.warning) && runs[0].hasSuffix("status 128\nnothing has changed\n"), "\(runs[0])")

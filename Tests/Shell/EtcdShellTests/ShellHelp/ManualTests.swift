@@ -10,6 +10,9 @@ import Testing
 
 @Suite("The manual", .timeLimit(.minutes(5)))
 struct ManualTests {
+  private static let anchors = Dictionary(
+    uniqueKeysWithValues: ManualDocument.all.map { ($0.file.lastPathComponent, $0.anchors) })
+
   @Test("Every link leads to a file and a heading that exist", arguments: ManualDocument.all)
   func links(document: ManualDocument) throws {
     for link in document.markdown.matches(of: /\]\(([^)#]*)#?([^)]*)\)/) where !link.1.hasPrefix("http") {
@@ -17,7 +20,7 @@ struct ManualTests {
       let target = link.1.isEmpty ? document.file : directory.appending(path: String(link.1))
       try #require(FileManager.default.fileExists(atPath: target.path), "\(link.0)")
       if link.2.isEmpty { continue }
-      #expect(ManualDocument.named(target.lastPathComponent).anchors.contains(String(link.2)), "\(link.0)")
+      #expect(Self.anchors[target.lastPathComponent]?.contains(String(link.2)) == true, "\(link.0)")
     }
   }
 
@@ -58,10 +61,13 @@ struct ManualTests {
 
   // MARK: Commands and flags
 
+  private static let serverFlags = Task {
+    try await Program.run(Program.etch, ["serve", "--help"]).text.matches(of: /--([a-z0-9-]+)/).map { String($0.1) }
+  }
+
   @Test("Every command and flag in the manual exists", arguments: ManualDocument.all)
   func commands(document: ManualDocument) async throws {
-    let serverHelp = try await Program.run(Program.etch, ["serve", "--help"]).text
-    let serverFlags = serverHelp.matches(of: /--([a-z0-9-]+)/).map { String($0.1) }
+    let serverFlags = try await Self.serverFlags.value
     let ownFlags = (GlobalFlags.program + GlobalFlags.all).map(\.name)
     let table = CommandTable.standard
     let anyFlag = Set(serverFlags + ownFlags + table.commands.flatMap(\.flags).map(\.name))
@@ -110,7 +116,7 @@ struct ManualTests {
     #expect(output.status == 0, "\(output)")
   }
 
-  @Test("Every type on the architecture page exists")
+  @Test("Every type on the architecture page exists", .mergeTier)
   func types() throws {
     let sources = ManualDocument.root.appending(path: "Sources")
     var declared: Set<Substring> = []

@@ -4,7 +4,7 @@ import Testing
 @Suite(.timeLimit(.minutes(5))) struct NamedPipeTests {
   @Test(
     "Waiting for a pipe's writer can be interrupted, and takes nothing from the next command",
-    arguments: ["import", "diff --with", "source", "put k <"])
+    arguments: TestTier.sample(["import", "diff --with", "source", "put k <"], every: 4))
   func interrupted(command: String) async throws {
     let folder = TemporaryFolder()
     _ = try await folder.bash("mkfifo pipe")

@@ -41,7 +41,7 @@ struct EveryCheckTests {
 
   @Test(
     "--check refuses a line if the run does for its form, and passes it if the run does",
-    arguments: Command.Group.allCases.filter { $0 != .lab }, TestTier.sample(["", "--strict", "--atomic"], every: 2))
+    arguments: Command.Group.allCases.filter { $0 != .lab }, TestTier.sample(["", "--strict", "--atomic"], every: 3))
   func agrees(group: Command.Group, flag: String) async throws {
     let node = try EtcdNode.boot()
     let files = try Stage(on: node)

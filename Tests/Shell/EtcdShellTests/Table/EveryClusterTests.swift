@@ -36,7 +36,7 @@ struct EveryClusterTests {
     let stage = try Stage(on: EtcdNode.boot(), mode: .prompt)
     // Nothing can follow a line that runs in the background, reads further lines or takes its words literally.
     let commands = CommandTable.standard.commands.filter { $0.needsNode && $0.syntax == .usual && $0.name != "lock" }
-    for command in commands {
+    for command in TestTier.sample(commands, every: 4, for: rest) {
       let line = try #require(command.examples.first { command.isRun(by: $0) }).replacing(/\s*&$/, with: "")
       let (error, requests) = try await enter("etcdctl \(line) \(rest)", on: stage)
       #expect(error?.contains("more than once") == true && requests == [], "\(line): \(error ?? "")")

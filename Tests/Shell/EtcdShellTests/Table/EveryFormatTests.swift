@@ -13,7 +13,7 @@ struct EveryFormatTests {
 
   @Test(
     "A format is valid, or refused before any write, and gives what Formats.txt has recorded",
-    arguments: Recording.output.isOn ? Command.names() : TestTier.sample(Command.names(), every: 3))
+    arguments: TestTier.sample(Command.names(), every: 3))
   func formats(name: String) async throws {
     let command = Command.named(name)
     let examples = command.examples.filter(command.isRun)

@@ -27,7 +27,8 @@ struct EveryReadTests {
 
   @Test(
     "Every command either fails and changes nothing, or does what it does on a correct server",
-    arguments: Command.names { $0.place != .lab && !$0.measures }, [Session.Mode.script, .oneShot, .prompt])
+    arguments: Command.names { $0.place != .lab && !$0.measures },
+    TestTier.sample([Session.Mode.script, .oneShot, .prompt], every: 3))
   func everyCommand(name: String, mode: Session.Mode) async throws {
     let command = Command.named(name)
     // At the prompt, further lines would come from the stage's user, who only ever answers yes.

@@ -9,7 +9,8 @@ struct EverySignTests {
   /// partition`, a bare `|` separates the groups.
   @Test(
     "A pipe and a file get the command's output, and change no other key",
-    arguments: Command.names { !["echo", "alias", "let", "exit", "lab partition"].contains($0.name) })
+    arguments: TestTier.sample(
+      Command.names { !["echo", "alias", "let", "exit", "lab partition"].contains($0.name) }, every: 3))
   func output(name: String) async throws {
     let command = Command.named(name)
     func steps(_ end: String) async throws -> [Stage.Step] {

@@ -56,7 +56,7 @@ struct EveryVariableTests {
   @Test(
     "An empty or odd variable never widens a write",
     arguments: Command.names { $0.effects.contains(.writesKeys) && $0.keyParameter != nil && $0.name != "edit" },
-    [true, false])
+    TestTier.sample([true, false], every: 2))
   func neverWidens(name: String, isStrict: Bool) async throws {
     let stage = try await Stage(for: .named(name))
     await stage.run("snapshot save backup.db\n:set strict \(isStrict ? "on" : "off")")

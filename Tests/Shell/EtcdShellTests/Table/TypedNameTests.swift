@@ -70,7 +70,8 @@ struct TypedNameTests {
     return Effect(status: outcome.status, lineCount: outcome.output.count { $0 == "\n" }, contents: contents.sorted())
   }
 
-  @Test("A quoted, escaped or substituted name acts as a plain name does", arguments: commands)
+  @Test(
+    "A quoted, escaped or substituted name acts as a plain name does", arguments: TestTier.sample(commands, every: 2))
   func literal(name: String) async throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let command = Command.named(name)
