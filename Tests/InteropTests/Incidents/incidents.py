@@ -633,7 +633,14 @@ def wrong_peer_scheme() -> None:
 def slow_crash_loop() -> None:
     start()
     member = follower()
+
+    def check_connections() -> None:
+        for peer in cluster.members:
+            assert peer.metric("etcd_network_active_peers") == 2, f"{peer.name} is not connected to both of its peers"
+
     for _ in range(9):
+        # A member can serve before its peers have connected to it, and they would not notice a crash in that time.
+        until(check_connections)
         member.kill()
         member.start()
         member.await_service()
