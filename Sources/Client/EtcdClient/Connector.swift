@@ -34,13 +34,15 @@ final class Connector: Sendable {
     var live: Live?
     var lastEndpoint: Endpoint?
     var attempts: [Int: Task<Void, Never>] = [:]
-    var failures: [Int: ConnectionFailure] = [:]
+    var histories: [Int: DialHistory] = [:]
     var waiters: [UInt64: Waiter] = [:]
     var nextWaiter: UInt64 = 0
     var retryTimer: Scheduled<Void>?
     var hasConnected = false
     var hasReportedWait = false
     var isClosed = false
+
+    var failures: [Int: ConnectionFailure] { histories.compactMapValues { $0.failure(at: .now) } }
 
     mutating func add(_ others: [Endpoint]) {
       for endpoint in others where !endpoints.contains(endpoint) {
@@ -265,9 +267,11 @@ final class Connector: Sendable {
     }
   }
 
-  /// The endpoint has accepted a connection. If it doesn't respond in a caller's time, that is the reason.
+  /// The endpoint has accepted a connection.
   private func dialled(_ index: Int, _ timeoutFailure: ConnectionFailure) {
-    state.withLock { if $0.live == nil { $0.failures[index] = timeoutFailure } }
+    state.withLock { state in
+      if state.live == nil { state.histories[index, default: DialHistory()].dialled(timeoutFailure: timeoutFailure) }
+    }
   }
 
   private func connected(_ live: Live) {
@@ -277,7 +281,7 @@ final class Connector: Sendable {
         state.hasReportedWait = false
         state.waiters = [:]
         state.attempts = [:]
-        state.failures = [:]
+        state.histories = [:]
       }
       state.balancer.connected(live.index)
       state.live = live
@@ -297,7 +301,7 @@ final class Connector: Sendable {
     let steps: [EndpointBalancer.Step] = state.withLock { state in
       state.attempts[index] = nil
       guard !state.isClosed, state.live == nil else { return [] }
-      state.failures[index] = failure
+      state.histories[index, default: DialHistory()].failed(failure, at: .now)
       return state.balancer.failed(index, at: .now)
     }
     perform(steps)

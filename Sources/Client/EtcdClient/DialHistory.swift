@@ -1,0 +1,26 @@
+/// What the attempts to connect to one endpoint have shown so far.
+struct DialHistory {
+  /// Long enough for the longest backoff and a slow handshake.
+  private static let retryDuration = Duration.seconds(3)
+
+  private var lastFailure: (reason: ConnectionFailure, time: ContinuousClock.Instant)?
+  /// The reason to give if the attempt in progress gets no response.
+  private var timeoutFailure: ConnectionFailure?
+
+  mutating func dialled(timeoutFailure: ConnectionFailure) {
+    self.timeoutFailure = timeoutFailure
+    if lastFailure?.reason.kind == .refused { lastFailure = nil }
+  }
+
+  mutating func failed(_ reason: ConnectionFailure, at time: ContinuousClock.Instant) {
+    lastFailure = (reason, time)
+    timeoutFailure = nil
+  }
+
+  /// Why there is no connection. A caller's deadline can fall just after a retry has begun, which doesn't show that
+  /// the server is silent.
+  func failure(at time: ContinuousClock.Instant) -> ConnectionFailure? {
+    if let lastFailure, time - lastFailure.time < Self.retryDuration { return lastFailure.reason }
+    return timeoutFailure ?? lastFailure?.reason
+  }
+}
