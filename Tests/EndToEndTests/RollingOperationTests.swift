@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Restarts, replaces and defragments the members of an embedded cluster.
-@Suite(.serialized, .timeLimit(.minutes(60))) struct RollingOperationTests {
+@Suite(.timeLimit(.minutes(60))) struct RollingOperationTests {
   private func lab(_ lines: String...) async throws -> Program.Output {
     let script = (["put kept 1"] + lines + ["assert value(kept) = 1"]).flatMap { ["-c", $0] }
     return try await Program.run(Program.etch, ["--nodes", "3"] + script, timeout: .seconds(600))

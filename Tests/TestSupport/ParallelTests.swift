@@ -4,11 +4,14 @@ import Synchronization
 /// Prepares the test process for tests that run side by side. It does so when the process is loaded, so that no suite
 /// has to ask for it.
 public enum ParallelTests {
-  /// How many test cases run at once: two for each core, because about half of their time is spent waiting.
+  /// How many test cases run at once.
   public static var width: Int {
     ProcessInfo.processInfo.environment[widthVariable].flatMap { Int($0) }
-      ?? min(2 * ProcessInfo.processInfo.activeProcessorCount, 16)
+      ?? min(casesPerCore * ProcessInfo.processInfo.activeProcessorCount, 16)
   }
+
+  /// Everyday tests wait for more than half of their time. The other tiers have cases that keep whole clusters busy.
+  private static let casesPerCore = TestTier.current == .everyday ? 3 : 2
 
   /// Without it, Swift Testing starts all tests at once, and their servers miss every deadline. A test's time limit
   /// begins when it is its turn.
