@@ -26,9 +26,10 @@ final class Mirror: Sendable {
   private struct Progress {
     var count = 0
     var resumeRevision: Int64?
-    /// The newest revision that the destination has reported, and the lowest in the answers to the current write.
+    /// The newest revision that the destination has reported.
     var destinationRevision: Int64 = 0
-    var lowestNewRevision = Int64.max
+    /// The most that its revision can have been before the current write, going by the answers.
+    var revisionBeforeWrite = Int64.max
   }
 
   /// - Parameter outage: is told while the mirror waits for its destination.
@@ -58,8 +59,10 @@ final class Mirror: Sendable {
     // Before revision 1 there is nothing.
     if start > 1 { progress.withLock { $0.resumeRevision = start } }
     try await checkDestination()
-    var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] _, revision in
-      progress.withLock { $0.lowestNewRevision = min($0.lowestNewRevision, revision) }
+    var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
+      // A put always makes a new revision, but a deletion may find nothing to delete.
+      let hasPut = steps.contains { $0.changes.contains { $0.new != nil } }
+      progress.withLock { $0.revisionBeforeWrite = min($0.revisionBeforeWrite, hasPut ? revision - 1 : revision) }
     }
     do {
       let first = start > 1 ? start : try await copyAll(by: &writer) + 1
@@ -119,6 +122,7 @@ final class Mirror: Sendable {
 
   /// Writes steps that name each key once, so that writing them again after a failure changes nothing.
   private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
+    let known = progress.withLock { $0.destinationRevision }
     while true {
       do {
         for step in steps { try await writer.add(step) }
@@ -133,9 +137,9 @@ final class Mirror: Sendable {
     }
     outage.end()
     try progress.withLock { progress in
-      if progress.lowestNewRevision < progress.destinationRevision { throw EtcdError.destinationWentBack }
+      if progress.revisionBeforeWrite < known { throw EtcdError.destinationWentBack }
       progress.destinationRevision = max(progress.destinationRevision, writer.revisions?.upperBound ?? 0)
-      progress.lowestNewRevision = .max
+      progress.revisionBeforeWrite = .max
       progress.count += steps.count
     }
   }

@@ -5,6 +5,7 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ClusterCommands
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
@@ -108,8 +109,27 @@ struct WaitingTests {
       try await eventually { try await reader.range(RangeRequest("/a")).values == [value] }
     }
     try await wipe(destination)
-    #expect(await script.value == 1)
+    #expect(await script.cancellableValue == 1)
     #expect(captured.sink.errors.contains("destination's history went back") && !captured.sink.errors.contains("run: "))
+  }
+
+  @Test("A mirror stops if its own write takes a wiped destination back to the old revision")
+  func wipedDestinationAtSameRevision() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try await RealEtcd.start(.etch))
+    for key in ["/skipped", "/copied"] { _ = try await source.put(PutRequest(key, "1")) }
+    // This deletion leaves the destination's revision unchanged, which is no sign of a wipe.
+    _ = try await source.deleteRange(DeleteRangeRequest("/skipped"))
+    let client = try RemoteEtcd(.init(endpoints: [destination.clientURL]))
+    let mirror = Mirror(from: source, Data(), startingAt: 3, to: client, Data())
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision == 5 }
+    try await wipe(destination)
+    _ = try await source.put(PutRequest("/later", "1"))
+    try await eventually { mirror.resumeRevision != 5 }
+    try #require(mirror.resumeRevision == nil)
+    let error = await #expect(throws: EtcdError.self) { try await running.value }
+    #expect(error?.message == "the destination's history went back")
   }
 
   @Test("`await` says \"no change\" only if it could have seen one", arguments: [false, true])
@@ -122,7 +142,7 @@ struct WaitingTests {
     _ = try await RemoteEtcd(.init(endpoints: [server.clientURL])).put(PutRequest("/other", "1"))
     if isFrozen { server.freeze() }
     defer { server.kill() }
-    #expect(await script.value == (isFrozen ? 1 : 5))
+    #expect(await script.cancellableValue == (isFrozen ? 1 : 5))
     #expect(captured.sink.errors.contains(isFrozen ? "cannot tell whether /a changed" : "no change of /a within 4s"))
   }
 
@@ -142,7 +162,7 @@ struct WaitingTests {
     try await destination.restart()
     try await eventually { await copy() == ["1", "2"] }
     try await wipe(source)
-    #expect(await script.value == 1)
+    #expect(await script.cancellableValue == 1)
     #expect(captured.sink.errors.contains("history went back") && captured.sink.errors.contains("deletes nothing"))
     #expect(await copy() == ["1", "2"])
   }
@@ -184,7 +204,7 @@ struct WaitingTests {
     // A background job first reads its key.
     if script.contains("&") { try await eventually { captured.sink.errors.contains("[1]") } }
     _ = try await etcd.deleteRange(DeleteRangeRequest("/l/", "/l0"))
-    #expect(await running.value == 1)
+    #expect(await running.cancellableValue == 1)
     #expect(captured.sink.errors.contains("session expired"))
   }
 
@@ -199,7 +219,7 @@ struct WaitingTests {
     for lease in try await etcd.leaseLeases(.init()).leases where lease.id != 0xabc {
       _ = try await etcd.leaseRevoke(.with { $0.id = lease.id })
     }
-    #expect(await running.value == 1)
+    #expect(await running.cancellableValue == 1)
     #expect(captured.sink.errors.contains("mutex: session is expired"))
   }
 
@@ -225,7 +245,7 @@ struct WaitingTests {
     if !revokes { _ = try await etcd.leaseRevoke(.with { $0.id = 7 }) }
     try await eventually { captured.sink.errors.contains("[1] ended") && captured.session.jobs.all.isEmpty }
     _ = try await etcd.put(PutRequest("/done", "1"))
-    #expect(await running.value == status, "\(captured.sink.errors)")
+    #expect(await running.cancellableValue == status, "\(captured.sink.errors)")
     #expect(captured.sink.errors.contains("has expired or was revoked") != revokes)
   }
 
@@ -268,5 +288,12 @@ struct WaitingTests {
   @Test("A second key that sorts before the first is explained")
   func emptyRange() async throws {
     #expect(try await Aftermath("watch get /k").errors.contains("use `watch KEY`"))
+  }
+}
+
+extension Task where Failure == Never {
+  /// Unlike `value`, this lets the test's time limit end a command that waits forever.
+  fileprivate var cancellableValue: Success {
+    get async { await withTaskCancellationHandler(operation: { await value }, onCancel: { cancel() }) }
   }
 }
