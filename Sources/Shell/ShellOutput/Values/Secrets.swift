@@ -133,13 +133,27 @@ package enum Secrets {
       let name = SecretName(token)
       guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }
       let gap = text[token.endIndex..<next.startIndex]
-      let value = text[next.startIndex...].prefix(headLength).prefix { !"\n\"',;&<}".utf8.contains($0) }
+      let line = text[next.startIndex...].prefix(headLength).prefix { $0 != UInt8(ascii: "\n") }
+      let value = line.prefix { !"\"',;&<}".utf8.contains($0) }
+      if name == .credential, assigns(gap), !endsValue(line[value.endIndex...]) { return .content }
       // In `auth:8080`, the name is that of a host.
       guard isCredential(value, name == .topic && gap.elementsEqual(":".utf8) ? .withinTopic : name) else { continue }
-      if gap.contains(where: ":=>".utf8.contains) { return .content }
+      if assigns(gap) { return .content }
       found = .appearance
     }
     return found
+  }
+
+  private static func assigns(_ separators: ArraySlice<UInt8>) -> Bool {
+    separators.contains(where: ":=>".utf8.contains)
+  }
+
+  /// True if only punctuation, a comment, a tag or another setting follows. Otherwise, the punctuation may be part of a
+  /// password that starts harmlessly, such as `1&x7`.
+  private static func endsValue(_ restOfLine: ArraySlice<UInt8>) -> Bool {
+    let word = restOfLine.drop { isSeparator[Int($0)] }.prefix { !isSeparator[Int($0)] }
+    if word.isEmpty || word.elementsEqual("#".utf8) { return true }
+    return assigns(restOfLine[word.endIndex...].prefix { isSeparator[Int($0)] })
   }
 
   /// `postgres://joe:x@host`, `joe:x@tcp(host)/db`

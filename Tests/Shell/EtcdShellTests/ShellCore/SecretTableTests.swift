@@ -40,6 +40,19 @@ struct SecretTableTests {
     await session.end()
   }
 
+  @Test("A password is hidden whatever punctuation follows its harmless start", arguments: ["0", "no", "True", "/a/b"])
+  func harmlessStart(_ start: String) {
+    let punctuation = (UInt8(ascii: " ")...UInt8(ascii: "~")).map { Character(Unicode.Scalar($0)) }
+      .filter { !$0.isLetter && !$0.isNumber }
+    for (before, after) in [("password: ", "\nport: 80"), ("a=1;pwd=\"", "\";b=2"), ("<token>", "</token>")] {
+      #expect(!Secrets.isSecret(Data("\(before)\(start)\(after)".utf8), named: "/app".utf8))
+      for character in punctuation {
+        let value = "\(before)\(start)\(character)Xy\(after)"
+        #expect(Secrets.evidence(for: Data(value.utf8), named: "/app".utf8) == .content, "\(value)")
+      }
+    }
+  }
+
   @Test("The prompt says when it leaves a line out of the history")
   func notice() throws {
     let home = TemporaryFolder()
