@@ -138,8 +138,12 @@ package enum Secrets {
       if name == .credential, assigns(gap), !endsValue(line[value.endIndex...]) { return .content }
       // In `auth:8080`, the name is that of a host.
       guard isCredential(value, name == .topic && gap.elementsEqual(":".utf8) ? .withinTopic : name) else { continue }
-      if assigns(gap) { return .content }
-      found = .appearance
+      // Attributes can come between an element's name and its value.
+      let isElement = name == .credential && text[..<token.startIndex].last == UInt8(ascii: "<")
+      if assigns(gap) || isElement { return .content }
+      // As in nginx's `proxy_pass http://backend`.
+      let forwardsToURL = token.contains("_pass".utf8) && text[next.endIndex...].starts(with: "://".utf8)
+      if !forwardsToURL { found = .appearance }
     }
     return found
   }

@@ -53,6 +53,14 @@ struct SecretTableTests {
     }
   }
 
+  @Test("Attributes don't disguise an XML element", arguments: ["", " type='plain'", " a='1' b='2'"])
+  func element(attributes: String) {
+    for (name, expected) in [("password", Secrets.Evidence.content), ("secret", .content), ("host", .none)] {
+      let value = "<\(name)\(attributes)>hunter2</\(name)>"
+      #expect(Secrets.evidence(for: Data(value.utf8), named: "/app".utf8) == expected, "\(value)")
+    }
+  }
+
   @Test("The prompt says when it leaves a line out of the history")
   func notice() throws {
     let home = TemporaryFolder()
