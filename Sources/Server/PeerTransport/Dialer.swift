@@ -2,7 +2,6 @@ import EtcdAPI
 import GRPCWire
 import NIOCore
 import NIOHTTP1
-import NIOPosix
 import NIOSSL
 import TransportSecurity
 
@@ -22,9 +21,7 @@ struct Dialer {
 
   /// - Parameter then: called once, on the event loop.
   func connect(to url: EtcdURL, then: @escaping (Result<HTTPConnection, PeerFailure>) -> Void) {
-    let connected = ClientBootstrap(group: loop)
-      .connectTimeout(Self.timeout)
-      .connect(to: url.networkAddress)
+    let connected = url.networkAddress.connect(on: loop, timeout: Self.timeout)
     connected.assumeIsolated().whenComplete { result in
       switch result {
       case .failure(let error): then(.failure(PeerFailure(error)))

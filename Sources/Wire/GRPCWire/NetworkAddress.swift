@@ -30,16 +30,35 @@ public enum NetworkAddress: Sendable, Hashable {
   public static func isIP(_ host: String) -> Bool {
     host.contains(":") || host.utf8.allSatisfy { (0x30...0x39).contains($0) || $0 == UInt8(ascii: ".") }
   }
-}
 
-extension ClientBootstrap {
-  public func connect(to address: NetworkAddress) -> EventLoopFuture<any Channel> {
-    switch address {
-    case .unix(let path): return connect(unixDomainSocketPath: path)
+  /// - Parameter resolver: nil for ``HostResolver``.
+  public func connect(
+    on loop: any EventLoop, timeout: TimeAmount, resolver: (any Resolver & Sendable)? = nil
+  ) -> EventLoopFuture<any Channel> {
+    let bootstrap = ClientBootstrap(group: loop).connectTimeout(timeout)
+    switch self {
+    case .unix(let path): return bootstrap.connect(unixDomainSocketPath: path)
     case .host(let host, let port):
       // Don't start a resolver thread for an IP address.
-      if let address = try? SocketAddress(ipAddress: host, port: port) { return connect(to: address) }
-      return connect(host: host, port: port)
+      if let address = try? SocketAddress(ipAddress: host, port: port) { return bootstrap.connect(to: address) }
+      return bootstrap.resolver(resolver ?? HostResolver(lookingUp: host, on: loop)).connect(host: host, port: port)
+    }
+  }
+
+  /// Lets the system ask the other side of an idle TCP connection whether it is still there, and close the connection
+  /// if there is no answer within a minute. Firewalls and balancers drop idle connections without a word, and HTTP/2's
+  /// own PINGs are forbidden while no call is open.
+  func noticeDeadPeer(of channel: any Channel) {
+    guard case .host = self else { return }
+    #if canImport(Darwin)
+      let idleTime = TCP_KEEPALIVE
+    #else
+      let idleTime = TCP_KEEPIDLE
+    #endif
+    // Without these options, a dead connection is only noticed later.
+    _ = channel.setOption(.socketOption(.so_keepalive), value: 1)
+    for (option, value) in [(idleTime, 30), (TCP_KEEPINTVL, 10), (TCP_KEEPCNT, 3)] as [(CInt, SocketOptionValue)] {
+      _ = channel.setOption(.tcpOption(.init(rawValue: option)), value: value)
     }
   }
 }

@@ -21,6 +21,10 @@ final class ClientHandler: CodecHandler {
 
   var deadlineTimer: DeadlineTimer?
   private(set) var receivedBytes = 0
+  private(set) var lastBulkRead = NIODeadline.distantPast
+
+  /// Less than a full packet holds, and more than pings and small responses take.
+  private static let bulkReadBytes = 1024
 
   init(
     target: GRPCTarget, limits: Limits, loop: any EventLoop, keepAlive: GRPCKeepAlive?,
@@ -197,8 +201,11 @@ final class ClientHandler: CodecHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    receivedBytes += unwrapInboundIn(data).readableBytes
-    receive(data, at: .now())
+    let now = NIODeadline.now()
+    let count = unwrapInboundIn(data).readableBytes
+    receivedBytes += count
+    if count >= Self.bulkReadBytes { lastBulkRead = now }
+    receive(data, at: now)
   }
 
   func channelInactive(context: ChannelHandlerContext) {

@@ -1,5 +1,4 @@
 import NIOCore
-import Platform
 import Synchronization
 
 /// A client's connection to one gRPC server.
@@ -29,6 +28,12 @@ public final class GRPCConnection: Sendable {
   /// All that has arrived so far, of whichever call.
   public var receivedBytes: Int {
     get async { await withCheckedContinuation { done in handler.run { done.resume(returning: $0.receivedBytes) } } }
+  }
+
+  /// Whether a large response was arriving during this time. On a slow link, other responses wait behind it.
+  public func hasReceivedBulkData(inLast time: Duration) async -> Bool {
+    let lastRead = await withCheckedContinuation { done in handler.run { done.resume(returning: $0.lastBulkRead) } }
+    return lastRead + TimeAmount(time) > .now()
   }
 
   /// Waits until the connection has ended.
@@ -91,7 +96,7 @@ public final class GRPCConnection: Sendable {
 }
 
 extension GRPCStatus {
-  static let cancelledLocally = GRPCStatus.local(.cancelled, "context canceled", .cancelled)
+  public static let cancelledLocally = GRPCStatus.local(.cancelled, "context canceled", .cancelled)
 }
 
 /// Gives access to the handler from any thread.
@@ -236,25 +241,6 @@ extension GRPCConnection {
       connection = made
       self.connection = made
       try channel.pipeline.syncOperations.addHandler(handler)
-    }
-  }
-}
-
-extension NetworkAddress {
-  /// Lets the system ask the other side of an idle TCP connection whether it is still there, and close the connection
-  /// if there is no answer within a minute. Firewalls and balancers drop idle connections without a word, and HTTP/2's
-  /// own PINGs are forbidden while no call is open.
-  fileprivate func noticeDeadPeer(of channel: any Channel) {
-    guard case .host = self else { return }
-    #if canImport(Darwin)
-      let idleTime = TCP_KEEPALIVE
-    #else
-      let idleTime = TCP_KEEPIDLE
-    #endif
-    // Without these options, a dead connection is only noticed later.
-    _ = channel.setOption(.socketOption(.so_keepalive), value: 1)
-    for (option, value) in [(idleTime, 30), (TCP_KEEPINTVL, 10), (TCP_KEEPCNT, 3)] as [(CInt, SocketOptionValue)] {
-      _ = channel.setOption(.tcpOption(.init(rawValue: option)), value: value)
     }
   }
 }

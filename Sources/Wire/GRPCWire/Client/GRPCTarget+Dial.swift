@@ -8,10 +8,7 @@ extension GRPCTarget {
   /// - Parameter timeout: for the connection, and again for the proxy's response.
   public func dial(on loop: any EventLoop, timeout: Duration) -> EventLoopFuture<any Channel> {
     if let tunnel { return tunnel.connect(to: address, on: loop, timeout: timeout) }
-    let connected = ClientBootstrap(group: loop)
-      .connectTimeout(TimeAmount(timeout))
-      .resolver(resolver)
-      .connect(to: proxy?.address ?? address)
+    let connected = (proxy?.address ?? address).connect(on: loop, timeout: TimeAmount(timeout), resolver: resolver)
     guard let proxy else { return connected }
     let opened = loop.makePromise(of: (any Channel).self)
     connected.whenComplete { result in

@@ -36,44 +36,33 @@ struct PeerAddress: Sendable {
     let names = certificate.hosts.compactMap { if case .dnsName(let name) = $0 { name } else { nil } }
     if names.isEmpty { return loop.makeFailedFuture(refusal) }
     // Don't block the event loop while the resolver works.
-    return NIOThreadPool.singleton.runIfActive(eventLoop: loop) {
-      guard hasName(among: names) else { throw refusal }
-    }
-  }
-
-  private func hasName(among names: [String]) -> Bool {
-    // Here, etcd lets a wildcard stand for any number of labels.
-    if let own = reverseLookup(),
-      names.contains(where: { $0.hasPrefix("*.") ? own.hasSuffix($0.dropFirst()) : own == $0 })
-    {
-      return true
-    }
+    var isValid = NIOThreadPool.singleton.runIfActive(eventLoop: loop) { hasReverseName(among: names) }
     // The resolver would end a name at a zero byte.
-    return names.contains { !$0.hasPrefix("*") && $0.printable == $0 && Self.lookup($0).contains(name.text) }
-  }
-
-  /// The name that the resolver returns for the address.
-  private func reverseLookup() -> String? {
-    address.withSockAddr { Self.text($0, socklen_t($1), NI_NAMEREQD) }
-  }
-
-  /// The addresses of a name.
-  private static func lookup(_ name: String) -> [String] {
-    var first: UnsafeMutablePointer<addrinfo>?
-    guard getaddrinfo(name, nil, nil, &first) == 0 else { return [] }
-    defer { freeaddrinfo(first) }
-    var addresses: [String] = []
-    var next = first
-    while let info = next?.pointee {
-      if let text = text(info.ai_addr, info.ai_addrlen, NI_NUMERICHOST) { addresses.append(text) }
-      next = info.ai_next
+    for host in names where !host.hasPrefix("*") && host.printable == host {
+      isValid = isValid.flatMap { $0 ? loop.makeSucceededFuture(true) : isAddress(of: host, on: loop) }
     }
-    return addresses
+    return isValid.flatMapThrowing { if !$0 { throw refusal } }
   }
 
-  private static func text(_ address: UnsafePointer<sockaddr>, _ size: socklen_t, _ flags: Int32) -> String? {
+  private func isAddress(of host: String, on loop: any EventLoop) -> EventLoopFuture<Bool> {
+    HostResolver(lookingUp: host, on: loop).addresses
+      .map { addresses in addresses.contains { $0.ipAddress == name.text } }
+      .recover { _ in false }
+  }
+
+  private func hasReverseName(among names: [String]) -> Bool {
+    guard let own = reverseLookup() else { return false }
+    // Here, etcd lets a wildcard stand for any number of labels.
+    return names.contains { $0.hasPrefix("*.") ? own.hasSuffix($0.dropFirst()) : own == $0 }
+  }
+
+  /// The first name that the resolver has for the address.
+  private func reverseLookup() -> String? {
     var buffer = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-    guard getnameinfo(address, size, &buffer, socklen_t(buffer.count), nil, 0, flags) == 0 else { return nil }
+    let status = address.withSockAddr {
+      getnameinfo($0, socklen_t($1), &buffer, socklen_t(NI_MAXHOST), nil, 0, NI_NAMEREQD)
+    }
+    guard status == 0 else { return nil }
     return buffer.withUnsafeBufferPointer { String(cString: $0.baseAddress!) }
   }
 }
