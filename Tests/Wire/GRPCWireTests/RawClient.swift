@@ -1,5 +1,6 @@
 import NIOCore
 import NIOPosix
+import NIOSSL
 import Synchronization
 import Testing
 
@@ -26,12 +27,16 @@ final class RawClient: Sendable {
   private let state: Collector
 
   /// - Parameter reads: whether it reads anything.
-  static func connect(to port: Int, reads: Bool = true) async throws -> RawClient {
+  static func connect(to port: Int, reads: Bool = true, tls: NIOSSLContext? = nil) async throws -> RawClient {
     let state = Collector()
     let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .channelOption(.autoRead, value: reads)
       .channelInitializer { channel in
-        channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(Handler(state)) }
+        channel.eventLoop.makeCompletedFuture {
+          let pipeline = channel.pipeline.syncOperations
+          if let tls { try pipeline.addHandler(NIOSSLClientHandler(context: tls, serverHostname: nil)) }
+          try pipeline.addHandler(Handler(state))
+        }
       }
       .connect(host: "127.0.0.1", port: port).get()
     return RawClient(channel, state)
@@ -61,6 +66,10 @@ final class RawClient: Sendable {
   func close() async throws {
     try await channel.close()
   }
+
+  func closeOutput() async throws { try await channel.close(mode: .output) }
+
+  func readOnce() { channel.read() }
 
   func stopReading() async throws { try await channel.setOption(.autoRead, value: false).get() }
 

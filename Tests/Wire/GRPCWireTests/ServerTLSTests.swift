@@ -28,7 +28,7 @@ import Testing
 
   func serving(_ context: NIOSSLContext) -> ServerTLS { ServerTLS(makeSide: { TLSSide(context) }) }
 
-  private static func clientContext(
+  static func clientContext(
     _ pair: TestCertificates.Pair? = nil, applicationProtocols: [String] = ["h2"]
   ) throws -> NIOSSLContext {
     var configuration = TLSConfiguration.makeClientConfiguration()

@@ -6,6 +6,9 @@ import NIOHTTP1
 ///     idle -> receiving -> answering -> idle
 ///          -> streaming -> answering -> idle
 ///                       -> discarding -> idle        answered before all content had arrived
+///
+/// A response ends before the socket has accepted all of it. The state changes at once, but the idle timer and closing
+/// wait for the last byte.
 final class HTTP1Handler: ChannelDuplexHandler {
   typealias InboundIn = HTTPServerRequestPart
   typealias OutboundIn = HTTPServerResponsePart
@@ -20,6 +23,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
     case ended
   }
 
+  private static let progressChecksPerTimeout = 20
+
   private let service: Service
   private let peer: Peer
   private var state = State.idle
@@ -29,6 +34,10 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private var context: ChannelHandlerContext?
   private var isContentPaused = false
   private var isReadDeferred = false
+  /// Responses that have ended, and whose last byte the socket hasn't accepted yet.
+  private var unwrittenResponses = 0
+  private var isEndDeferred = false
+  private var isWritingEnd = false
   fileprivate var holdsResponse = false
 
   init(service: Service, peer: Peer) {
@@ -38,6 +47,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
+    // A client may close its output after a request, and still read the response.
+    try? context.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: true)
     setTimer(service.limits.handshakeTimeout)
   }
 
@@ -66,7 +77,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
       timer?.cancel()
       state = .answering(exchange)
       exchange.onContent?(nil)
-    case (.end, .discarding(let isLast)): endExchange(isLast: isLast, context)
+    case (.end, .discarding(let isLast)): endExchange(isLast: isLast)
     default: break
     }
   }
@@ -101,8 +112,10 @@ final class HTTP1Handler: ChannelDuplexHandler {
     let response = HTTPResponseHead(version: head.version, status: .payloadTooLarge, headers: headers)
     context.write(wrapOutboundOut(.head(response)), promise: nil)
     context.write(wrapOutboundOut(.body(.byteBuffer(text))), promise: nil)
-    context.writeAndFlush(wrapOutboundOut(.end(nil))).whenSuccess { [channel = context.channel] in
-      channel.close(mode: .output, promise: nil)
+    unwrittenResponses += 1
+    context.writeAndFlush(wrapOutboundOut(.end(nil))).assumeIsolated().whenSuccess { [self] in
+      context.channel.close(mode: .output, promise: nil)
+      responseWritten()
     }
   }
 
@@ -133,28 +146,47 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   fileprivate func end(isLast: Bool) {
     holdsResponse = false
-    guard let context else { return }
-    context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
+    unwrittenResponses += 1
     if case .streaming = state {
       // If the connection were closed while the client is still sending, it might not read the response.
       state = .discarding(isLast: isLast)
       pauseContent(false)
       setTimer(service.limits.handshakeTimeout)
     } else {
-      endExchange(isLast: isLast, context)
+      endExchange(isLast: isLast)
+    }
+    writeEnd()
+  }
+
+  /// NIO delivers the next pipelined request during this write. Postponing it keeps a long pipeline from filling the
+  /// memory or the stack.
+  private func writeEnd() {
+    guard let context else { return }
+    isEndDeferred = !context.channel.isWritable
+    if isEndDeferred { return context.flush() }
+    if isWritingEnd { return context.eventLoop.pause(then: writeEnd) }
+    isWritingEnd = true
+    let written = context.writeAndFlush(wrapOutboundOut(.end(nil)))
+    isWritingEnd = false
+    written.assumeIsolated().whenSuccess(responseWritten)
+  }
+
+  private func responseWritten() {
+    unwrittenResponses -= 1
+    guard unwrittenResponses == 0 else { return }
+    switch state {
+    case .idle: setTimer(service.limits.idleTimeout)
+    case .ended: context?.close(promise: nil)
+    case .receiving, .streaming, .discarding, .answering: break
     }
   }
 
-  private func endExchange(isLast: Bool, _ context: ChannelHandlerContext) {
-    if isLast || isShuttingDown {
-      state = .ended
-      context.close(promise: nil)
-    } else {
-      state = .idle
-      // The exchange may have ended while content was paused, and can't resume it any more.
-      pauseContent(false)
-      setTimer(service.limits.idleTimeout)
-    }
+  private func endExchange(isLast: Bool) {
+    state = .idle
+    if isLast || isShuttingDown { return closeAfterResponses() }
+    if unwrittenResponses > 0 { closeWhenStalled() } else { setTimer(service.limits.idleTimeout) }
+    // The exchange may have ended while content was paused, and can't resume it any more.
+    pauseContent(false)
   }
 
   fileprivate func abort() {
@@ -187,58 +219,82 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   // MARK: The connection
 
+  private var openExchange: HTTPExchange? {
+    switch state {
+    case .answering(let exchange), .streaming(let exchange): exchange
+    case .idle, .receiving, .discarding, .ended: nil
+    }
+  }
+
   /// Whether the client hasn't completed its first request, or is sending one.
   private var isAwaitingRequest: Bool {
     if case .receiving = state { true } else { !hasServed }
   }
 
   private func setTimer(_ timeout: Duration) {
+    setTimer(timeout) { [self] in
+      if isAwaitingRequest { service.report(.handshakeTimedOut, peer) }
+      closeAfterResponses()
+    }
+  }
+
+  private func setTimer(_ timeout: Duration, action: @escaping () -> Void) {
     timer?.cancel()
-    guard let context else { return }
-    let bound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
-    timer = context.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
-      let (handler, context) = bound.value
-      if handler.isAwaitingRequest { handler.service.report(.handshakeTimedOut, handler.peer) }
-      context.close(promise: nil)
+    timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout), action)
+  }
+
+  /// Cancels the open exchange, and closes the connection once the responses that have ended are written.
+  private func closeAfterResponses() {
+    cancelExchange()
+    if unwrittenResponses > 0 { closeWhenStalled() } else { context?.close(promise: nil) }
+  }
+
+  private func cancelExchange() {
+    let exchange = openExchange
+    state = .ended
+    exchange?.close()
+  }
+
+  /// Drops a client that accepts nothing of a finished response for the idle timeout. NIO reports no partial writes, so
+  /// this polls.
+  private func closeWhenStalled(unwrittenBytes: Int? = nil, since lastProgress: NIODeadline = .now()) {
+    let timeout = service.limits.idleTimeout
+    setTimer(timeout / Self.progressChecksPerTimeout) { [self] in
+      let remaining = try? context?.channel.syncOptions?.getOption(.bufferedWritableBytes)
+      if remaining != unwrittenBytes {
+        closeWhenStalled(unwrittenBytes: remaining)
+      } else if .now() < lastProgress + TimeAmount(timeout) {
+        closeWhenStalled(unwrittenBytes: remaining, since: lastProgress)
+      } else {
+        abort()
+      }
     }
   }
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
     guard context.channel.isWritable else { return }
-    switch state {
-    case .answering(let exchange), .streaming(let exchange): exchange.becameWritable()
-    default: break
-    }
+    if isEndDeferred { writeEnd() } else { openExchange?.becameWritable() }
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     switch event {
     case ListenerEvent.shuttingDown:
       isShuttingDown = true
-      switch state {
-      case .idle: context.close(promise: nil)
-      case .streaming(let exchange), .answering(let exchange): exchange.serverStops()
-      case .receiving, .discarding, .ended: break
-      }
+      if case .idle = state { closeAfterResponses() } else { openExchange?.serverStops() }
     case ChannelEvent.inputClosed:
-      context.close(promise: nil)
+      closeAfterResponses()
     default: break
     }
     context.fireUserInboundEventTriggered(event)
   }
 
   func channelInactive(context: ChannelHandlerContext) {
-    switch state {
-    case .answering(let exchange), .streaming(let exchange):
-      state = .ended
-      exchange.close()
-    default: break
-    }
+    cancelExchange()
     context.fireChannelInactive()
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    context.close(promise: nil)
+    if error is HTTPParserError { closeAfterResponses() } else { context.close(promise: nil) }
   }
 }
 

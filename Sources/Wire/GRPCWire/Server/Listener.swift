@@ -52,6 +52,7 @@ public final class Listener: Sendable {
         }
       }
       .childChannelInitializer { channel in
+        address.noticeDeadPeer(of: channel)
         connections.add(channel)
         let peer = openConnections.add(channel)
         return channel.eventLoop.makeCompletedFuture { try setUp(channel, peer, service, tls, takesPlainText) }
@@ -97,7 +98,7 @@ public final class Listener: Sendable {
     let all = connections.shutDown()
     for channel in all { channel.pipeline.fireUserInboundEventTriggered(ListenerEvent.shuttingDown) }
     for channel in all {
-      let timer = channel.eventLoop.scheduleTask(deadline: deadline) { channel.close(promise: nil) }
+      let timer = channel.eventLoop.scheduleTask(deadline: deadline) { channel.pipeline.syncOperations.closeAtOnce() }
       try? await channel.closeFuture.get()
       timer.cancel()
     }

@@ -75,4 +75,10 @@ private final class Gate: ChannelInboundHandler {
 extension ChannelPipeline.SynchronousOperations {
   /// The other end's own certificate, verified or not; nil without TLS, or if it has shown none.
   public var shownCertificate: NIOSSLCertificate? { (try? handler(type: NIOSSLHandler.self))?.peerCertificate }
+
+  /// Closes the connection without waiting for the other end to confirm the end of TLS.
+  func closeAtOnce() {
+    close(promise: nil)
+    try? context(handlerType: NIOSSLHandler.self).close(promise: nil)
+  }
 }
