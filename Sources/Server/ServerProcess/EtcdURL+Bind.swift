@@ -16,6 +16,8 @@ extension EtcdURL {
     !scheme.isSocketFile && host.isEmpty ? "unexpected empty host (\(text))" : nil
   }
 
+  var isIPv6: Bool { !scheme.isSocketFile && host.contains(":") }
+
   /// The address to listen on. As with etcd, `localhost` is the IPv4 address.
   private var listenerAddress: NetworkAddress {
     if host == "localhost", let port { .host("127.0.0.1", port: Int(port)) } else { networkAddress }

@@ -38,6 +38,9 @@ struct RunningServer {
     }
     logger.info("starting an etcd server", metadata: settings.summary(isInitialized: isInitialized, version: version))
     checkMemory(for: settings.node, logger)
+    checkIPv6(of: settings.advertisePeerURLs, servedAt: settings.listenPeerURLs, flag: "--listen-peer-urls", logger)
+    checkIPv6(
+      of: settings.advertiseClientURLs, servedAt: settings.listenClientURLs, flag: "--listen-client-urls", logger)
     ClientPorts.startEventLoops()
     let peers = try PeerNetwork(settings.peerConfiguration(logger))
     let termination = Termination()
@@ -67,6 +70,15 @@ struct RunningServer {
         "quota-size-bytes": .stringConvertible(quota), "usable-memory-bytes": .stringConvertible(memory),
         "remedy": "set --quota-backend-bytes to at most half of the memory, or give the member more memory",
       ])
+  }
+
+  /// Unlike in etcd, `0.0.0.0` means only IPv4. Changing that would expose hosts whose firewall has no IPv6 rules.
+  private static func checkIPv6(of advertised: [EtcdURL], servedAt listeners: [EtcdURL], flag: String, _ logger: Logger)
+  {
+    guard let url = advertised.first(where: \.isIPv6), !listeners.contains(where: \.isIPv6) else { return }
+    logger.warning(
+      "an IPv6 address is advertised, but the member does not listen on IPv6",
+      metadata: ["advertised-url": "\(url.text)", "remedy": "use [::] in \(flag); 0.0.0.0 accepts only IPv4"])
   }
 
   private static func bootstrap(_ settings: ServerSettings, _ peers: PeerNetwork) async throws -> ClusterBootstrap {
