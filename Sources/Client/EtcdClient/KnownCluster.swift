@@ -32,8 +32,7 @@ package struct KnownCluster: Sendable {
   ///   - member: the one that has listed them.
   ///   - trusted: the address at which it did, if that is trusted.
   mutating func learn(_ members: [Member], from member: UInt64, at trusted: Endpoint?) {
-    // etcd's gRPC proxy lists itself, without an ID.
-    self.members = members.filter { $0.id != 0 }
+    self.members = members.filter { !$0.isProxy }
     source = self.members.first { $0.id == member }
     if let trusted { memberIDsByEndpoint[trusted] = member }
     if let trusted, let source, source.clientUrls.contains(where: { (try? Endpoint($0))?.address == trusted.address }) {

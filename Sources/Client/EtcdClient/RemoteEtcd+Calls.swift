@@ -36,9 +36,10 @@ extension RemoteEtcd {
   /// - Parameters:
   ///   - single: the connector of a specific endpoint; nil for any.
   ///   - needsLeader: whether a member without a leader can't answer.
+  ///   - fallback: a connection that still serves an open stream. The first attempt uses it if there is no current one.
   func attempt<Result>(
     _ method: EtcdMethod, at single: Connector? = nil, needsLeader: @autoclosure () -> Bool = false,
-    _ body: Attempt<Result>
+    fallback: Connector.Live? = nil, _ body: Attempt<Result>
   ) async throws(EtcdError) -> (result: Result, live: Connector.Live) {
     if let single, memberDialer.needsMemberList(for: single.given[0]) { _ = try await memberList(MemberListRequest()) }
     let connector = single ?? self.connector
@@ -56,6 +57,8 @@ extension RemoteEtcd {
       let live: Connector.Live
       if let present = connector.live {
         live = present
+      } else if let fallback, attempts == 0 {
+        live = fallback
       } else {
         do throws(EtcdError) {
           live = try await connection(of: connector, isSingle: single != nil, until: deadline)

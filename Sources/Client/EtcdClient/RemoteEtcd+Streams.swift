@@ -5,36 +5,6 @@ import SwiftProtobuf
 import Synchronization
 
 extension RemoteEtcd {
-  public func leaseKeepAlive(
-    _ request: LeaseKeepAliveRequest
-  ) async throws(EtcdError) -> LeaseKeepAliveResponse {
-    let message = request.encoded()
-    let method = RPCs.leaseKeepAlive.method
-    let loop = dialer.loop
-    let answer = try await attempt(method, needsLeader: true) {
-      (live, metadata, timeLeft) async throws(GRPCStatus) -> ByteBuffer in
-      let stream = try await live.connection.open(path: method.path, metadata: metadata)
-      let timer = StreamTimer(stream, timeLeft, on: loop)
-      defer {
-        timer.stop()
-        stream.cancel()
-      }
-      do throws(GRPCStatus) {
-        try await stream.send(message)
-        if let answer = try await stream.next() {
-          // etcd counts a stream that is reset as a failed request, which raises its alerts.
-          stream.finish()
-          _ = try? await stream.next()
-          return answer
-        }
-      } catch {
-        throw timer.hasFired ? .deadlineExceeded : error
-      }
-      throw GRPCStatus(.unavailable, "the server ended the lease renewal without a response")
-    }
-    return try LeaseKeepAliveResponse.decoded(from: answer.result, of: answer.live.endpoint)
-  }
-
   public func snapshot(
     _ request: SnapshotRequest, at endpoint: String
   ) async throws(EtcdError) -> ResponseStream<SnapshotResponse> {

@@ -23,6 +23,7 @@ public final class RemoteEtcd: Etcd {
   let hasConnected = Atomic(false)
   /// Kept only with a roster.
   let openWatches = Mutex<[ResumingWatch.Reference]>([])
+  let renewals = Mutex(Renewals())
   /// Connections for calls to a specific endpoint; nil after ``close()``.
   private let endpointConnectors = Mutex<[String: Connector]?>([:])
 
@@ -90,6 +91,7 @@ public final class RemoteEtcd: Etcd {
   public func close() async { closeAll() }
 
   private func closeAll() {
+    renewals.withLock { $0.stream.take() }?.cancel()
     connector.close()
     for single in (endpointConnectors.withLock { $0.take() } ?? [:]).values { single.close() }
   }

@@ -5,9 +5,6 @@ extension Member {
   /// The member's name, or its ID if it has never started and so has no name yet.
   package var title: String { name.isEmpty ? memberText(id) : name }
 
-  /// etcd's gRPC proxy lists itself, without an ID, instead of the real members.
-  var isProxy: Bool { id == 0 }
-
   var hasOnlyLocalPeerURLs: Bool { peerUrls.allSatisfy(ClusterIdentity.isLocal) }
 
   /// An embedded cluster's endpoints are its members' names.

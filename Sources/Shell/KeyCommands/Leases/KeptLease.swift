@@ -1,4 +1,5 @@
 import EtcdAPI
+import Keyspace
 import Synchronization
 
 /// A lease that is renewed until it is revoked, or the server says that it has ended.
@@ -67,7 +68,9 @@ final class KeptLease: Sendable {
     renewing.cancel()
     let revoking = Task { [etcd, id] in _ = try? await etcd.leaseRevoke(.with { $0.id = id }) }
     // Reporting a lost lease must not wait for an unresponsive server.
-    if .now < certainEnd { await revoking.value }
+    guard .now < certainEnd else { return }
+    await revoking.value
+    await renewing.value
   }
 }
 
@@ -103,23 +106,30 @@ extension Etcd {
     var ttl = Duration.seconds(timeToLive ?? 0)
     var pause = ttl / timesPerTTL
     var end = ContinuousClock.now + ttl
-    while true {
-      try await Task.sleep(for: pause)
-      let requestTime = ContinuousClock.now
-      do {
-        let limit = ttl == .zero ? CommandTimeout.current : max(ttl / 3, .seconds(1))
-        let response = try await CommandTimeout.$current.withValue(limit) {
-          try await leaseKeepAlive(.with { $0.id = id })
+    func renewUntilGone() async throws {
+      while true {
+        try await Task.sleep(for: pause)
+        let requestTime = ContinuousClock.now
+        do {
+          let limit = ttl == .zero ? CommandTimeout.current : max(ttl / 3, .seconds(1))
+          let response = try await CommandTimeout.$current.withValue(limit) {
+            try await leaseKeepAlive(.with { $0.id = id })
+          }
+          guard response.ttl > 0 else { return }
+          try await renewed(response, requestTime)
+          ttl = .seconds(response.ttl)
+          pause = ttl / timesPerTTL
+          end = requestTime + ttl
+        } catch let error as EtcdError where error.code != .cancelled {
+          try failed(error, .now >= end)
+          pause = min(ttl / 20, .milliseconds(500))
         }
-        guard response.ttl > 0 else { return }
-        try await renewed(response, requestTime)
-        ttl = .seconds(response.ttl)
-        pause = ttl / timesPerTTL
-        end = requestTime + ttl
-      } catch let error as EtcdError where error.code != .cancelled {
-        try failed(error, .now >= end)
-        pause = min(ttl / 20, .milliseconds(500))
       }
     }
+    guard let source = unwrapped as? any LeaseRenewalSource else { return try await renewUntilGone() }
+    // The first renewal opens the stream, which must happen before the server begins to shut down. A short program ends
+    // before the server has to do anything for this.
+    pause = min(pause, .milliseconds(100))
+    try await source.keepingRenewalStream(renewUntilGone)
   }
 }

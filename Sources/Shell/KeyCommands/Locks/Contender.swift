@@ -79,7 +79,8 @@ struct Contender: Sendable {
       try await lease.waitForLoss()
       return "the session's lease could not be renewed in time"
     } or: {
-      try await waitUntilDeleted(key)
+      // An outage of this watch needs no report, because the lease decides meanwhile.
+      try await WatchStream.$observer.withValue(nil) { try await waitUntilDeleted(key) }
       return "the key \(Quoting.name(key)) was deleted, or its lease was revoked"
     }
   }

@@ -1,0 +1,91 @@
+import EtcdAPI
+import GRPCWire
+import NIOCore
+import Synchronization
+
+/// A `LeaseKeepAlive` call. All leases of a client share it, because proxies limit the number of open calls.
+final class RenewalStream: Sendable {
+  private typealias Waiter = EventLoopPromise<LeaseKeepAliveResponse>
+
+  private struct State {
+    /// By lease ID, in the order of their requests.
+    var waiters: [Int64: [Waiter]] = [:]
+    var end: GRPCStatus?
+  }
+
+  private static let closeTimeout = Duration.milliseconds(500)
+
+  let live: Connector.Live
+  private let stream: GRPCStream
+  private let state = Mutex(State())
+  private let ended = RemoteEtcd.loop.makePromise(of: Void.self)
+
+  init(_ stream: GRPCStream, over live: Connector.Live) {
+    self.stream = stream
+    self.live = live
+    Task { end(with: await readResponses()) }
+  }
+
+  var isOpen: Bool { state.withLock { $0.end == nil } }
+
+  /// Ends the stream at the deadline, so that a late response can't confirm a later renewal.
+  func renew(
+    _ request: LeaseKeepAliveRequest, until deadline: ContinuousClock.Instant
+  ) async throws(GRPCStatus) -> LeaseKeepAliveResponse {
+    let waiter: Waiter = RemoteEtcd.loop.makePromise()
+    state.withLock { state in
+      if let end = state.end { waiter.fail(end) } else { state.waiters[request.id, default: []].append(waiter) }
+    }
+    // Cancelling a send would end the stream for all leases. If the send fails, reading tells why.
+    Task { try? await stream.send(request.encoded()) }
+    let response = waiter.futureResult.failing(after: deadline - .now, with: GRPCStatus.deadlineExceeded)
+    do {
+      return try await response.getUnlessCancelled()
+    } catch let status as GRPCStatus {
+      cancel()
+      throw status
+    } catch {
+      throw .cancelledLocally
+    }
+  }
+
+  /// Half-closes the stream. etcd counts a stream that is reset as a failed request, which raises its alerts.
+  func close() async {
+    stream.finish()
+    let timer = StreamTimer(stream, Self.closeTimeout, on: RemoteEtcd.loop)
+    try? await ended.futureResult.get()
+    timer.stop()
+  }
+
+  func cancel() { end(with: .cancelledLocally) }
+
+  /// - Returns: the error for the renewals that remain unanswered.
+  private func readResponses() async -> GRPCStatus {
+    do throws(GRPCStatus) {
+      while let message = try await stream.next() {
+        guard let response = try? LeaseKeepAliveResponse.decoded(from: message, of: live.endpoint) else {
+          return GRPCStatus(.internal, "the response of \(live.endpoint.text) can't be decoded")
+        }
+        takeWaiter(for: response.id)?.succeed(response)
+      }
+      return GRPCStatus(.unavailable, "the server ended the lease renewal without a response")
+    } catch {
+      return error
+    }
+  }
+
+  private func takeWaiter(for lease: Int64) -> Waiter? {
+    state.withLock { state in
+      let waiters = state.waiters.removeValue(forKey: lease) ?? []
+      if waiters.count > 1 { state.waiters[lease] = Array(waiters.dropFirst()) }
+      return waiters.first
+    }
+  }
+
+  private func end(with status: GRPCStatus) {
+    let waiters = state.withLock { exchange(&$0, with: State(end: $0.end ?? status)).waiters }
+    for waiter in waiters.values.joined() { waiter.fail(status) }
+    stream.cancel()
+    ended.succeed()
+  }
+}
