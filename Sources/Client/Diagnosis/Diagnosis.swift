@@ -28,7 +28,7 @@ package struct Diagnosis: Sendable {
     Rules.recentStarts, Rules.failedRequests, Rules.clientURLs, Rules.peerURLs, Rules.disconnections,
     Rules.stuckLearners, Rules.differingState, Rules.heavyLoad, Rules.memory, Rules.differingClocks,
     Rules.overdueLeases, Rules.blockedLocks, Rules.rewoundRevision, Rules.massDeletion, Rules.connections,
-    Rules.transactionConflicts, Rules.rejectedConnections,
+    Rules.transactionConflicts, Rules.rejectedConnections, Rules.slowMetrics,
   ]
   /// Rules about what clients experience. Each receives the findings so far, which may explain the symptom.
   private static let symptomRules: [@Sendable (Observation, [Finding]) -> [Finding]] = [

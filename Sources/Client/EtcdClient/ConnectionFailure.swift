@@ -47,7 +47,7 @@ struct ConnectionFailure: Error, Equatable, Sendable {
 extension EtcdError {
   /// True if the server is reachable but doesn't respond.
   package var isFrozenServer: Bool {
-    code == .deadlineExceeded || connectionProblem == .unresponsive || connectionProblem == .handshakeTimeout
+    code == .deadlineExceeded || [.unresponsive, .slowPage, .handshakeTimeout].contains(connectionProblem)
   }
 }
 

@@ -16,86 +16,124 @@ struct PageRequest {
   let dialer: Dialer
   let endpoint: Endpoint
   let deadline: ContinuousClock.Instant
-
-  /// For the connection, and again for the response.
-  private var timeout: Duration { max(.milliseconds(1), min(dialer.timeout, deadline - .now)) }
+  /// Replaces an earlier ``deadline`` once the page has begun to arrive.
+  var extendedDeadline: ContinuousClock.Instant?
 
   /// Returns the whole page. A part of it would look like a member that lacks peers.
+  ///
+  /// The dial timeout limits the time for connecting, and then each silence.
   func answer() async throws -> PageResponse {
     let target = try dialer.tls.target(for: endpoint, over: .one)
     let head = HTTPRequestHead(
-      version: .http1_0, method: .GET, uri: path, headers: ["Host": endpoint.authority, "Accept": "text/plain"])
-    return try await target.dial(on: dialer.loop, timeout: timeout).flatMap { channel in
-      let body = channel.eventLoop.makePromise(of: PageResponse.self)
-      let timer = channel.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
-        body.fail(Failure(description: "the request timed out before the response was complete", isTimeout: true))
-      }
+      version: .http1_0, method: .GET, uri: path,
+      headers: ["Host": endpoint.authority, "Accept": "text/plain", "Accept-Encoding": "gzip"])
+    let dialTimeout = max(.milliseconds(1), min(dialer.timeout, deadline - .now))
+    let page = try await target.dial(on: dialer.loop, timeout: dialTimeout).flatMap { channel in
+      let page = channel.eventLoop.makePromise(of: Page.self)
       do {
         let pipeline = channel.pipeline.syncOperations
+        try pipeline.addHandler(IdleStateHandler(readTimeout: TimeAmount(dialer.timeout)))
         try pipeline.addHandlers(target.tls?.clientHandlers(serverName: target.serverHostname) ?? [])
         try pipeline.addHTTPClientHandlers()
-        try pipeline.addHandler(Collector(body, of: path, from: endpoint))
+        try pipeline.addHandler(Collector(page, for: self))
         pipeline.write(NIOAny(HTTPClientRequestPart.head(head)), promise: nil)
         pipeline.writeAndFlush(NIOAny(HTTPClientRequestPart.end(nil)), promise: nil)
       } catch {
-        body.fail(error)
+        page.fail(error)
       }
-      return body.futureResult.always { _ in
-        timer.cancel()
-        channel.close(promise: nil)
-      }
+      return page.futureResult.always { _ in channel.close(promise: nil) }
     }.get()
+    return PageResponse(text: try page.text(), date: page.headers.first(name: "Date"))
   }
 
   struct Failure: Error, CustomStringConvertible {
+    static let incomplete = Failure(description: "the response is incomplete")
+    static let tooLarge = Failure(description: "the response is larger than \(SizeLimit.standard)")
+
     let description: String
-    var isTimeout = false
+    var problem = EtcdError.ConnectionProblem.brokenPage
   }
 
-  /// Collects the body of a successful response. Only the first outcome completes the promise.
+  private struct Page {
+    let headers: HTTPHeaders
+    var body = ByteBuffer()
+
+    func text() throws(Failure) -> String {
+      guard headers.first(name: "Content-Encoding")?.lowercased() == "gzip" else { return String(buffer: body) }
+      do {
+        return String(buffer: try Gzip.decompress(body, limit: SizeLimit.standard.bytes))
+      } catch {
+        switch error {
+        case .tooLong: throw .tooLarge
+        case .undecodable: throw .incomplete
+        }
+      }
+    }
+  }
+
+  /// Collects a successful response. Only the first outcome completes the promise.
   private final class Collector: ChannelInboundHandler {
     typealias InboundIn = HTTPClientResponsePart
 
-    private let promise: EventLoopPromise<PageResponse>
-    private let path: String
-    private let endpoint: Endpoint
+    private let promise: EventLoopPromise<Page>
+    private let request: PageRequest
     /// Nil until the response begins.
-    private var body: ByteBuffer?
-    private var date: String?
+    private var page: Page?
+    private var timer: Scheduled<Void>?
 
-    init(_ promise: EventLoopPromise<PageResponse>, of path: String, from endpoint: Endpoint) {
+    init(_ promise: EventLoopPromise<Page>, for request: PageRequest) {
       self.promise = promise
-      self.path = path
-      self.endpoint = endpoint
+      self.request = request
+    }
+
+    func handlerAdded(context: ChannelHandlerContext) { setDeadline(request.deadline, context) }
+
+    func handlerRemoved(context: ChannelHandlerContext) {
+      timer?.cancel()
+      promise.fail(malformedResponse)
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
       switch unwrapInboundIn(data) {
       case .head(let head) where head.status.code == 200:
-        body = ByteBuffer()
-        date = head.headers.first(name: "Date")
+        page = Page(headers: head.headers)
+        if let extended = request.extendedDeadline, extended > request.deadline { setDeadline(extended, context) }
       case .head(let head):
-        promise.fail(
-          EtcdError(.unavailable, "\(endpoint.text) responded to \(path) with \(head.version) \(head.status)"))
+        let answer = "\(head.version) \(head.status)"
+        promise.fail(EtcdError(.unavailable, "\(request.endpoint.text) responded to \(request.path) with \(answer)"))
       case .body(let part):
-        guard (body?.readableBytes ?? 0) + part.readableBytes <= SizeLimit.standard.bytes else {
-          return promise.fail(Failure(description: "the response is larger than \(SizeLimit.standard)"))
+        guard (page?.body.readableBytes ?? 0) + part.readableBytes <= SizeLimit.standard.bytes else {
+          return promise.fail(Failure.tooLarge)
         }
-        body?.writeImmutableBuffer(part)
+        page?.body.writeImmutableBuffer(part)
       case .end:
-        if let body { promise.succeed(PageResponse(text: String(buffer: body), date: date)) }
+        if let page { promise.succeed(page) }
       }
     }
 
-    func channelInactive(context: ChannelHandlerContext) { promise.fail(malformedResponse) }
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+      if event is IdleStateHandler.IdleStateEvent { timeOut() }
+    }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-      promise.fail(error is HTTPParserError ? malformedResponse : error)
+      promise.fail(error is HTTPParserError || page != nil ? malformedResponse : error)
+    }
+
+    private func setDeadline(_ deadline: ContinuousClock.Instant, _ context: ChannelHandlerContext) {
+      timer?.cancel()
+      timer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(deadline - .now), timeOut)
+    }
+
+    private func timeOut() {
+      promise.fail(
+        Failure(
+          description: "the request timed out before the response was complete",
+          problem: page == nil ? .unresponsive : .slowPage))
     }
 
     private var malformedResponse: any Error {
-      if body == nil { return EtcdError(.unavailable, "\(endpoint.text) doesn't use HTTP") }
-      return Failure(description: "the response is incomplete")
+      if page == nil { return EtcdError(.unavailable, "\(request.endpoint.text) doesn't use HTTP") }
+      return Failure.incomplete
     }
   }
 }

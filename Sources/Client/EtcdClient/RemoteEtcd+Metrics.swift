@@ -8,10 +8,15 @@ extension RemoteEtcd: MetricsSource {
     try await metricsResponse(at: text).text
   }
 
-  package func metricsResponse(at text: String) async throws(EtcdError) -> PageResponse {
+  /// - Parameter extendedDeadline: until then, a page that has begun to arrive may exceed the command timeout.
+  package func metricsResponse(at text: String, extendedDeadline: ContinuousClock.Instant? = nil)
+    async throws(EtcdError) -> PageResponse
+  {
     let endpoint = try Endpoint(text)
     do {
-      return try await PageRequest(dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout).answer()
+      let request = PageRequest(
+        dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout, extendedDeadline: extendedDeadline)
+      return try await request.answer()
     } catch let error as EtcdError {
       throw error
     } catch let error as GRPCConnectionError {
@@ -21,7 +26,7 @@ extension RemoteEtcd: MetricsSource {
     } catch {
       let cause = (error as? IOError)?.plainReason ?? "\(error)"
       var failure = EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: cause)
-      if (error as? PageRequest.Failure)?.isTimeout == true { failure.connectionProblem = .unresponsive }
+      failure.connectionProblem = (error as? PageRequest.Failure)?.problem
       throw failure
     }
   }

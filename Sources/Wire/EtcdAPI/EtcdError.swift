@@ -30,6 +30,10 @@ public struct EtcdError: Error, Sendable, Equatable {
     case protocolMismatch
     /// The server has accepted the connection, but doesn't respond to requests.
     case unresponsive
+    /// An HTTP page began to arrive, but the time ran out.
+    case slowPage
+    /// An HTTP page began to arrive, but was cut short or can't be read.
+    case brokenPage
     /// The server at an advertised address has not proved to be a member, or may not receive the client's credentials.
     case unverified
     /// An advertised address leads to another cluster.
@@ -38,7 +42,8 @@ public struct EtcdError: Error, Sendable, Equatable {
     /// True if the server may be serving other clients normally.
     public var serverMayBeRunning: Bool {
       switch self {
-      case .certificate, .protocolMismatch, .unresponsive, .unverified, .otherCluster, .tunnel: true
+      case .certificate, .protocolMismatch, .unresponsive, .slowPage, .brokenPage, .unverified, .otherCluster, .tunnel:
+        true
       case .refused, .network, .handshakeTimeout, .serverCertificateMissing: false
       }
     }

@@ -200,6 +200,34 @@ struct MemberRuleTests {
     #expect(scene.diagnosis.findings.contains { $0.code == .mixedVersions })
   }
 
+  @Test(
+    "Only metrics that ran out of time change the verdict, and only those that never began may be on another port",
+    arguments: [EtcdError.ConnectionProblem.slowPage, .brokenPage, .unresponsive, .refused], [false, true])
+  func missingMetrics(problem: EtcdError.ConnectionProblem, arriveLater: Bool) {
+    var scene = Scene()
+    scene["b"].metrics = nil
+    scene["b"].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
+    scene["b"].metricsFailure?.connectionProblem = problem
+    scene.grow()
+    if arriveLater { scene["b"] = Scene.probe("b") }
+    #expect(scene.diagnosis.verdict == (problem == .slowPage ? .unknown : .healthy))
+    let hasNeverBegun = !arriveLater && [.unresponsive, .refused].contains(problem)
+    #expect(scene.diagnosis.text.contains("--metrics-urls") == hasNeverBegun)
+  }
+
+  @Test(
+    "A member without metrics is taken for etcd only if etch never reports its version",
+    arguments: [EtcdRelease.version, "3.5.30"])
+  func unknownProgram(version: String) {
+    var scene = Scene()
+    for name in ["a", "b"] {
+      scene[name].status?.version = version
+      scene[name].metrics = nil
+    }
+    scene.grow("c", "etcd_server_go_version{server_go_version=\"none (Swift)\"} 1")
+    #expect(scene.diagnosis.text.contains("other members run etcd") == (version != EtcdRelease.version))
+  }
+
   @Test("Neither a mix of etch and etcd nor a downgrade is reported as an unfinished upgrade")
   func programs() {
     var scene = Scene()

@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdClient
+import Foundation
 import NIOCore
 import NIOPosix
 import Testing
@@ -23,13 +24,15 @@ struct MetricsRequestTests {
     }
   }
 
-  private func metrics(in response: ByteBuffer, closing closes: Bool = true) async throws -> String {
+  private func metrics(in response: ByteBuffer, closing closes: Bool = true, silence: Duration = .seconds(30))
+    async throws -> String
+  {
     let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .childChannelInitializer { $0.pipeline.addHandler(Responder(response, closes: closes)) }
       .bind(host: "127.0.0.1", port: 0).get()
     defer { server.close(promise: nil) }
     let url = "http://127.0.0.1:\(try #require(server.localAddress?.port))"
-    return try await RemoteEtcd(url).metrics(at: url)
+    return try await RemoteEtcd(url) { $0.dialTimeout = silence }.metrics(at: url)
   }
 
   @Test("An oversized metrics page is refused before it ends")
@@ -38,6 +41,26 @@ struct MetricsRequestTests {
     response.writeRepeatingByte(UInt8(ascii: "#"), count: 65 << 20)
     let error = await #expect(throws: EtcdError.self) { try await metrics(in: response, closing: false) }
     #expect(error?.cause == "the response is larger than 64 MiB")
+  }
+
+  @Test("A compressed page is decompressed, and refused if it is incomplete")
+  func compressed() async throws {
+    var response = ByteBuffer(string: "HTTP/1.0 200 OK\r\nContent-Encoding: gzip\r\n\r\n")
+    response.writeBytes(try #require(Data(base64Encoded: "H4sIAAAAAAACA8tIzcnJV8hAkACAiPnlEQAAAA==")))
+    #expect(try await metrics(in: response) == "hello hello hello")
+    response.moveWriterIndex(to: response.writerIndex - 9)
+    let error = await #expect(throws: EtcdError.self) { try await metrics(in: response) }
+    #expect(error?.connectionProblem == .brokenPage)
+  }
+
+  @Test(
+    "A timeout tells whether the page had begun",
+    arguments: [("", EtcdError.ConnectionProblem.unresponsive), ("HTTP/1.0 200 OK\r\n\r\npee", .slowPage)])
+  func silence(response: String, problem: EtcdError.ConnectionProblem) async throws {
+    let error = await #expect(throws: EtcdError.self) {
+      try await metrics(in: ByteBuffer(string: response), closing: false, silence: .seconds(5))
+    }
+    #expect(error?.connectionProblem == problem)
   }
 
   @Test("A page in chunks, as HAProxy sends it, is joined, and refused if it is incomplete")

@@ -27,7 +27,8 @@ extension Examiner {
         probe.metrics = (attempts + fromMetricsURLs).compactMap(\.value).first { $0.memberID != nil }
       }
       if probe.metrics == nil {
-        let failure = (fromMetricsURLs + attempts).compactMap(\.error).first
+        let failures = (fromMetricsURLs + attempts).compactMap(\.error)
+        let failure = failures.first { $0.connectionProblem == .slowPage } ?? failures.first
         probe.metricsFailure =
           failure ?? EtcdError(.notFound, "the metrics URL returned the metrics of a different server")
       }
@@ -59,7 +60,7 @@ extension Examiner {
       let sent = Date.now
       let requestTime = ContinuousClock.now
       var page: MetricsPage
-      if let response = try await remote?.metricsResponse(at: url) {
+      if let response = try await remote?.metricsResponse(at: url, extendedDeadline: pageDeadline) {
         page = MetricsPage(response.text)
         page.clock = response.date.flatMap { ServerClock(header: $0, sent: sent, received: .now) }
       } else {

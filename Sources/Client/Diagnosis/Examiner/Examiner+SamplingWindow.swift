@@ -40,7 +40,9 @@ extension Examiner {
     let start = ContinuousClock.now
     let timeout = requestTimeout(for: duration)
     let deadline = start + duration + overtime(after: duration) - Self.reserve
-    let first = await limited(to: timeout, until: deadline).observe(.preliminary)
+    // The metrics are read twice, so the first pages get half of the time.
+    let halfway = start + (deadline - start) / 2
+    let first = await limited(to: timeout, until: deadline).awaitingSlowPages(until: halfway).observe(.preliminary)
     var observation = first
     if first.reached.isEmpty, first.probesWithMetrics.isEmpty, !first.probes.contains(where: \.mayRespondLater) {
       add(await checkPorts(of: first, within: timeout), to: &observation)
@@ -66,7 +68,8 @@ extension Examiner {
       window.responsiveEndpoints = []
       await sampleLatencies(of: observation, until: roundEnd, every: tick, into: &window)
       // A member that is merely slow must not be mistaken for one that hangs.
-      let examiner = limited(to: max(timeout, window.slowestResponse * 2), until: deadline)
+      let examiner = limited(to: max(timeout, window.slowestResponse * 2), until: deadline).awaitingSlowPages(
+        until: deadline)
       observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
       window.recordLeaders(from: observation.reached.compactMap(\.status))
       window.recordLatencies(of: observation.probes)
@@ -77,7 +80,7 @@ extension Examiner {
     // An election in progress should not decide the verdict if there is time to wait for its result.
     while observation.mayBeSettling, .now < min(end + Self.electionOvertime, deadline - timeout) {
       try? await Task.sleep(for: Self.settlingPollInterval)
-      let examiner = limited(to: timeout, until: deadline)
+      let examiner = limited(to: timeout, until: deadline).awaitingSlowPages(until: deadline)
       observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
       window.recordLeaders(from: observation.reached.compactMap(\.status))
     }

@@ -41,6 +41,8 @@ package struct Examiner: Sendable {
   package var isAtPrompt = false
   package var host: LocalHost?
   private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
+  /// Until then, a metrics page that is arriving may exceed the time limit for one request.
+  private(set) var pageDeadline: ContinuousClock.Instant?
 
   /// - Parameters:
   ///   - logsIn: whether the client has a user and a password.
@@ -58,6 +60,12 @@ package struct Examiner: Sendable {
   func limited(to timeout: Duration, until deadline: ContinuousClock.Instant) -> Examiner {
     var examiner = self
     examiner.timeLimit = (perRequest: timeout, deadline: deadline)
+    return examiner
+  }
+
+  func awaitingSlowPages(until deadline: ContinuousClock.Instant) -> Examiner {
+    var examiner = self
+    examiner.pageDeadline = deadline
     return examiner
   }
 

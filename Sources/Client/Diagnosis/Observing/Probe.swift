@@ -61,6 +61,12 @@ package struct Probe: Sendable {
     [.certificate, .protocolMismatch, .unverified, .tunnel].contains(failure?.connectionProblem)
   }
 
+  /// True if no metrics page even began to arrive.
+  package var mayServeMetricsElsewhere: Bool {
+    guard let metricsFailure else { return false }
+    return ![.slowPage, .brokenPage].contains(metricsFailure.connectionProblem)
+  }
+
   // Recent releases show their status only to root, but their metrics to everyone.
 
   package var isLearner: Bool { status?.isLearner ?? member?.isLearner ?? false }

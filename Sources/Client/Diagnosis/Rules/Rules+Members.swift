@@ -126,6 +126,19 @@ extension Rules {
     return finding(remedy: "\(restart). Use `\(replacement.text)` only if that directory is lost or damaged")
   }
 
+  /// Only the metrics show some faults, such as a broken link. More time would have revealed them, which is not so for a
+  /// member whose metrics are out of reach.
+  static func slowMetrics(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    let slow = (window.initialProbes + observation.probes).filter { $0.metricsFailure?.connectionProblem == .slowPage }
+    let names = Set(slow.map(\.name)).sorted()
+    if names.isEmpty { return [] }
+    return [
+      Finding(
+        .memberUnknown, .unknown, of: names.only, "the metrics of \(proseList(names)) arrived too slowly to be checked",
+        remedy: "allow more time with --command-timeout and --dial-timeout, or run etch closer to the cluster")
+    ]
+  }
+
   private static func unknown(_ probe: Probe, _ observation: Observation) -> Finding {
     var remedy = "pass a reachable address for \(probe.name) with --endpoints"
     if observation.witnesses.isEmpty {

@@ -1,3 +1,5 @@
+import EtcdAPI
+
 // Rules about the releases that the members run.
 extension Rules {
   /// The notable releases of one minor version.
@@ -46,8 +48,10 @@ extension Rules {
         remedy: "upgrade all members to the same version; use `member restart` for the rolling restart")
     }
     let etchMembers = observation.reached.filter(\.isEtch)
-    if !etchMembers.isEmpty {
-      let text = "\(running("etch", etchMembers)), while other members run etcd \(newest)"
+    // Without its metrics, a member that reports etch's version may run either program.
+    let etcd = releases.last { $0.probes.contains { $0.metrics != nil || $0.version != EtcdRelease.version } }
+    if let etcd, !etchMembers.isEmpty {
+      let text = "\(running("etch", etchMembers)), while other members run etcd \(etcd.release)"
       findings.append(Finding(.mixedVersions, .note, of: etchMembers.only, text))
     }
     return findings

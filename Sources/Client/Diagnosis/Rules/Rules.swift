@@ -21,7 +21,10 @@ enum Rules {
       if let failure = probe.metricsFailure {
         // Without the endpoint in it, the same reason can be reported once for several members.
         let cause = failure.reason.replacing(probe.endpoint, with: "the client URL")
-        let reason = "no metrics (\(cause)); if metrics are served on a separate port, pass --metrics-urls"
+        var reason = "no metrics (\(cause))"
+        if probe.mayServeMetricsElsewhere {
+          reason += "; if metrics are served on a separate port, pass --metrics-urls"
+        }
         if probe.quota == nil { omissions.append(Omission(.quota, of: probe.name, reason)) }
         if observation.window != nil { omissions.append(Omission(.metrics, of: probe.name, reason)) }
       } else if let window = observation.window, window.growth(of: probe) == nil, !window.hasRestarted(probe) {

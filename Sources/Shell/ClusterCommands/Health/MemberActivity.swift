@@ -109,8 +109,10 @@ extension Diagnosis {
       remarks.append(worst.text)
     }
     let names = observation.probes.filter { $0.metricsFailure != nil }.map(\.name).joined(separator: ", ")
-    if !names.isEmpty {
+    if observation.probes.contains(where: \.mayServeMetricsElsewhere) {
       remarks.append("no metrics from \(names); if metrics are served on a separate port, pass --metrics-urls")
+    } else if !names.isEmpty {
+      remarks.append("no metrics from \(names)")
     }
     return remarks
   }

@@ -3,15 +3,15 @@ import NIOCore
 /// Decompresses the gzip format (RFC 1952):
 ///
 ///     | 1f 8b 08 | flags | time (4) | 2 bytes | extra? name? comment? header CRC? | DEFLATE | CRC-32 | length |  ...
-enum Gzip {
-  enum Failure: Error, Equatable {
+package enum Gzip {
+  package enum Failure: Error, Equatable {
     case tooLong(length: Int)
     /// With the message of Go's reader, as from etcd.
     case undecodable(String)
   }
 
   /// Decompresses `bytes`, which may consist of several members, to at most `limit` bytes.
-  static func decompress(_ bytes: ByteBuffer, limit: Int) throws(Failure) -> ByteBuffer {
+  package static func decompress(_ bytes: ByteBuffer, limit: Int) throws(Failure) -> ByteBuffer {
     var rest = bytes
     var output = ByteBuffer()
     repeat {
