@@ -13,6 +13,7 @@ extension ResumingWatch: RemoteWatch {
 
   var nextRevision: Int64 { state.withLock { $0.position.nextRevisionIfQuiet } }
   var lastLateRevision: Int64 { state.withLock { $0.lastLateRevision } }
+  var confirmsProgress: Bool { state.withLock { $0.supportsProgressRequests } }
 
   /// Sends one message per interval: a progress request and, while the watch is quiet, a read in turn.
   ///
@@ -74,16 +75,28 @@ extension ResumingWatch: RemoteWatch {
     try? await stream?.send(Self.progressRequest)
   }
 
+  /// On a slow link, a read waits behind the data of this watch or another one, so its delay proves nothing.
+  private var isReceiving: Bool {
+    get async { await state.withLock { $0.live }?.connection.hasReceivedBulkData(inLast: Self.readPatience) == true }
+  }
+
   private func checkMember() async {
     let stream = state.withLock { $0.stream }
-    outage.note(Self.stalled, reportingAfter: Self.readPatience)
-    do throws(EtcdError) {
-      _ = try await readRevision()
-      if state.withLock({ $0.isEstablished }) { outage.end() }
-      if let live = etcd.connector.live { move(to: live) }
-    } catch {
-      if let stream, error.isSilence { abandon(stream, because: error) }
+    let report = Task {
+      try await Task.sleep(for: Self.readPatience)
+      if await !self.isReceiving, outage.reportedReason == nil { outage.note(Self.stalled, reportingAfter: .zero) }
     }
+    let read = await outcome(of: readRevision)
+    report.cancel()
+    _ = await report.result
+    let isReceiving = await isReceiving
+    if case .failure(let error) = read, !isReceiving {
+      if let stream, error.isSilence { abandon(stream, because: error) }
+      return
+    }
+    if state.withLock({ $0.isEstablished }) { outage.end() }
+    // Moving would start a download again.
+    if !isReceiving, let live = etcd.connector.live { move(to: live) }
   }
 
   /// Makes a linearizable read. If the history went back, it drops the stream, so that the reader finds out.
@@ -110,6 +123,8 @@ extension ResumingWatch: RemoteWatch {
         drop(stream)
         throw error
       }
+      // Nothing reads the stream meanwhile, so flow control soon stops the backlog that delayed the read.
+      if error.code == .deadlineExceeded, await isReceiving { return try await verify(stream, created: created) }
       let isInDoubt = error.isSilence || state.withLock { $0.mark.isAhead(of: created.header) }
       if isInDoubt { return abandon(stream, because: error) }
     }

@@ -33,7 +33,7 @@ final class ResumingWatch: Sendable {
     /// Whether the stream's server is known to take progress requests; see ``ResumingWatch/watchID``.
     var supportsProgressRequests = false
     var poller: Task<Void, Never>?
-    /// True if events have arrived since the poller last looked.
+    /// True if events, or parts of them, have arrived since the poller last looked.
     var hasNewEvents = false
     var isReaderWaiting = false
     var suspension = SuspensionDetector()
@@ -223,7 +223,10 @@ final class ResumingWatch: Sendable {
     } catch {
       throw .undecodable(error, from: endpoint)
     }
-    guard var response = decoded else { return nil }
+    guard var response = decoded else {
+      state.withLock { $0.hasNewEvents = true }
+      return nil
+    }
     guard choosesID ? response.watchID == Self.watchID : response.watchID >= 0 else { return response }
     response.watchID = callersID
     guard response.created else { return response }

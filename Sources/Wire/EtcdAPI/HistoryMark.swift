@@ -30,6 +30,13 @@ package struct HistoryMark: Sendable {
       guard let key = response.kvs.max(by: { $0.modRevision < $1.modRevision })?.key else { return }
       newest = try await etcd.range(.reading(key, at: request.revision)).kvs.first
     }
+
+    /// Compares only names and revisions, because etcd 3.7 omits the leases from a keys-only result.
+    fileprivate func matches(_ other: RangeResponse) -> Bool {
+      response.kvs.elementsEqual(other.kvs) {
+        $0.key == $1.key && $0.createRevision == $1.createRevision && $0.modRevision == $1.modRevision
+      }
+    }
   }
 
   private var clusterID: UInt64 = 0
@@ -95,7 +102,7 @@ package struct HistoryMark: Sendable {
     {
       return (header, .otherContents(at: lastPut.modRevision))
     }
-    if let sample, let stored = try await etcd.rangeUnlessCompacted(sample.request), stored.kvs != sample.response.kvs {
+    if let sample, let stored = try await etcd.rangeUnlessCompacted(sample.request), !sample.matches(stored) {
       return (header, .otherContents(at: sample.request.revision))
     }
     return (header, nil)

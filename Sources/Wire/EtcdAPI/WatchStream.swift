@@ -61,6 +61,8 @@ package protocol RemoteWatch: Sendable {
   /// Events up to this revision arrived late: they happened before the watch was opened, or while it was
   /// disconnected or suspended.
   var lastLateRevision: Int64 { get }
+  /// False behind etcd's gRPC proxy, where ``catchUp()`` can only wait a moment.
+  var confirmsProgress: Bool { get }
 
   /// Waits until the watch has returned the events of all writes so far. Another task must be reading them.
   ///

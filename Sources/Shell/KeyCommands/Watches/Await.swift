@@ -31,11 +31,14 @@ extension Command {
     let printer = EventPrinter(invocation, of: range, on: stream, created: created, showsAll: true)
     let name = invocation.words[0].shown
     let timeout = invocation.given(timeLimit)
+    let needsCheck = timeout != nil && stream.remote?.confirmsProgress == false
+    let check = needsCheck ? MissedChangeCheck(range, invocation.filter, from: start, on: invocation.etcd) : nil
     let timer = timeout.map { timeout in
       Task {
         try await Task.sleep(for: timeout)
         defer { stream.cancel() }
         try await stream.remote?.catchUp()
+        try await check?.verify { try await stream.remote?.catchUp() }
       }
     }
     defer { timer?.cancel() }
@@ -44,7 +47,7 @@ extension Command {
     let (seen, hasHistoryChanged) = try await invocation.waiting {
       invocation.audience.hasPerson ? "waiting for a change of \(name)" : nil
     } _: {
-      try await showChanges(on: stream, upTo: count, by: printer, on: invocation.console)
+      try await showChanges(on: stream, upTo: count, by: printer, on: invocation.console, check: check)
     }
     if seen == count { return }
     try Task.checkCancellation()
@@ -62,7 +65,7 @@ extension Command {
   }
 
   private static func showChanges(
-    on stream: WatchStream, upTo count: Int, by printer: EventPrinter, on console: Console
+    on stream: WatchStream, upTo count: Int, by printer: EventPrinter, on console: Console, check: MissedChangeCheck?
   ) async throws -> (count: Int, hasHistoryChanged: Bool) {
     var seen = 0
     var hasHistoryChanged = false
@@ -70,6 +73,7 @@ extension Command {
       while seen < count, var response = try await stream.responses.next() {
         response.events = Array(response.events.prefix(count - seen))
         seen += response.events.count
+        check?.note(response.events)
         if response.startsNewHistory { hasHistoryChanged = true }
         do {
           if response.canceled || response.startsNewHistory || !response.events.isEmpty {

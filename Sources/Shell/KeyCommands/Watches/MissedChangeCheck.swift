@@ -1,0 +1,64 @@
+import EtcdAPI
+import Keyspace
+import Synchronization
+
+/// Compares the events of a watch with its keys. etcd's gRPC proxy can lose its own watch and still answer reads
+/// (etcd#12897), and it confirms no progress.
+///
+/// A missed put shows in a key's revision, and a missed deletion in the number of keys. A key that was created and
+/// deleted again leaves no trace.
+final class MissedChangeCheck: Sendable {
+  struct Summary {
+    var revision: Int64 = 0
+    var keyCount = 0
+    var lastModRevision: Int64 = 0
+  }
+
+  private let read: @Sendable (_ revision: Int64) async throws -> Summary
+  private let start: Int64
+  /// Read at once, because its revision may have been compacted by the end of the wait.
+  private let initial: Task<Summary, any Error>
+  /// For each revision that the watch has returned, how it changed the number of keys.
+  private let countChanges = Mutex<[Int64: Int]>([:])
+
+  /// - Parameter start: the watch's first revision; 0 if it starts now.
+  init(_ range: KeyRange, _ filter: KeyFilter, from start: Int64, on etcd: any Etcd) {
+    self.start = start
+    read = { revision in
+      var scan = FilteredScan(range, filter, on: etcd, at: revision, keysOnly: true)
+      var last: Int64 = 0
+      while let page = try await scan.next() { last = page.reduce(last) { max($0, $1.modRevision) } }
+      return Summary(revision: scan.revision, keyCount: scan.count, lastModRevision: last)
+    }
+    initial = Task { [read] in try await read(0) }
+  }
+
+  deinit { initial.cancel() }
+
+  func note(_ events: [Event]) {
+    countChanges.withLock { changes in
+      for event in events {
+        let created = event.kv.version == 1 ? 1 : 0
+        changes[event.kv.modRevision, default: 0] += event.type == .delete ? -1 : created
+      }
+    }
+  }
+
+  /// Reads the keys, lets the watch catch up, and throws if its events don't explain them.
+  func verify(after catchUp: () async throws -> Void) async throws {
+    var before = try await initial.value
+    let now = try await read(0)
+    try await catchUp()
+    let first = start > 0 ? start : before.revision + 1
+    if now.revision < first { return }
+    if before.revision < first - 1 { before = try await read(first - 1) }
+    let seen = countChanges.withLock { $0 }
+    let added = seen.filter { $0.key > before.revision && $0.key <= now.revision }.values.reduce(0, +)
+    let hasMissedPut = now.lastModRevision >= first && seen[now.lastModRevision] == nil
+    guard hasMissedPut || now.keyCount != before.keyCount + added else { return }
+    throw EtcdError(
+      .unavailable, "the watch could not see every change",
+      cause: "the keys have changed, but the proxy sent no event; it may have lost its own watch",
+      remedy: "connect to a member instead of the proxy, or restart the proxy")
+  }
+}
