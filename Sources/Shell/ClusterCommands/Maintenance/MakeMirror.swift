@@ -49,11 +49,15 @@ extension Command {
     let mirror = Mirror(
       from: invocation.etcd, prefix, startingAt: start, to: destination, destinationPrefix,
       operationsMax: operationsMax,
-      outage: invocation.outage("cannot write to the destination", endingWith: "writing to the destination again"))
+      sourceOutage: invocation.outage("cannot read from the source", endingWith: "reading from the source again"),
+      destinationOutage: invocation.outage(
+        "cannot write to the destination", endingWith: "writing to the destination again"))
     var failure: (any Error)?
     do {
       if start > 1 { try await noteIfAhead(start, invocation) }
       try await invocation.untilInterrupted { try await follow(mirror, invocation) }
+    } catch let error as Mirror.DestinationError {
+      failure = explained(error.reason, atDestination: invocation.words[0].shown)
     } catch {
       failure = error
     }
@@ -72,8 +76,9 @@ extension Command {
     }
     guard let advice else { throw failure }
     var error = ShellError(any: failure)
-    error.remedy =
-      advice.commands.isEmpty ? advice.text : [error.remedy, advice.text].compactMap(\.self).joined(separator: "; ")
+    // The source's remedies, such as a later revision, don't help a mirror that cannot resume.
+    if advice.commands.isEmpty, failure is EtcdError { error.remedy = nil }
+    error.remedy = [error.remedy, advice.text].compactMap(\.self).joined(separator: "; ")
     error.commands += advice.commands
     throw error
   }
@@ -137,6 +142,24 @@ private func openDestination(_ invocation: Invocation) async throws -> any Etcd 
       at: word)
   }
   return destination
+}
+
+/// Replaces the usual remedy, whose flags and commands would apply to the source.
+private func explained(_ reason: EtcdError, atDestination destination: String) -> ShellError {
+  var error = ShellError(reason)
+  error.cause = ["cannot write to the destination \(destination)", reason.cause].compactMap(\.self).joined(
+    separator: ": ")
+  error.commands = []
+  if reason.is(.noSpace) {
+    error.remedy = "connect to the destination, and free space there with `fix nospace`"
+  } else if reason.is(.userEmpty, .authFailed, .permissionDenied) {
+    error.remedy = "check --dest-user and --dest-password, and that this user may write the keys in the destination"
+  } else if reason.connectionProblem == .certificate || reason.connectionProblem == .protocolMismatch {
+    error.remedy = "check the destination's scheme and port, and --dest-cacert, --dest-cert and --dest-key"
+  } else if !reason.isTooLarge {
+    error.remedy = "check the destination's address, and run `status` there"
+  }
+  return error
 }
 
 /// A revision from an earlier mirror may belong to a history that no longer exists.

@@ -13,6 +13,13 @@ import Synchronization
 /// Changes of one revision are written in one transaction, up to the number of operations that the destination allows.
 /// Leases are not copied.
 final class Mirror: Sendable {
+  /// A failed write, whose remedy must not be taken for the source's.
+  struct DestinationError: Error {
+    let reason: EtcdError
+  }
+
+  private static let retryPause = Duration.milliseconds(500)
+
   let source: any Etcd
   let destination: any Etcd
   let prefix: Data
@@ -20,7 +27,8 @@ final class Mirror: Sendable {
   /// The first revision to copy; 0 to begin with the existing keys.
   let start: Int64
   let operationsMax: Int
-  private let outage: Outage
+  private let sourceOutage: Outage
+  private let destinationOutage: Outage
   private let progress = Mutex(Progress())
 
   private struct Progress {
@@ -32,11 +40,11 @@ final class Mirror: Sendable {
     var revisionBeforeWrite = Int64.max
   }
 
-  /// - Parameter outage: is told while the mirror waits for its destination.
+  /// The outages are told while the mirror waits for a cluster. After the first copy, the source's watch reports its own.
   init(
     from source: any Etcd, _ prefix: Data, startingAt start: Int64 = 0, to destination: any Etcd,
     _ destinationPrefix: Data, operationsMax: Int = ChangeWriter.defaultOperationsMax,
-    outage: Outage = Outage { _ in }
+    sourceOutage: Outage = Outage { _ in }, destinationOutage: Outage = Outage { _ in }
   ) {
     self.source = source
     self.start = start
@@ -44,7 +52,8 @@ final class Mirror: Sendable {
     self.prefix = prefix
     self.destination = destination
     self.destinationPrefix = destinationPrefix
-    self.outage = outage
+    self.sourceOutage = sourceOutage
+    self.destinationOutage = destinationOutage
   }
 
   /// The number of keys and changes copied so far.
@@ -55,7 +64,6 @@ final class Mirror: Sendable {
 
   /// Runs until the caller is cancelled.
   func run() async throws {
-    defer { outage.end(hasRecovered: false) }
     // Before revision 1 there is nothing.
     if start > 1 { progress.withLock { $0.resumeRevision = start } }
     try await checkDestination()
@@ -89,13 +97,22 @@ final class Mirror: Sendable {
   /// - Returns: the revision that was copied.
   private func copyAll(by writer: inout ChangeWriter) async throws -> Int64 {
     var scan = KeyScan(KeyRange(prefix: prefix), on: source)
-    while let page = try await scan.next() { try await write(page.map { step($0.key, $0.value) }, by: &writer) }
+    do {
+      while let page = try await retrying(if: scan.header != nil, reportingTo: sourceOutage, { try await scan.next() })
+      {
+        try await write(page.map { step($0.key, $0.value) }, by: &writer)
+      }
+    } catch let error as EtcdError where error.is(.futureRevision) {
+      throw error.explained(cause: "the source was wiped or restored during the copy")
+    }
     progress.withLock { $0.resumeRevision = scan.revision + 1 }
     return scan.revision
   }
 
   private func copyChanges(from first: Int64, by writer: inout ChangeWriter) async throws {
-    let watch = try await source.watchInParts(WatchCreateRequest(KeyRange(prefix: prefix), from: first))
+    let watch = try await retrying(if: start <= 1, reportingTo: sourceOutage) {
+      try await source.watchInParts(WatchCreateRequest(KeyRange(prefix: prefix), from: first))
+    }
     defer { watch.cancel() }
     // The watch knows only the history that it has seen itself, and the copy may have waited for a long time.
     let revision = try await watch.next().header.revision
@@ -123,24 +140,37 @@ final class Mirror: Sendable {
   /// Writes steps that name each key once, so that writing them again after a failure changes nothing.
   private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
     let known = progress.withLock { $0.destinationRevision }
-    while true {
-      do {
+    do {
+      try await retrying(if: known > 0, reportingTo: destinationOutage) {
         for step in steps { try await writer.add(step) }
         try await writer.flush()
-        break
-      } catch let error as EtcdError where error.isSilence || error.is(.tooManyRequests, .proposalDropped) {
-        // Only a destination that has answered is waited for, because the address may be wrong.
-        guard progress.withLock({ $0.destinationRevision > 0 }) else { throw error }
-        outage.note(error, reportingAfter: .zero)
-        try await Task.sleep(for: .milliseconds(500))
       }
+    } catch let error as EtcdError where error.code != .cancelled {
+      throw DestinationError(reason: error)
     }
-    outage.end()
     try progress.withLock { progress in
       if progress.revisionBeforeWrite < known { throw EtcdError.destinationWentBack }
       progress.destinationRevision = max(progress.destinationRevision, writer.revisions?.upperBound ?? 0)
       progress.revisionBeforeWrite = .max
       progress.count += steps.count
+    }
+  }
+
+  /// Waits for a cluster that is unavailable, but only if it has answered before, because its address may be wrong.
+  private func retrying<Value>(
+    if hasAnswered: Bool, reportingTo outage: Outage, _ call: () async throws -> Value
+  ) async throws -> Value {
+    defer { outage.end(hasRecovered: false) }
+    while true {
+      do {
+        let value = try await call()
+        outage.end()
+        return value
+      } catch let error as EtcdError where error.isSilence || error.is(.tooManyRequests, .proposalDropped) {
+        guard hasAnswered else { throw error }
+        outage.note(error, reportingAfter: .zero)
+        try await Task.sleep(for: Self.retryPause)
+      }
     }
   }
 

@@ -25,6 +25,8 @@ extension Session {
 
   private func requiresRootRole(_ command: SuggestedCommand) -> Bool {
     guard let definition = definition(of: command) else { return false }
+    // Mirroring, the only maintenance that keeps running, just reads keys from this cluster.
+    if definition.effects.contains(.keepsRunning) { return false }
     return Self.administrativeGroups.contains(definition.group)
       && !definition.effects.isDisjoint(with: [.administers, .backsUp])
   }

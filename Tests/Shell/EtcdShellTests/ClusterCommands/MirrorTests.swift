@@ -1,6 +1,8 @@
 import EtcdAPI
 import EtcdServer
 import Foundation
+import SwiftProtobuf
+import Synchronization
 import TestSupport
 import Testing
 
@@ -11,6 +13,24 @@ import Testing
 
 @Suite("Mirrors", .timeLimit(.minutes(1)))
 struct MirrorTests {
+  /// Fails one call.
+  private final class Interrupted: EtcdWrapper {
+    let base: any Etcd
+    private let callsLeft: Atomic<Int>
+
+    init(_ base: any Etcd, atCall number: Int) {
+      self.base = base
+      callsLeft = Atomic(number)
+    }
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      if callsLeft.subtract(1, ordering: .relaxed).newValue == 0 { throw .stopped }
+      return try await base.call(rpc, request, at: endpoint)
+    }
+  }
+
   private func put(_ etcd: EtcdNode, _ key: String, _ value: String) async throws {
     _ = try await etcd.put(PutRequest(key, value))
   }
@@ -27,6 +47,29 @@ struct MirrorTests {
       uniqueKeysWithValues: kvs.map {
         (String(decoding: $0.key, as: UTF8.self), String(decoding: $0.value, as: UTF8.self))
       })
+  }
+
+  @Test("The first copy waits for a source that has answered before")
+  func interruptedSource() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    for number in 0..<100 { try await put(source, "/app/\(number)", "\(number)") }
+    await #expect(throws: EtcdError.stopped) {
+      try await Mirror(from: Interrupted(source, atCall: 1), Data(), to: destination, Data()).run()
+    }
+    let mirror = Mirror(from: Interrupted(source, atCall: 2), Data(), to: destination, Data())
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision != nil }
+    #expect(try await contents(destination) == contents(source))
+  }
+
+  @Test("A destination's error names it, and advises its own flags")
+  func destinationError() async throws {
+    let destination = try await RealEtcd.start(.etch)
+    _ = try await etch("--endpoints", destination.clientURL, input: "user add root:secret\nauth enable\n")
+    let errors = try await etch("--nodes", "1", input: "put /a 1\nmake-mirror \(destination.clientURL)\n").errorText
+    #expect(errors.contains("user name is empty") && errors.contains("the destination \(destination.clientURL)"))
+    #expect(errors.contains("--dest-user") && !errors.contains("--user"))
   }
 
   @Test("A mirror copies existing keys and every later change to another prefix")
