@@ -37,7 +37,9 @@ import Testing
         assert False
     except grpc.RpcError as error:
         assert error.code() == grpc.StatusCode.DEADLINE_EXCEEDED, error
-    call = channel.stream_stream("/test.Service/Wait")(iter([]))
+    call = channel.stream_stream("/test.Service/GreetAndWait")(iter([]))
+    # A call that is cancelled at once may never reach the server.
+    next(call)
     call.cancel()
     print("good", flush=True)
     # While Python shuts down, grpcio can wait for its own lock forever.
@@ -49,6 +51,10 @@ import Testing
     let ends = Mailbox<GRPCStatus.Code>()
     let server = try await ServerUnderTest.start(calls: [
       "/test.Service/Wait": .waiting(ends),
+      "/test.Service/GreetAndWait": Method { call in
+        call.send(ByteBuffer())
+        return Method.waiting(ends).make(call)
+      },
       "/test.Service/Produce": Method { Producer(call: $0, size: 10_000, count: 1000, refused: Counter()) },
     ])
     let output = try await Program.run("python3", ["-c", Self.script, "127.0.0.1:\(server.port)"])
