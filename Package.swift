@@ -379,7 +379,7 @@ let interopTests = Target.testTarget(
     "Guides/README.md",
     "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
     "Incidents/matrix.py", "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
-    "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm", "BashScripts", "WaitMatrix",
+    "SSH/control_plane.py", "SSH/scenarios.py", "Kubeadm", "BashScripts", "WaitMatrix", "Deployments",
   ])
 switch Context.environment["ETCH_TEST_TIER"] ?? "" {
 case "", "everyday": break

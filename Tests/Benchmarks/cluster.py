@@ -38,6 +38,10 @@ def prefix_range(prefix: str) -> JSON:
     return {"key": encoded(prefix), "range_end": encoded(prefix[:-1] + chr(ord(prefix[-1]) + 1))}
 
 
+def address(host: str, port: int) -> str:
+    return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+
+
 def ask(connection: http.client.HTTPConnection, path: str, body: JSON) -> JSON:
     connection.request("POST", f"/v3/{path}", json.dumps(body))
     response = connection.getresponse()
@@ -54,18 +58,25 @@ class Member:
     process: subprocess.Popen[bytes]
 
     def __init__(self, command: Command, folder: pathlib.Path, host: str = LOOPBACK, ports: tuple[int, int] | None = None,
-                 certificate: pathlib.Path | None = None) -> None:
+                 certificate: pathlib.Path | None = None, listen_host: str | None = None) -> None:
         """The server and its clients share a certificate, if there is one. Its key is beside it, with the extension .key."""
         self.command, self.folder, self.host, self.certificate = command, folder, host, certificate
         self.name, self.log = folder.name, folder.with_suffix(".log")
         self.port, peer_port = ports or (free_port(), free_port())
-        self.endpoint, self.peer_url = f"{host}:{self.port}", f"http://{host}:{peer_port}"
-        self.url = f"{'https' if certificate else 'http'}://{self.endpoint}"
+        self.endpoint, self.peer_url = address(host, self.port), f"http://{address(host, peer_port)}"
+        scheme = "https" if certificate else "http"
+        self.url = f"{scheme}://{self.endpoint}"
+        self.listen_url = f"{scheme}://{address(listen_host or host, self.port)}"
+        self.listen_peer_url = f"http://{address(listen_host or host, peer_port)}"
 
     def start(self, *flags: str) -> None:
         """The first start needs --initial-cluster."""
-        command = [*self.command, "--name", self.name, "--data-dir", self.folder, "--listen-client-urls", self.url,
-                   "--advertise-client-urls", self.url, "--listen-peer-urls", self.peer_url,
+        self.start_unnamed("--name", self.name, *flags)
+
+    def start_unnamed(self, *flags: str) -> None:
+        """For a member with ETCD_NAME in its environment, which conflicts with --name."""
+        command = [*self.command, "--data-dir", self.folder, "--listen-client-urls", self.listen_url,
+                   "--advertise-client-urls", self.url, "--listen-peer-urls", self.listen_peer_url,
                    "--initial-advertise-peer-urls", self.peer_url, *flags]
         if self.certificate:
             command += ["--client-cert-auth", "--trusted-ca-file", self.certificate, "--cert-file", self.certificate,

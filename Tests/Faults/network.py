@@ -16,11 +16,16 @@ import sys
 from cluster import Member
 from processes import Command
 
+# Loopback's large packets and buffers take a whole response at once, which hides what happens to the rest of it between two
+# machines. A new namespace doesn't inherit these settings.
+LIKE_ETHERNET = ("ip link set lo mtu 1500 up && "
+                 "for name in tcp_wmem tcp_rmem; do echo 4096 16384 16384 >/proc/sys/net/ipv4/$name || exit; done")
+
 
 def isolate() -> None:
     """Runs the program again in new namespaces. All processes in them end with it."""
     if os.environ.get("ETCH_TEST_ISOLATED"):
-        subprocess.run("mount -t tmpfs tmpfs /run && ip link set lo up", shell=True, check=True)
+        subprocess.run(f"mount -t tmpfs tmpfs /run && {LIKE_ETHERNET}", shell=True, check=True)
         return
     os.environ["ETCH_TEST_ISOLATED"] = "1"
     os.execvp("unshare", [
@@ -37,21 +42,23 @@ def hardware_address(number: int) -> str:
 
 
 class Network:
-    """Its members are not started yet."""
+    """Its members are not started yet. With IPv6, the addresses are fd00::1 and so on."""
 
-    def __init__(self, command: Command, folder: pathlib.Path, count: int) -> None:
+    def __init__(self, command: Command, folder: pathlib.Path, count: int, uses_ipv6: bool = False) -> None:
+        # Without nodad, an IPv6 address can't be used until the kernel has looked for duplicates.
+        prefix, suffix = ("fd00::", "/64 nodad") if uses_ipv6 else ("10.0.0.", "/24")
         ip("link add bridge type bridge")
-        ip("address add 10.0.0.100/24 dev bridge")
+        ip(f"address add {prefix}100{suffix} dev bridge")
         ip("link set bridge up")
         self.members: list[Member] = []
         for number in range(1, count + 1):
-            name, host = f"m{number}", f"10.0.0.{number}"
+            name, host = f"m{number}", f"{prefix}{number}"
             ip(f"netns add {name}")
             ip(f"link add {name} type veth peer name eth0 address {hardware_address(number)} netns {name}")
             ip(f"link set {name} master bridge up")
-            ip(f"-n {name} address add {host}/24 dev eth0")
+            ip(f"-n {name} address add {host}{suffix} dev eth0")
             ip(f"-n {name} link set eth0 up")
-            ip(f"-n {name} link set lo up")
+            subprocess.run(["ip", "netns", "exec", name, "sh", "-c", LIKE_ETHERNET], check=True)
             self.members.append(Member(["ip", "netns", "exec", name, *command], folder / name, host, ports=(2379, 2380)))
         self.heal()
 
@@ -62,6 +69,18 @@ class Network:
     def heal(self) -> None:
         for source, target in itertools.permutations(self.members, 2):
             self.set_route(source, target, is_open=True)
+
+    def limit_downloads(self, rate: str) -> None:
+        """Moves the client behind one slow IPv4 link, such as "2mbit". The links between members stay fast."""
+        ip("address flush dev bridge")
+        ip("link set bridge arp off")
+        ip("link add client type veth peer name eth0")
+        ip("link set client master bridge up")
+        ip("address add 10.0.0.100/24 dev eth0")
+        ip("link set eth0 up")
+        for member in self.members:
+            ip(f"-n {member.name} neigh flush to 10.0.0.100")
+        subprocess.run(f"tc qdisc add dev client root tbf rate {rate} burst 4kb limit 1mb".split(), check=True)
 
     def remove(self) -> None:
         for member in self.members:

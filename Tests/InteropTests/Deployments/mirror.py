@@ -1,0 +1,65 @@
+"""`make-mirror` waits for its source, and its errors are about the cluster that caused them."""
+
+import time
+
+from bench import wait_until
+from cluster import Cluster, Member, prefix_range
+from deployment import JOE, case, count_watchers, fill, put
+
+
+def start_mirror(deployment, flags="", destination_flags=()):
+    destination = Member([*deployment.etcd, *destination_flags], deployment.folder / "destination")
+    Cluster([destination])
+    return deployment.client(f"{flags} make-mirror {destination.endpoint} --prefix /app/"), destination
+
+
+def count_keys(member):
+    return int(member.call("kv/range", {**prefix_range("/app/"), "count_only": True}).get("count", 0))
+
+
+@case("mirror-source-restarts")
+def source_restarts_in_first_copy(deployment):
+    keys = 4000
+    [source] = deployment.start(deployment.etcd)
+    fill(source, keys, 1000)
+    deployment.network.limit_downloads("8mbit")
+    mirror, destination = start_mirror(deployment)
+    assert wait_until(lambda: count_keys(destination)), "the copy did not begin"
+    source.kill()
+    # The outage is much longer than the command's timeout.
+    time.sleep(16)
+    assert count_keys(destination) < keys, "the copy was complete before the outage"
+    deployment.start_again(source)
+    wait_until(lambda: mirror.process.poll() is not None or count_keys(destination) == keys)
+    destination.require_keys("/app/", keys)
+
+
+@case("mirror-source-absent", has_control=False)
+def source_never_answers(deployment):
+    deployment.lay_out(deployment.etcd)
+    mirror, _ = start_mirror(deployment)
+    assert mirror.wait(30) != 0 and deployment.endpoints in mirror.text
+
+
+@case("mirror-destination-full", has_control=False)
+def destination_is_full(deployment):
+    [source] = deployment.start(deployment.etcd)
+    put(source, "/app/small", "x")
+    mirror, destination = start_mirror(deployment, destination_flags=["--quota-backend-bytes=500000"])
+    assert wait_until(lambda: count_keys(destination)), "the copy did not begin"
+    put(source, "/app/large", "x" * 600_000)
+    assert mirror.wait() != 0 and "space" in mirror.text
+    assert "destination" in mirror.text, "the error names no cluster"
+    for line in mirror.text.splitlines():
+        assert source.endpoint not in line or "make-mirror" in line, f"a remedy addresses the source: {line}"
+
+
+@case("mirror-restricted-user", has_control=False)
+def resume_as_restricted_user(deployment):
+    [source] = deployment.start([*deployment.etcd, "--bcrypt-cost=4"])
+    deployment.enable_authentication()
+    mirror, _ = start_mirror(deployment, JOE, destination_flags=["--quota-backend-bytes=100000"])
+    assert wait_until(lambda: count_watchers(source)), "the mirror did not start"
+    deployment.etcdctl(f"{JOE} put /app/large {'x' * 100_000}").result()
+    assert mirror.wait() != 0 and "--rev" in mirror.text, "there is no command to resume with"
+    assert "requires the root role" not in mirror.text

@@ -1,0 +1,78 @@
+"""The shell doesn't take a slow link for a dead member, or a check that it couldn't finish for a passed one."""
+
+from bench import NOTICE, wait_until
+from cluster import encoded
+from deployment import case, fill
+from processes import run
+from tunnel import open_tunnel
+
+KEYS = 500
+LAST_KEY = f"/app/{KEYS - 1:04}"
+# The history takes 42 seconds to download, so this leaves no time to download it twice.
+SECONDS = 75
+# Small answers bypass the queue. Otherwise their delay would make the cluster degraded, whatever happens to the metrics.
+SLOW_LARGE_PACKETS = """ip link set eth0 gso_max_segs 1
+tc qdisc add dev eth0 root handle 1: htb
+tc class add dev eth0 parent 1: classid 1:1 htb rate 24kbit quantum 1500
+nft 'add table ip slow; add chain ip slow output { type filter hook output priority 0; }'
+nft 'add rule ip slow output tcp sport 2379 meta length > 1000 meta priority set 1:1'"""
+
+
+def start_behind_tunnel(deployment):
+    [member] = deployment.start(deployment.etcd)
+    fill(member, KEYS, 10_000)
+    deployment.endpoints = open_tunnel(member, bytes_per_second=125_000)
+
+
+@case("slow-log", has_control=False)
+def log(deployment):
+    start_behind_tunnel(deployment)
+    command = deployment.etch("log /app/ --prefix --rev 1")
+    assert command.result(seconds=SECONDS).count("/app/") == KEYS
+    assert not command.time_of(NOTICE), "log reported an outage"
+
+
+@case("slow-watch")
+def watch(deployment):
+    start_behind_tunnel(deployment)
+    command = deployment.client("watch /app/ --prefix --rev 1 -w json")
+    command.await_text(encoded(LAST_KEY), SECONDS)
+    command.require_only(r"\{.*\}")
+    assert command.text.count('"key"') == KEYS
+
+
+def break_link(deployment):
+    """The fast link is the control: it shows that there is something to find."""
+    deployment.cut_link_between_followers()
+    assert wait_until(lambda: "link-down" in deployment.health()["codes"]), "health misses the cut link even on a fast network"
+
+
+@case("slow-health-sound", has_control=False)
+def sound_cluster(deployment):
+    deployment.start(deployment.etcd, 3)
+    assert wait_until(lambda: deployment.health()["status"] == 0), "the cluster is not healthy even on a fast network"
+    deployment.network.limit_downloads("1mbit")
+    report = deployment.health()
+    assert (report["status"], report["verdict"], report["not_checked"]) == (0, "healthy", [])
+
+
+@case("slow-health-degraded", has_control=False)
+def degraded_cluster(deployment):
+    deployment.start(deployment.etcd, 3)
+    break_link(deployment)
+    deployment.network.limit_downloads("1mbit")
+    report = deployment.health()
+    assert (report["status"], report["verdict"]) == (1, "degraded") and "link-down" in report["codes"]
+
+
+@case("slow-health-unfinished", has_control=False)
+def unfinished_pages(deployment):
+    """etch's metrics pages aren't compressed, so they begin to arrive but outlast the command's timeout."""
+    deployment.start(deployment.server, 3)
+    assert wait_until(lambda: deployment.health()["status"] == 0), "the cluster is not healthy even on a fast network"
+    for member in deployment.cluster.members:
+        run(["ip", "netns", "exec", member.name, "sh", "-ec", SLOW_LARGE_PACKETS])
+    report = deployment.health()
+    assert report["not_checked"], "the link is fast enough for the pages"
+    assert report["status"] != 0 and report["verdict"] != "healthy"
+    assert "--metrics-urls" not in str(report)
