@@ -199,6 +199,14 @@ extension RemoteEtcd {
   /// Up to this many bytes may be a ping or a proxy's acknowledgement rather than part of a response.
   private static let idleTrafficBytesMax = 1024
 
+  /// Throws unless the member responds at once, and has a leader.
+  func requestStatus(over live: Connector.Live) async throws(GRPCStatus) {
+    // A member checks that it has a leader before it checks the user, so this needs no login.
+    _ = try await live.connection.unary(
+      path: RPCs.status.path, metadata: (authenticator.metadata?.fields ?? []) + Self.requireLeaderMetadata,
+      message: ByteBuffer(), timeout: Self.statusTimeout)
+  }
+
   /// Finds out why a connected member didn't respond in time, and sends the next call elsewhere.
   private func explained(
     timeout: EtcdError, _ facts: CallFacts, over live: Connector.Live, of connector: Connector
@@ -207,10 +215,7 @@ extension RemoteEtcd {
     defer { connector.leave(live, isDead: isDead) }
     let before = await live.connection.receivedBytes
     do throws(GRPCStatus) {
-      // A member checks that it has a leader before it checks the user, so this needs no login.
-      _ = try await live.connection.unary(
-        path: RPCs.status.path, metadata: (authenticator.metadata?.fields ?? []) + Self.requireLeaderMetadata,
-        message: ByteBuffer(), timeout: Self.statusTimeout)
+      try await requestStatus(over: live)
       return timeout.explained(cause: "the member is up and has a leader, but didn't complete the request in time")
     } catch {
       if error.message == EtcdError.noLeader.message {

@@ -75,28 +75,48 @@ extension ResumingWatch: RemoteWatch {
     try? await stream?.send(Self.progressRequest)
   }
 
-  /// On a slow link, a read waits behind the data of this watch or another one, so its delay proves nothing.
-  private var isReceiving: Bool {
-    get async { await state.withLock { $0.live }?.connection.hasReceivedBulkData(inLast: Self.readPatience) == true }
-  }
-
   private func checkMember() async {
     let stream = state.withLock { $0.stream }
-    let report = Task {
+    let isDelayedByLink = Task {
       try await Task.sleep(for: Self.readPatience)
-      if await !self.isReceiving, outage.reportedReason == nil { outage.note(Self.stalled, reportingAfter: .zero) }
+      if await isLinkSaturated() { return true }
+      if outage.reportedReason == nil { outage.note(Self.stalled, reportingAfter: .zero) }
+      return false
     }
     let read = await outcome(of: readRevision)
-    report.cancel()
-    _ = await report.result
-    let isReceiving = await isReceiving
-    if case .failure(let error) = read, !isReceiving {
+    isDelayedByLink.cancel()
+    let wasSaturated = (try? await isDelayedByLink.value) == true
+    // On another stream, a download would start again.
+    let mustStay = await isDownloading()
+    if case .failure(let error) = read, !mustStay {
+      if wasSaturated, await isConnectionBusy() { return }
       if let stream, error.isSilence { abandon(stream, because: error) }
       return
     }
     if state.withLock({ $0.isEstablished }) { outage.end() }
-    // Moving would start a download again.
-    if !isReceiving, let live = etcd.connector.live { move(to: live) }
+    if !mustStay, let live = etcd.connector.live { move(to: live) }
+  }
+
+  private func isConnectionBusy() async -> Bool {
+    await state.withLock { $0.live }?.connection.hasReceivedBulkData(inLast: Self.readPatience) == true
+  }
+
+  private func isDownloading() async -> Bool {
+    guard await isConnectionBusy() else { return false }
+    return await state.withLock { $0.stream }?.isInsideMessage == true
+  }
+
+  /// Whether responses wait behind the data of this watch or of another call. A member that is behind its cluster may
+  /// send data too, but it reports its status at once.
+  private func isLinkSaturated() async -> Bool {
+    if await isDownloading() { return true }
+    guard await isConnectionBusy(), let live = state.withLock({ $0.live }) else { return false }
+    do {
+      try await etcd.requestStatus(over: live)
+      return false
+    } catch {
+      return !error.isResponse
+    }
   }
 
   /// Makes a linearizable read. If the history went back, it drops the stream, so that the reader finds out.
@@ -124,7 +144,7 @@ extension ResumingWatch: RemoteWatch {
         throw error
       }
       // Nothing reads the stream meanwhile, so flow control soon stops the backlog that delayed the read.
-      if error.code == .deadlineExceeded, await isReceiving { return try await verify(stream, created: created) }
+      if error.code == .deadlineExceeded, await isConnectionBusy() { return try await verify(stream, created: created) }
       let isInDoubt = error.isSilence || state.withLock { $0.mark.isAhead(of: created.header) }
       if isInDoubt { return abandon(stream, because: error) }
     }

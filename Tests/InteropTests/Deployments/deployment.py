@@ -49,9 +49,14 @@ def fill(member, count, size):
         member.call("kv/txn", {"success": puts[start:start + 20]})
 
 
-def count_watchers(member):
+def metric(member, pattern):
+    """The sum of the samples whose name and labels match."""
     with urllib.request.urlopen(f"{member.url}/metrics", timeout=DEADLINE) as page:
-        return int(re.search(rb"\netcd_debugging_mvcc_watcher_total (\d+)", page.read())[1])
+        return sum(map(float, re.findall(rf"^{pattern} (\S+)$", page.read().decode(), re.MULTILINE)))
+
+
+def count_watchers(member):
+    return metric(member, "etcd_debugging_mvcc_watcher_total")
 
 
 class Command(Client):

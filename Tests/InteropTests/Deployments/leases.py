@@ -2,11 +2,13 @@
 
 import os
 import re
+import shutil
+import signal
 import time
 
 from bench import wait_until
 from cluster import free_port
-from deployment import JOE, ROOT, case, count_watchers
+from deployment import JOE, ROOT, case, count_watchers, metric, put
 from matrix import NGINX
 
 RENEWAL = r"lease \w+ keepalived with TTL\(\d+\)"
@@ -57,13 +59,17 @@ def outlast(ttl):
     time.sleep(ttl + 4)
 
 
+def start_nginx(deployment, member):
+    port, configuration = free_port(), deployment.folder / "nginx.conf"
+    configuration.write_text(NGINX.format(port=port, member=member.endpoint))
+    return deployment.start_proxy(["nginx", "-p", deployment.folder, "-c", configuration, "-e", "stderr"], port)
+
+
 @case("nginx")
 def default_nginx(deployment):
     """nginx ends an idle stream after 60 seconds, and the renewal is due after 100."""
     [member] = deployment.start(deployment.etcd)
-    port, configuration = free_port(), deployment.folder / "nginx.conf"
-    configuration.write_text(NGINX.format(port=port, member=member.endpoint))
-    proxy = deployment.start_proxy(["nginx", "-p", deployment.folder, "-c", configuration, "-e", "stderr"], port)
+    proxy = start_nginx(deployment, member)
     job, keeper = Job(deployment, 300, endpoints=proxy), keep_alive(deployment, 300, endpoints=proxy)
     first, second = leases(deployment)
     time.sleep(95)
@@ -130,9 +136,10 @@ def start_with_watcher(deployment):
 
 
 @case("restart-lock")
-def restart_under_lock(deployment):
+@case("restart-behind-nginx", uses_nginx=True)
+def restart_under_lock(deployment, uses_nginx=False):
     [member] = deployment.start(deployment.etcd)
-    job = Job(deployment, SECONDS_TO_STOP)
+    job = Job(deployment, SECONDS_TO_STOP, endpoints=start_nginx(deployment, member) if uses_nginx else None)
     await_watch_of_lock(deployment, member)
     restart_gracefully(deployment, member)
     job.finish()
@@ -172,3 +179,31 @@ def killed_leader(deployment):
     outlast(20)
     assert leases(deployment) == {lease}, "the lease has expired"
     assert job.finish() == ""
+
+
+@case("wiped-lock", has_control=False)
+def wiped_lock(deployment):
+    """The new history has passed the old revision when the holder returns, and its next renewal is far away."""
+    [member] = deployment.start(deployment.etcd)
+    job = Job(deployment, 3000)
+    # The second message on the watch's stream is a periodic check, so the holder has read all it needs.
+    assert wait_until(lambda: metric(member, 'grpc_server_msg_received_total.*"Watch".*') >= 2)
+    job.command.process.send_signal(signal.SIGSTOP)
+    member.kill()
+    shutil.rmtree(member.folder)
+    deployment.start_again(member)
+    for number in range(9):
+        put(member, "other", str(number))
+    job.command.process.send_signal(signal.SIGCONT)
+    assert "session expired" in job.command.result(status=1)
+
+
+@case("stopped-keep-alive", has_control=False)
+def stopped_keep_alive(deployment):
+    """etcd's alerts count a stream that isn't closed in order."""
+    [member] = deployment.start(deployment.etcd)
+    keeper = keep_alive(deployment, 300)
+    keeper.process.terminate()
+    keeper.result(status=-signal.SIGTERM)
+    keeper.require_only(RENEWAL)
+    assert wait_until(lambda: metric(member, 'grpc_server_handled_total.*"OK".*"LeaseKeepAlive".*') == 1)

@@ -2,7 +2,7 @@
 
 from bench import NOTICE, wait_until
 from cluster import encoded
-from deployment import case, fill
+from deployment import case, count_watchers, fill, put
 from processes import run
 from tunnel import open_tunnel
 
@@ -10,12 +10,15 @@ KEYS = 500
 LAST_KEY = f"/app/{KEYS - 1:04}"
 # The history takes 42 seconds to download, so this leaves no time to download it twice.
 SECONDS = 75
-# Small answers bypass the queue. Otherwise their delay would make the cluster degraded, whatever happens to the metrics.
-SLOW_LARGE_PACKETS = """ip link set eth0 gso_max_segs 1
-tc qdisc add dev eth0 root handle 1: htb
-tc class add dev eth0 parent 1: classid 1:1 htb rate 24kbit quantum 1500
-nft 'add table ip slow; add chain ip slow output { type filter hook output priority 0; }'
-nft 'add rule ip slow output tcp sport 2379 meta length > 1000 meta priority set 1:1'"""
+
+
+def slow_large_packets(member, rate, selector):
+    """Small packets bypass the queue, so heartbeats and short answers stay prompt."""
+    run(["ip", "netns", "exec", member.name, "sh", "-ec", f"""ip link set eth0 gso_max_segs 1
+        tc qdisc add dev eth0 root handle 1: htb
+        tc class add dev eth0 parent 1: classid 1:1 htb rate {rate} quantum 1500
+        nft 'add table ip slow; add chain ip slow output {{ type filter hook output priority 0; }}'
+        nft 'add rule ip slow output {selector} meta length > 1000 meta priority set 1:1'"""])
 
 
 def start_behind_tunnel(deployment):
@@ -39,6 +42,23 @@ def watch(deployment):
     command.await_text(encoded(LAST_KEY), SECONDS)
     command.require_only(r"\{.*\}")
     assert command.text.count('"key"') == KEYS
+
+
+@case("slow-member", has_control=False)
+def lagging_member(deployment):
+    """The old events of a busy watch must not make a quiet watch on the same connection look current."""
+    members = deployment.start(deployment.etcd, 3)
+    leader = deployment.cluster.leader()
+    follower = next(member for member in members if member is not leader)
+    script = deployment.folder / "watches.etch"
+    script.write_text("watch busy > /dev/null &\nwatch quiet\n")
+    command = deployment.etch(f"-f {script}", follower.endpoint)
+    assert wait_until(lambda: count_watchers(follower) == 2)
+    slow_large_packets(leader, "100kbit", f"ip daddr {follower.host}")
+    # The follower needs over a minute for these.
+    for _ in range(200):
+        put(leader, "busy", "x" * 4000)
+    command.await_text("not receiving changes", 20)
 
 
 def break_link(deployment):
@@ -71,7 +91,7 @@ def unfinished_pages(deployment):
     deployment.start(deployment.server, 3)
     assert wait_until(lambda: deployment.health()["status"] == 0), "the cluster is not healthy even on a fast network"
     for member in deployment.cluster.members:
-        run(["ip", "netns", "exec", member.name, "sh", "-ec", SLOW_LARGE_PACKETS])
+        slow_large_packets(member, "24kbit", "tcp sport 2379")
     report = deployment.health()
     assert report["not_checked"], "the link is fast enough for the pages"
     assert report["status"] != 0 and report["verdict"] != "healthy"

@@ -122,9 +122,12 @@ extension Command {
       return
     }
     try await invocation.orBadConnection {
-      try await invocation.etcd.keepAlive(id, outage: outage) { response in
-        try await invocation.show(.leaseKeepAlive(response))
-        invocation.console.flush()
+      // etcd counts a stream that ends with its process as a failed request.
+      try await invocation.accountingForSignals {
+        try await invocation.etcd.keepAlive(id, outage: outage) { response in
+          try await invocation.show(.leaseKeepAlive(response))
+          invocation.console.flush()
+        }
       }
     }
     if invocation.format == .simple { invocation.report("lease \(leaseText(id)) expired or revoked.") }

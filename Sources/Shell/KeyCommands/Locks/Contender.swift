@@ -80,7 +80,10 @@ struct Contender: Sendable {
       return "the session's lease could not be renewed in time"
     } or: {
       // An outage of this watch needs no report, because the lease decides meanwhile.
-      try await WatchStream.$observer.withValue(nil) { try await waitUntilDeleted(key) }
+      let observer = Observer<WatchReport> { [show = WatchStream.observer] report in
+        if case .historyWentBack = report { show?(report) }
+      }
+      try await WatchStream.$observer.withValue(observer) { try await waitUntilDeleted(key) }
       return "the key \(Quoting.name(key)) was deleted, or its lease was revoked"
     }
   }

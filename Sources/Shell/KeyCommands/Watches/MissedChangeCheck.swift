@@ -8,13 +8,41 @@ import Synchronization
 /// A missed put shows in a key's revision, and a missed deletion in the number of keys. A key that was created and
 /// deleted again leaves no trace.
 final class MissedChangeCheck: Sendable {
-  struct Summary {
-    var revision: Int64 = 0
-    var keyCount = 0
-    var lastModRevision: Int64 = 0
+  private struct Summary {
+    let revision: Int64
+    let keyCount: Int
+    let lastModRevision: Int64
   }
 
-  private let read: @Sendable (_ revision: Int64) async throws -> Summary
+  private struct Selection {
+    let range: KeyRange
+    let filter: KeyFilter
+    let etcd: any Etcd
+
+    /// - Parameter oldestPut: the first revision that matters for `lastModRevision`; nil if only the count does.
+    func summary(at revision: Int64 = 0, oldestPut: Int64? = nil) async throws -> Summary {
+      if filter.isEmpty {
+        var request = RangeRequest(range, at: revision)
+        request.countOnly = oldestPut == nil
+        request.keysOnly = true
+        // etcd counts the keys before it filters them.
+        request.minModRevision = oldestPut ?? 0
+        request.sortTarget = .mod
+        request.sortOrder = .descend
+        request.limit = 1
+        let response = try await etcd.range(request)
+        return Summary(
+          revision: revision == 0 ? response.header.revision : revision, keyCount: Int(response.count),
+          lastModRevision: response.kvs.first?.modRevision ?? 0)
+      }
+      var scan = FilteredScan(range, filter, on: etcd, at: revision, keysOnly: true)
+      var last: Int64 = 0
+      while let page = try await scan.next() { last = page.reduce(last) { max($0, $1.modRevision) } }
+      return Summary(revision: scan.revision, keyCount: scan.count, lastModRevision: last)
+    }
+  }
+
+  private let keys: Selection
   private let start: Int64
   /// Read at once, because its revision may have been compacted by the end of the wait.
   private let initial: Task<Summary, any Error>
@@ -24,13 +52,8 @@ final class MissedChangeCheck: Sendable {
   /// - Parameter start: the watch's first revision; 0 if it starts now.
   init(_ range: KeyRange, _ filter: KeyFilter, from start: Int64, on etcd: any Etcd) {
     self.start = start
-    read = { revision in
-      var scan = FilteredScan(range, filter, on: etcd, at: revision, keysOnly: true)
-      var last: Int64 = 0
-      while let page = try await scan.next() { last = page.reduce(last) { max($0, $1.modRevision) } }
-      return Summary(revision: scan.revision, keyCount: scan.count, lastModRevision: last)
-    }
-    initial = Task { [read] in try await read(0) }
+    keys = Selection(range: range, filter: filter, etcd: etcd)
+    initial = Task { [keys] in try await keys.summary() }
   }
 
   deinit { initial.cancel() }
@@ -47,11 +70,13 @@ final class MissedChangeCheck: Sendable {
   /// Reads the keys, lets the watch catch up, and throws if its events don't explain them.
   func verify(after catchUp: () async throws -> Void) async throws {
     var before = try await initial.value
-    let now = try await read(0)
-    try await catchUp()
     let first = start > 0 ? start : before.revision + 1
-    if now.revision < first { return }
-    if before.revision < first - 1 { before = try await read(first - 1) }
+    let oldestPut = min(first, before.revision + 1)
+    let now = try await keys.summary(oldestPut: oldestPut)
+    let isUnchanged = now.keyCount == before.keyCount && now.lastModRevision < oldestPut
+    if now.revision < first || (isUnchanged && countChanges.withLock({ $0.isEmpty })) { return }
+    try await catchUp()
+    if before.revision < first - 1 { before = try await keys.summary(at: first - 1) }
     let seen = countChanges.withLock { $0 }
     let added = seen.filter { $0.key > before.revision && $0.key <= now.revision }.values.reduce(0, +)
     let hasMissedPut = now.lastModRevision >= first && seen[now.lastModRevision] == nil

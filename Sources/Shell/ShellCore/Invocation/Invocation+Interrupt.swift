@@ -14,7 +14,7 @@ extension Invocation {
     return failure
   }
 
-  /// Runs a task that must say how far it came. A signal that would end the process cancels the task first.
+  /// Runs a task that must clean up, or say how far it came. A signal that would end the process cancels it first.
   package func accountingForSignals<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws
     -> Value
   {

@@ -27,13 +27,12 @@ public final class GRPCConnection: Sendable {
 
   /// All that has arrived so far, of whichever call.
   public var receivedBytes: Int {
-    get async { await withCheckedContinuation { done in handler.run { done.resume(returning: $0.receivedBytes) } } }
+    get async { await handler.read { $0.receivedBytes } }
   }
 
   /// Whether a large response was arriving during this time. On a slow link, other responses wait behind it.
   public func hasReceivedBulkData(inLast time: Duration) async -> Bool {
-    let lastRead = await withCheckedContinuation { done in handler.run { done.resume(returning: $0.lastBulkRead) } }
-    return lastRead + TimeAmount(time) > .now()
+    await handler.read { $0.lastBulkRead + TimeAmount(time) > .now() }
   }
 
   /// Waits until the connection has ended.
@@ -110,6 +109,10 @@ struct LoopBoundHandler: Sendable {
   /// The handler if the caller is on its event loop.
   var here: ClientHandler? {
     bound.eventLoop.inEventLoop ? bound.value : nil
+  }
+
+  func read<Value: Sendable>(_ body: @escaping @Sendable (ClientHandler) -> Value) async -> Value {
+    await withCheckedContinuation { done in run { done.resume(returning: body($0)) } }
   }
 
   /// Runs the closure on the event loop: at once if the caller is on it, otherwise soon and in order.

@@ -67,6 +67,16 @@ public final class GRPCStream: Sendable {
     return try incoming.get()
   }
 
+  /// Whether a message has begun to arrive, and is not complete yet.
+  public var isInsideMessage: Bool {
+    get async {
+      await connection.handler.read { [call] handler in
+        guard case .open(let id) = call.state else { return false }
+        return handler.codec.streams[id]?.deframer.isInsideMessage == true
+      }
+    }
+  }
+
   /// Cancels the call (RST_STREAM) if it hasn't ended.
   public func cancel() {
     let call = self.call

@@ -47,8 +47,6 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
-    // A client may close its output after a request, and still read the response.
-    try? context.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: true)
     setTimer(service.limits.handshakeTimeout)
   }
 
@@ -156,6 +154,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
       endExchange(isLast: isLast)
     }
     writeEnd()
+    // A client that closes its output can still read the rest.
+    if unwrittenResponses > 0 { try? context?.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: true) }
   }
 
   /// NIO delivers the next pipelined request during this write. Postponing it keeps a long pipeline from filling the

@@ -9,11 +9,12 @@ import Testing
 
 @Suite("Changes that a watch has missed", .timeLimit(.minutes(3)))
 struct MissedChangeTests {
-  @Test("A difference is reported exactly if the keys have changed since the watch was lost")
-  func randomWrites() async throws {
+  @Test("A difference is reported exactly if the keys have changed since the watch was lost", arguments: [false, true])
+  func randomWrites(usesPattern: Bool) async throws {
     var random = SeededGenerator(seed: TestSeed.make())
     let etcd = try EtcdNode.boot()
     let range = KeyRange(prefix: "/w/".data)
+    let filter = KeyFilter(patterns: usesPattern ? [KeyPattern(Array("/w/*".utf8))] : [])
     func keys() async throws -> [KeyValue] { try await etcd.range(RangeRequest(range)).kvs }
     func write() async throws -> [Event] {
       var events: [Event] = []
@@ -36,8 +37,9 @@ struct MissedChangeTests {
     for round in 0..<300 {
       let start = Bool.random(using: &random) ? try await etcd.currentRevision() + 1 : 0
       let past = try await write()
-      let check = MissedChangeCheck(range, KeyFilter(), from: start, on: etcd)
-      try await check.verify { if start > 0 { check.note(past) } }
+      let check = MissedChangeCheck(usesPattern ? .all : range, filter, from: start, on: etcd)
+      if start > 0 { check.note(past) }
+      try await check.verify {}
       check.note(try await write())
       let known = try await keys()
       _ = try await write()
