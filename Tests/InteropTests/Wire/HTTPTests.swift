@@ -24,7 +24,9 @@ struct HTTPTests {
     #expect(try await curl(version, "\(url)/count") == "0\n1\n2\n")
   }
 
-  @Test("Content above the limit is refused, with or without an announced length", arguments: protocols)
+  @Test(
+    "Content above the limit is refused, with or without an announced length",
+    .needsProgram("nghttp", package: "nghttp2-client"), arguments: protocols)
   func bodies(version: String) async throws {
     var limits = ServerLimits()
     limits.maxBodySize = 2_000_000
@@ -34,11 +36,18 @@ struct HTTPTests {
     let content = String(repeating: "0123456789", count: 200_000)
     try folder.write(content, to: "fits")
     try folder.write(content + "x", to: "not")
+    // Over HTTP/2, curl 7 fails against any server when an upload fills the socket's buffer.
+    if version == "--http2-prior-knowledge" {
+      #expect(try await Program.run("nghttp", ["-d", folder.file("fits"), url]).text.hasSuffix("/echo -\n\(content)"))
+      for announcement in [[], ["--no-content-length"]] {
+        let output = try await Program.run("nghttp", ["-nv", "-d", folder.file("not"), url] + announcement)
+        #expect(output.text.contains(":status: 413"), "\(output)")
+      }
+      return
+    }
     // curl sends `Expect: 100-continue` before large content.
     #expect(try await curl(version, "--data-binary", "@\(folder.file("fits"))", url).hasSuffix("/echo -\n\(content)"))
-    // Over HTTP/2, curl 7 loses a response that comes while it still sends.
-    let length = version == "--http2-prior-knowledge" ? ["-H", "Content-Length:"] : []
-    for announcement in [length] + (version == "--http1.1" ? [["-H", "Transfer-Encoding: chunked"]] : []) {
+    for announcement in [[]] + (version == "--http1.1" ? [["-H", "Transfer-Encoding: chunked"]] : []) {
       let output = try await Program.run(
         "curl",
         ["-sS", "-o", "/dev/null", "-w", "%{http_code}", version, "--data-binary", "@\(folder.file("not"))", url]
