@@ -1,5 +1,6 @@
 import EtcdAPI
 import GRPCWire
+import NIOCore
 
 // A stream can stay open although its member has stalled, or a proxy has lost that member. These checks tell such a
 // silence from one in which nothing changes.
@@ -14,6 +15,27 @@ extension ResumingWatch: RemoteWatch {
   var nextRevision: Int64 { state.withLock { $0.position.nextRevisionIfQuiet } }
   var lastLateRevision: Int64 { state.withLock { $0.lastLateRevision } }
   var confirmsProgress: Bool { state.withLock { $0.supportsProgressRequests } }
+
+  /// Waits beyond the timeout while the response may be queued behind other data, such as that of an earlier watch.
+  static func firstResponse(
+    of stream: GRPCStream, over connection: GRPCConnection, within timeout: Duration
+  ) async throws(GRPCStatus) -> ByteBuffer {
+    let timer = Task {
+      try await Task.sleep(for: timeout)
+      while await connection.hasReceivedBulkData(inLast: readPatience) { try await Task.sleep(for: catchUpPause) }
+      try Task.checkCancellation()
+      stream.cancel()
+    }
+    defer { timer.cancel() }
+    do {
+      if let first = try await stream.next() { return first }
+    } catch {
+      timer.cancel()
+      let hasTimedOut = (try? await timer.value) != nil
+      throw hasTimedOut ? .deadlineExceeded : error
+    }
+    throw GRPCStatus(.unavailable, "the server ended the watch without a response")
+  }
 
   /// Sends one message per interval: a progress request and, while the watch is quiet, a read in turn.
   ///

@@ -71,14 +71,7 @@ final class ResumingWatch: Sendable {
       let opened = try await etcd.attempt(RPCs.watch.method) {
         (live, metadata, timeLeft) async throws(GRPCStatus) -> (stream: GRPCStream, first: ByteBuffer) in
         let stream = try await watch.openStream(over: live, metadata)
-        let timer = StreamTimer(stream, timeLeft, on: etcd.dialer.loop)
-        defer { timer.stop() }
-        do throws(GRPCStatus) {
-          if let first = try await stream.next() { return (stream, first) }
-        } catch {
-          throw timer.hasFired ? .deadlineExceeded : error
-        }
-        throw GRPCStatus(.unavailable, "the server ended the watch without a response")
+        return (stream, try await firstResponse(of: stream, over: live.connection, within: timeLeft))
       }
       let (stream, first) = opened.result
       watch.use(stream, opened.live)

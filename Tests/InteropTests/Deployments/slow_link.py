@@ -35,6 +35,16 @@ def log(deployment):
     assert not command.time_of(NOTICE), "log reported an outage"
 
 
+@case("slow-long-history", has_control=False)
+def long_history(deployment):
+    """After 1,000 revisions, log opens more watches, whose first responses wait behind the data of the first."""
+    [member] = deployment.start(deployment.etcd)
+    for number in range(3500):
+        put(member, f"/app/{number:04}", "x" * 500)
+    command = deployment.etch("log /app/ --prefix --rev 1", open_tunnel(member, bytes_per_second=125_000))
+    assert command.result(seconds=SECONDS).count("/app/") == 3500
+
+
 @case("slow-watch")
 def watch(deployment):
     start_behind_tunnel(deployment)

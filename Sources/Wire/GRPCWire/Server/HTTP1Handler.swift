@@ -38,6 +38,13 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private var unwrittenResponses = 0
   private var isEndDeferred = false
   private var isWritingEnd = false
+  /// Lets a client that closes its output read the rest of a response. At other times, that means that it has left.
+  private var allowsHalfClosure = false {
+    didSet {
+      guard allowsHalfClosure != oldValue else { return }
+      try? context?.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: allowsHalfClosure)
+    }
+  }
   fileprivate var holdsResponse = false
 
   init(service: Service, peer: Peer) {
@@ -154,8 +161,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
       endExchange(isLast: isLast)
     }
     writeEnd()
-    // A client that closes its output can still read the rest.
-    if unwrittenResponses > 0 { try? context?.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: true) }
+    allowsHalfClosure = unwrittenResponses > 0
   }
 
   /// NIO delivers the next pipelined request during this write. Postponing it keeps a long pipeline from filling the
@@ -174,6 +180,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private func responseWritten() {
     unwrittenResponses -= 1
     guard unwrittenResponses == 0 else { return }
+    allowsHalfClosure = false
     switch state {
     case .idle: setTimer(service.limits.idleTimeout)
     case .ended: context?.close(promise: nil)

@@ -20,7 +20,7 @@ struct PeerAddress: Sendable {
     // The IPv4 address of a client that connects to an IPv6 port.
     let mapped = "::ffff:"
     if text.hasPrefix(mapped), text.contains(".") { text.removeFirst(mapped.count) }
-    self.address = address
+    self.address = (try? SocketAddress(ipAddress: text, port: 0)) ?? address
     name = AllowedName(text)
   }
 
