@@ -13,6 +13,7 @@ extension RemoteEtcd: LeaseRenewalSource {
 
   package func keepingRenewalStream(_ body: () async throws -> Void) async throws {
     renewals.withLock { $0.keeperCount += 1 }
+    await openStreamInAdvance()
     var failure: (any Error)?
     do { try await body() } catch { failure = error }
     let unused = renewals.withLock { renewals in
@@ -26,11 +27,21 @@ extension RemoteEtcd: LeaseRenewalSource {
   public func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
     try await attempt(RPCs.leaseKeepAlive.method, needsLeader: true, fallback: openRenewalStream?.live) {
       (live, metadata, timeLeft) async throws(GRPCStatus) in
-      try await renew(request, over: live, metadata, until: .now + timeLeft)
+      let response = try await renew(request, over: live, metadata, until: .now + timeLeft)
+      detectProxyOnce(at: live, metadata)
+      return response
     }.result
   }
 
   private var openRenewalStream: RenewalStream? { renewals.withLock { $0.stream?.isOpen == true ? $0.stream : nil } }
+
+  /// The server may begin to shut down before the first renewal is due. If this fails, that renewal opens a stream.
+  private func openStreamInAdvance() async {
+    guard openRenewalStream == nil, let live = connector.live, let login = authenticator.metadata else { return }
+    let metadata = login.fields + (connector.hasOthers ? Self.requireLeaderMetadata : [])
+    guard let stream = try? await RenewalStream(over: live, metadata) else { return }
+    await keepOrClose(stream)
+  }
 
   private func renew(
     _ request: LeaseKeepAliveRequest, over live: Connector.Live, _ metadata: Authenticator.Metadata,
@@ -44,11 +55,10 @@ extension RemoteEtcd: LeaseRenewalSource {
         if error == .deadlineExceeded || Task.isCancelled { throw error }
       }
     }
-    let call = try await live.connection.open(path: RPCs.leaseKeepAlive.path, metadata: metadata)
-    let stream = RenewalStream(call, over: live)
+    let stream = try await RenewalStream(over: live, metadata)
     do throws(GRPCStatus) {
       let response = try await stream.renew(request, until: deadline)
-      if !keep(stream, metadata) { await stream.close() }
+      await keepOrClose(stream)
       return response
     } catch {
       await stream.close()
@@ -56,16 +66,20 @@ extension RemoteEtcd: LeaseRenewalSource {
     }
   }
 
-  /// - Returns: false if later renewals won't use the stream.
-  private func keep(_ stream: RenewalStream, _ metadata: Authenticator.Metadata) -> Bool {
-    let endpoint = stream.live.endpoint.text
-    return renewals.withLock { renewals in
-      guard renewals.keeperCount > 0, renewals.isProxy[endpoint] != true else { return false }
+  private func keepOrClose(_ stream: RenewalStream) async {
+    let isKept = renewals.withLock { renewals in
+      guard renewals.keeperCount > 0, renewals.isProxy[stream.live.endpoint.text] != true else { return false }
       if let old = exchange(&renewals.stream, with: stream) { Task { await old.close() } }
-      if renewals.isProxy.updateValue(false, forKey: endpoint) == nil {
-        Task { try await stopKeepingStreamsIfProxy(stream.live, metadata) }
-      }
       return true
+    }
+    if !isKept { await stream.close() }
+  }
+
+  private func detectProxyOnce(at live: Connector.Live, _ metadata: Authenticator.Metadata) {
+    renewals.withLock { renewals in
+      guard renewals.keeperCount > 0, renewals.isProxy[live.endpoint.text] == nil else { return }
+      renewals.isProxy[live.endpoint.text] = false
+      Task { try await stopKeepingStreamsIfProxy(live, metadata) }
     }
   }
 

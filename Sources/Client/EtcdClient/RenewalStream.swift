@@ -18,10 +18,11 @@ final class RenewalStream: Sendable {
   let live: Connector.Live
   private let stream: GRPCStream
   private let state = Mutex(State())
-  private let ended = RemoteEtcd.loop.makePromise(of: Void.self)
+  private let ended: EventLoopPromise<Void>
 
-  init(_ stream: GRPCStream, over live: Connector.Live) {
-    self.stream = stream
+  init(over live: Connector.Live, _ metadata: Authenticator.Metadata) async throws(GRPCStatus) {
+    stream = try await live.connection.open(path: RPCs.leaseKeepAlive.path, metadata: metadata)
+    ended = RemoteEtcd.loop.makePromise()
     self.live = live
     Task { end(with: await readResponses()) }
   }

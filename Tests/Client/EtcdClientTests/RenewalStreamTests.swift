@@ -95,11 +95,12 @@ import Testing
     }
   }
 
-  @Test("Renewals continue while the server refuses new calls")
+  @Test("Even the first renewal succeeds while the server refuses new calls")
   func stoppingServer() async throws {
-    try await withServer { etcd, _, listener in
+    try await withServer { etcd, server, listener in
+      _ = try await etcd.memberList(MemberListRequest())
       try await etcd.keepingRenewalStream {
-        _ = try await streamOfRenewal(on: etcd)
+        try await eventually { server.streamCount.load(ordering: .relaxed) == 1 }
         Task { await listener.shutDown(within: testTimeout) }
         try await eventually { etcd.connector.live == nil }
         #expect(try await streamOfRenewal(on: etcd) == 1)

@@ -127,9 +127,6 @@ extension Etcd {
       }
     }
     guard let source = unwrapped as? any LeaseRenewalSource else { return try await renewUntilGone() }
-    // The first renewal opens the stream, which must happen before the server begins to shut down. A short program ends
-    // before the server has to do anything for this.
-    pause = min(pause, .milliseconds(100))
     try await source.keepingRenewalStream(renewUntilGone)
   }
 }
