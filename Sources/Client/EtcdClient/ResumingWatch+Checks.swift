@@ -17,12 +17,12 @@ extension ResumingWatch: RemoteWatch {
   var confirmsProgress: Bool { state.withLock { $0.supportsProgressRequests } }
 
   /// Waits beyond the timeout while the response may be queued behind other data, such as that of an earlier watch.
-  static func firstResponse(
-    of stream: GRPCStream, over connection: GRPCConnection, within timeout: Duration
+  func firstResponse(
+    of stream: GRPCStream, over live: Connector.Live, within timeout: Duration
   ) async throws(GRPCStatus) -> ByteBuffer {
     let timer = Task {
       try await Task.sleep(for: timeout)
-      while await connection.hasReceivedBulkData(inLast: readPatience) { try await Task.sleep(for: catchUpPause) }
+      while await isSaturated(live) { try await Task.sleep(for: Self.catchUpPause) }
       try Task.checkCancellation()
       stream.cancel()
     }
@@ -128,11 +128,17 @@ extension ResumingWatch: RemoteWatch {
     return await state.withLock { $0.stream }?.isInsideMessage == true
   }
 
-  /// Whether responses wait behind the data of this watch or of another call. A member that is behind its cluster may
-  /// send data too, but it reports its status at once.
+  /// Whether responses wait behind the data of this watch or of another call.
   private func isLinkSaturated() async -> Bool {
     if await isDownloading() { return true }
-    guard await isConnectionBusy(), let live = state.withLock({ $0.live }) else { return false }
+    guard let live = state.withLock({ $0.live }) else { return false }
+    return await isSaturated(live)
+  }
+
+  /// A member that is behind its cluster, or a proxy that has lost one member, may send data too. But these answer a
+  /// status request at once.
+  private func isSaturated(_ live: Connector.Live) async -> Bool {
+    guard await live.connection.hasReceivedBulkData(inLast: Self.readPatience) else { return false }
     do {
       try await etcd.requestStatus(over: live)
       return false

@@ -71,7 +71,7 @@ final class ResumingWatch: Sendable {
       let opened = try await etcd.attempt(RPCs.watch.method) {
         (live, metadata, timeLeft) async throws(GRPCStatus) -> (stream: GRPCStream, first: ByteBuffer) in
         let stream = try await watch.openStream(over: live, metadata)
-        return (stream, try await firstResponse(of: stream, over: live.connection, within: timeLeft))
+        return (stream, try await watch.firstResponse(of: stream, over: live, within: timeLeft))
       }
       let (stream, first) = opened.result
       watch.use(stream, opened.live)
