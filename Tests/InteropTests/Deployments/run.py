@@ -17,7 +17,7 @@ from deployment import CASES, Deployment
 from network import isolate
 
 # The cases start in this order, so the longest come first.
-MODULES = "leases", "firewall", "slow_link", "lookups", "proxy", "mirror", "tutorial", "responses"
+MODULES = "leases", "firewall", "slow_link", "lookups", "proxy", "mirror", "tutorial", "responses", "certificates"
 SECONDS_PER_CASE = 400
 
 
