@@ -53,6 +53,7 @@ extension Command {
     let parts = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0])
     let clusterParts = try parts.compactMap { words in try ClusterComparison(words).map { (words, $0) } }
     let keyParts = try parts.filter { try ClusterComparison($0) == nil }
+    for (words, _) in clusterParts { invocation.noteLiteralQuotes(in: words) }
     var comparisons: [Comparison] = []
     for words in keyParts { comparisons.append(try await Comparison(words, for: invocation, takesNumbers: true)) }
     func failure(_ text: String, _ found: String, at word: Word?) -> ShellError {

@@ -36,6 +36,7 @@ package struct Comparison {
     if isNumeric, Self.number(compare.value) == nil {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }
+    invocation.noteLiteralQuotes(in: words)
     try await invocation.checkSlash(of: compare.key, inComparison: words[words.startIndex])
   }
 
@@ -104,54 +105,11 @@ package struct Comparison {
   ///
   /// - Parameter target: replaces the one in the words.
   static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
-    let line = words.map(\.shown).joined(separator: " ")
-    let malformed = ShellError(
-      "malformed comparison: \(line)", remedy: "use the form `mod(/app/port) = 3`", at: words.first)
-
-    // Each byte, and whether it was typed. The value of a variable is never a parenthesis or an operator.
-    var pieces = words.map { word in
-      word.bytes.enumerated().map { index, byte in
-        (byte: byte, isTyped: !word.valueParts.contains { $0.contains(index) })
-      }
-    }[...]
-    func isOperator(_ piece: (byte: UInt8, isTyped: Bool)) -> Bool { piece.isTyped && isSign(piece.byte) }
-    // A system shell needs quotes around the whole comparison: `'mod(/a) = 3'`.
-    if pieces.count == 1, let whole = pieces.first {
-      let parts = whole.split(omittingEmptySubsequences: false) { $0 == (UInt8(ascii: " "), true) }
-      let sign = zip(parts, parts.dropFirst()).first { before, part in
-        before.last?.byte == UInt8(ascii: ")") && !part.isEmpty && part.allSatisfy(isOperator)
-      }?.1
-      if let sign, !whole[..<sign.startIndex].drop(while: { $0.byte != UInt8(ascii: ")") }).contains(where: isOperator)
-      {
-        pieces = [whole[..<sign.startIndex].dropLast(), sign, whole[sign.endIndex...].dropFirst()].map(Array.init)[...]
-      }
-    }
-    guard let first = words.first, let head = pieces.popFirst(),
-      let open = head.firstIndex(where: { $0 == (UInt8(ascii: "("), true) })
-    else { throw malformed }
-    // The key may contain parentheses, too.
-    let close = head.indices.last {
-      head[$0] == (UInt8(ascii: ")"), true) && ($0 + 1 == head.count || isOperator(head[$0 + 1]))
-    }
-    guard let close, close > open, let second = close + 1 < head.count ? Array(head[(close + 1)...]) : pieces.popFirst()
-    else { throw malformed }
-    let sign = second.prefix(while: isOperator).map(\.byte)
-    var value = second.dropFirst(sign.count).map(\.byte)
-    // An empty value needs quotes: `value(/a) = ''`.
-    if value.isEmpty {
-      if let next = pieces.popFirst() {
-        value = next.map(\.byte)
-      } else if words.last?.origin == .bare {
-        throw malformed
-      }
-    }
-    guard pieces.isEmpty else { throw malformed }
+    let typed = try TypedComparison(words)
     do throws(ShellError) {
-      return try compare(
-        target ?? String(decoding: first.bytes[..<open], as: UTF8.self), Array(first.bytes[(open + 1)..<close]),
-        String(decoding: sign, as: UTF8.self), value, in: line)
+      return try compare(target ?? typed.target, typed.key, typed.sign, typed.value, in: typed.line)
     } catch {
-      throw ShellError(error.message, remedy: error.remedy, at: first)
+      throw ShellError(error.message, remedy: error.remedy, at: words.first)
     }
   }
 

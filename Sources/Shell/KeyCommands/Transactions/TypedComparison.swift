@@ -1,0 +1,158 @@
+import ShellCore
+import ShellLanguage
+
+/// The parts of a comparison on a command line. A system shell needs quotes around all of it, so it may be one argument.
+///
+///     value(/a) = 'x y'         'value(/a) = x y'         'value("/a") = "x y"'
+///
+/// Within one argument, quotes are syntax only if the key has them, as in etcdctl. Otherwise they may belong to the
+/// value, as in `it's` or in JSON.
+struct TypedComparison {
+  /// Each byte, and whether it was typed. The value of a variable is never a parenthesis, an operator or a quote.
+  private typealias Text = ArraySlice<(byte: UInt8, isTyped: Bool)>
+
+  private static let space = (UInt8(ascii: " "), true)
+  private static let quotes = Array("\"'".utf8)
+
+  /// The comparison as an error quotes it.
+  let line: String
+  private(set) var target = ""
+  private(set) var key: [UInt8] = []
+  private(set) var sign = ""
+  private(set) var value: [UInt8] = []
+  /// Set if something that looks like syntax is taken literally.
+  private(set) var doubt: String?
+  private let words: ArraySlice<Word>
+
+  init(_ words: ArraySlice<Word>) throws(ShellError) {
+    self.words = words
+    line = words.map(\.shown).joined(separator: " ")
+    let texts = words.map { word in
+      Text(word.bytes.enumerated().map { index, byte in (byte, !word.valueParts.contains { $0.contains(index) }) })
+    }
+    guard let first = words.first, let open = texts[0].firstIndex(where: { $0 == (UInt8(ascii: "("), true) }) else {
+      throw malformed()
+    }
+    target = String(decoding: first.bytes[..<open], as: UTF8.self)
+    let rest = texts[0][(open + 1)...]
+    // In `value(/a)='""'`, the tokenizer has already read the quotes that are syntax.
+    let hasRawQuotes = first.isArgument || first.quotedSource?.prefix(2).contains(where: Self.quotes.contains) == true
+    if hasRawQuotes, let quoted = try readQuoted(rest) {
+      key = quoted.bytes
+      try readAfterQuotedKey(quoted.rest, then: texts.dropFirst())
+    } else if hasRawQuotes, words.count == 1 {
+      try readWhole(rest)
+    } else {
+      value = try readKeyAndSign(words.count == 1 ? Self.splitAtSign(rest) : [rest] + texts.dropFirst()).map(\.byte)
+    }
+  }
+
+  private mutating func readWhole(_ text: Text) throws(ShellError) {
+    try refuseFurtherComparison(in: text)
+    let literal = try readKeyAndSign(Self.splitAtSign(text))
+    value = literal.map(\.byte)
+    if let quoted = try? readQuoted(literal), quoted.rest.isEmpty {
+      if quoted.bytes.isEmpty { value = [] } else { doubt = "the quotes are part of the value that is compared" }
+    }
+    if key.trimmed.count < key.count { doubt = "the spaces in the parentheses are part of the key" }
+  }
+
+  private mutating func readAfterQuotedKey(_ text: Text, then others: ArraySlice<Text>) throws(ShellError) {
+    guard text.first?.byte == UInt8(ascii: ")") else { throw malformed() }
+    var rest = try readSign(after: text.dropFirst().drop { $0 == Self.space }, then: others)
+    if others.isEmpty { rest = rest.drop { $0 == Self.space } }
+    if let quoted = try readQuoted(rest) {
+      try refuseFurtherComparison(in: [Self.space] + quoted.rest)
+      guard quoted.rest.isEmpty else { throw malformed("remove the text after the value") }
+      value = quoted.bytes
+    } else {
+      if others.isEmpty { try refuseFurtherComparison(in: rest) }
+      value = rest.map(\.byte)
+    }
+  }
+
+  /// - Returns: the value.
+  private mutating func readKeyAndSign(_ texts: [Text]) throws(ShellError) -> Text {
+    let head = texts[0]
+    // The key may contain parentheses, too.
+    let close = head.indices.last {
+      head[$0] == (UInt8(ascii: ")"), true) && ($0 + 1 == head.endIndex || Self.isSign(head[$0 + 1]))
+    }
+    guard let close else { throw malformed() }
+    key = head[..<close].map(\.byte)
+    return try readSign(after: head[(close + 1)...], then: texts.dropFirst())
+  }
+
+  /// - Parameter attached: the rest of the key's word.
+  /// - Returns: the value.
+  private mutating func readSign(after attached: Text, then others: ArraySlice<Text>) throws(ShellError) -> Text {
+    var others = others
+    guard let text = attached.isEmpty ? others.popFirst() : attached else { throw malformed() }
+    sign = String(decoding: text.prefix(while: Self.isSign).map(\.byte), as: UTF8.self)
+    var value = text.drop(while: Self.isSign)
+    if value.isEmpty {
+      // An empty value needs quotes: `value(/a) = ''`.
+      if others.isEmpty, words.last?.origin == .bare { throw malformed() }
+      value = others.popFirst() ?? []
+    }
+    guard others.isEmpty else { throw malformed() }
+    return value
+  }
+
+  /// Splits `/a) = x y` at the spaces around its operator, if it has them.
+  private static func splitAtSign(_ text: Text) -> [Text] {
+    let parts = text.split(omittingEmptySubsequences: false) { $0 == space }
+    let sign = zip(parts, parts.dropFirst()).first { before, part in
+      before.last?.byte == UInt8(ascii: ")") && !part.isEmpty && part.allSatisfy(isSign)
+    }?.1
+    guard let sign, !text[..<sign.startIndex].drop(while: { $0.byte != UInt8(ascii: ")") }).contains(where: isSign)
+    else { return [text] }
+    return [text[..<sign.startIndex].dropLast(), sign, text[sign.endIndex...].dropFirst()]
+  }
+
+  /// Reads `'text'`, or `"text"` with Go's escapes, and the spaces around it. Nil if there is no opening quote.
+  private func readQuoted(_ text: Text) throws(ShellError) -> (bytes: [UInt8], rest: Text)? {
+    var rest = text.drop { $0 == Self.space }
+    guard let quote = rest.popFirst(), quote.isTyped, Self.quotes.contains(quote.byte) else { return nil }
+    let backslash = UInt8(ascii: "\\")
+    let double = UInt8(ascii: "\"")
+    var literal = [double]
+    while let next = rest.popFirst() {
+      if next == quote {
+        do { return (try GoString.parse(literal + [double], from: 0).value, rest.drop { $0 == Self.space }) } catch {
+          throw malformed(error.remedy)
+        }
+      } else if next == (backslash, true), quote.byte == double, let escaped = rest.popFirst() {
+        literal += [backslash, escaped.byte]
+      } else {
+        literal += next.byte == backslash || next.byte == double ? [backslash, next.byte] : [next.byte]
+      }
+    }
+    throw malformed("add the closing quote")
+  }
+
+  private func refuseFurtherComparison(in text: Text) throws(ShellError) {
+    let typed = String(decoding: text.filter(\.isTyped).map(\.byte), as: UTF8.self)
+    guard typed.contains("("),
+      typed.contains(/[\s&|,;](?:ver(?:sion)?|c(?:reate)?|m(?:od)?|val(?:ue)?|lease|number|cluster)\([^()]*\)\s*[=!<>]/)
+    else { return }
+    throw malformed(
+      "pass each comparison as its own argument, with `and` between them; if this is one value, pass it as its own argument"
+    )
+  }
+
+  private static func isSign(_ piece: Text.Element) -> Bool { piece.isTyped && Comparison.isSign(piece.byte) }
+
+  private func malformed(_ remedy: String? = nil) -> ShellError {
+    ShellError("malformed comparison: \(line)", remedy: remedy ?? "use the form `mod(/app/port) = 3`", at: words.first)
+  }
+}
+
+extension Invocation {
+  /// This only informs, because a stored JSON string does have quotes.
+  func noteLiteralQuotes(in comparison: ArraySlice<Word>) {
+    guard comparison.count == 1, let doubt = try? TypedComparison(comparison).doubt else { return }
+    let remedy = #"for etcdctl's syntax, put the key in quotes, as in `value("KEY") = "VALUE"`"#
+    session.note(Warning(doubt, remedy: remedy, at: comparison.first, repetition: .once))
+  }
+}
