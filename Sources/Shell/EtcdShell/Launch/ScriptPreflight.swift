@@ -44,8 +44,7 @@ struct ScriptPreflight {
   private mutating func read(_ original: ScriptReader) async {
     guard let reader = original.makeCopy() else { return isOver = true }
     var runbook = Runbook(in: session)
-    let isShellScript = await original.hasClientLines(session.table)
-    runbook.looksLikeShellScript = isShellScript
+    runbook.looksLikeShellScript = await original.hasClientLines(session.table)
     reader.use(session.systemLineRule)
     session.push(session.input(of: reader))
     defer { session.pop() }
@@ -58,9 +57,7 @@ struct ScriptPreflight {
         try await check(statement, &runbook)
       } catch {
         if mayBeData || session.settings.keepsGoing { continue }
-        var error = ShellError(any: error)
-        if first == nil, isShellScript { error = runbook.alsoAdvisingBash(error) }
-        report(error, at: first, in: reader)
+        report(ShellError(any: error), at: first, in: reader)
       }
     }
   }

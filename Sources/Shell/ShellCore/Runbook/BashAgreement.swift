@@ -1,7 +1,11 @@
 import Platform
+import ShellFlags
 import ShellLanguage
 
-/// Accepts the shell syntax that etch reads exactly as Bash does, and nothing else.
+/// Accepts the shell syntax that etch reads exactly as Bash does, and a few forms that can have only one meaning.
+///
+///     value(/a) = 1       put /a "$N" with N=-Xmx2g       Bash would fail
+///     {"a": 1}            put /a $N with N='a b'          Bash would damage the value, which gets a note
 struct BashAgreement {
   struct Difference: Error {
     /// Names the syntax without quoting the line, which may contain a password.
@@ -15,31 +19,57 @@ struct BashAgreement {
     fileprivate static func unquotedJSON(_ word: Word) -> Difference {
       Difference(syntax: "JSON outside quotes", word: word, remedy: "put the JSON in single quotes")
     }
+
+    fileprivate static func flagInVariable(_ word: Word) -> Difference {
+      Difference(syntax: "a flag in a variable", word: word, mayHideFlags: true)
+    }
   }
 
   let variables: Variables
   let isStrict: Bool
 
   /// - Parameter line: the command without the name of its program.
-  func check(_ line: Line) throws(Difference) {
+  /// - Returns: the first difference that deserves only a note.
+  func check(_ line: Line) throws(Difference) -> Difference? {
     let parsed = try? line.command.get().layers.last
-    let words = line.statement.commandWords
+    let hasOwnSyntax = parsed?.hasUnquotedComparison == true && line.tailCount == 0
+    let words = hasOwnSyntax ? line.statement.words : line.statement.commandWords
+    var tolerated: [Difference?] = []
     for word in words {
-      if word.origin == .hereDocument { try check(hereDocument: word, of: parsed) } else { try check(word, of: parsed) }
+      if word.origin == .hereDocument {
+        try check(hereDocument: word, of: parsed)
+      } else if word.isUnquotedJSON {
+        tolerated.append(try check(json: word, of: parsed))
+      } else {
+        try Self.checkIsOneWord(word, allowing: hasOwnSyntax ? word.comparisonSigns : "()")
+        tolerated.append(try check(word, of: parsed))
+      }
     }
-    if line.statement.tail?.kind == .read, let file = line.statement.words.dropFirst(words.count + 1).first {
-      try check(file, of: nil)
+    if !hasOwnSyntax { try checkTail(of: line.statement) }
+    return tolerated.compactMap(\.self).first
+  }
+
+  func isExact(_ line: Line) -> Bool {
+    do { return try check(line) == nil } catch { return false }
+  }
+
+  private func checkTail(of statement: Statement) throws(Difference) {
+    if let tail = statement.tail, tail.kind == .read, let file = statement.words.dropFirst(tail.index + 1).first {
+      try Self.checkIsOneWord(file)
+      _ = try check(file, of: nil)
     }
-    if let tail = PastedTail(of: line.statement), let syntax = tail.unsupportedSyntax {
+    if let tail = PastedTail(of: statement), let syntax = tail.unsupportedSyntax {
       throw Difference(syntax: "\(syntax) after a pipe or redirection", word: tail.sign)
     }
   }
 
   /// Checks only that Bash would see one word. That is enough for a value that etch ignores or merely compares.
-  static func checkIsOneWord(_ word: Word) throws(Difference) {
+  static func checkIsOneWord(_ word: Word, allowing signs: String = "") throws(Difference) {
     let text = BashText([word])
     if let expansion = text.expansions.last, !text.isComplete { throw difference(for: expansion, in: word) }
-    guard let start = text.unquoted.firstIndex(where: { !isWordCharacter($0) }) else { return }
+    guard let start = text.unquoted.firstIndex(where: { !isWordCharacter($0) && !signs.utf8.contains($0) }) else {
+      return
+    }
     let sign = String(decoding: text.unquoted[start...].prefix { !isWordCharacter($0) }.prefix(3), as: UTF8.self)
     if sign.contains(where: \.isWhitespace) { throw .unquotedJSON(word) }
     throw Difference(syntax: "an unquoted `\(sign)` in this place", word: word)
@@ -49,16 +79,32 @@ struct BashAgreement {
   private static func isWordCharacter(_ byte: UInt8) -> Bool { !" \t\n|&;()<>".utf8.contains(byte) }
 
   private static func difference(for expansion: String, in word: Word) -> Difference {
-    let isCommand = expansion.hasPrefix("`") || expansion.hasPrefix("$(")
-    return Difference(
-      syntax: isCommand ? "command substitution" : "this kind of $ expansion", word: word,
+    Difference(
+      syntax: isCommand(expansion) ? "command substitution" : "this kind of $ expansion", word: word,
       mayHideFlags: expansion.hasPrefix("`"))
   }
 
+  private static func isCommand(_ expansion: String) -> Bool { expansion.hasPrefix("`") || expansion.hasPrefix("$(") }
+
+  private func check(json word: Word, of parsed: CommandTable.Parsed?) throws(Difference) -> Difference? {
+    if let command = BashText([word]).expansions.first(where: Self.isCommand) {
+      throw Self.difference(for: command, in: word)
+    }
+    do {
+      try Self.checkIsOneWord(word)
+      return try check(word, of: parsed)
+    } catch {
+      var difference = Difference.unquotedJSON(word)
+      if word.template != nil, isStrict {
+        difference.remedy = "put the JSON in double quotes, and escape its own quotes"
+      }
+      return difference
+    }
+  }
+
   /// - Parameter parsed: nil if the word is not an argument of a valid command.
-  private func check(_ word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
+  private func check(_ word: Word, of parsed: CommandTable.Parsed?) throws(Difference) -> Difference? {
     func refuse(_ syntax: String) -> Difference { Difference(syntax: syntax, word: word) }
-    try Self.checkIsOneWord(word)
     let text = BashText([word])
     if let other = text.expansions.first(where: { !$0.hasPrefix("$'") }) { throw Self.difference(for: other, in: word) }
     if word.bytes.contains(0) { throw refuse("a NUL byte in an argument") }
@@ -69,25 +115,59 @@ struct BashAgreement {
     // etch expands `~/` only in the name of a file.
     if let parsed, text.hasTildeExpansion, !parsed.namesFileInHome(word) { throw refuse("`~` in this place") }
 
+    if let parsed, let argument, parsed.command.parameter(at: argument).kind == .value, !text.variables.isEmpty,
+      parsed.redirection?.input == nil, !text.unquoted.contains(where: Word.isWildcard)
+    {
+      return try check(value: word, text, at: argument, of: parsed)
+    }
     let value = try expanded(word)
-    let unquotedValues = text.variables.filter { !$0.isQuoted }.flatMap { variables.values[$0.name] ?? [] }
     let isBeforeDashes = argument.map { $0 < parsed?.leadingWordCount ?? 0 } ?? (parsed == nil)
     let becomesFlag = value.origin == .variable && Word(value.bytes).looksLikeFlag && isBeforeDashes
-    if becomesFlag || unquotedValues.contains(" --".utf8) {
-      throw Difference(syntax: "a flag in a variable", word: word, mayHideFlags: true)
+    if becomesFlag || unquotedValues(in: text).contains(" --".utf8) { throw .flagInVariable(word) }
+    if var difference = splitting(of: word, text, into: value) {
+      if argument.flatMap({ parsed?.command.parameter(at: $0).kind }) == .value { difference.remedy = nil }
+      throw difference
     }
-    if unquotedValues.contains(where: " \t\n".utf8.contains) || (value.bytes.isEmpty && word.origin == .bare) {
-      throw refuse("an unquoted variable that is empty or contains spaces")
+    return nil
+  }
+
+  /// A value may be the result of an earlier line, so a refusal of its content would stop the script halfway.
+  private func check(
+    value word: Word, _ text: BashText, at argument: Int, of parsed: CommandTable.Parsed
+  ) throws(Difference) -> Difference? {
+    let value: Word
+    do { value = try expanded(word) } catch { return error }
+    let isSplit = unquotedValues(in: text).contains(where: Self.isBlank)
+    let pieces = isSplit ? value.bytes.split(whereSeparator: Self.isBlank) : [value.bytes[...]]
+    let reader = FlagReader(flags: parsed.command.flags + GlobalFlags.all, commandName: nil)
+    if argument < parsed.leadingWordCount, pieces.contains(where: { reader.lastFlag(in: Word(Array($0))) != nil }) {
+      throw .flagInVariable(word)
+    }
+    var difference = splitting(of: word, text, into: value)
+    difference?.remedy = "put the variable in double quotes"
+    return difference
+  }
+
+  /// Why Bash would not pass the value on as one argument; nil if it would.
+  private func splitting(of word: Word, _ text: BashText, into value: Word) -> Difference? {
+    let unquotedValues = unquotedValues(in: text)
+    if unquotedValues.contains(where: Self.isBlank) || (value.bytes.isEmpty && word.origin == .bare) {
+      return Difference(syntax: "an unquoted variable that is empty or contains spaces", word: word)
     }
     // Bash leaves a pattern as it is if no file matches.
-    guard (text.unquoted + unquotedValues).contains(where: Word.isWildcard) else { return }
-    if SystemCalls.paths(matching: value.text).contains(where: { $0 != value.text }) {
-      throw Difference(
-        syntax: "an unquoted wildcard that matches local files", word: word,
-        remedy: argument.flatMap { parsed?.command.parameter(at: $0).kind } == .value
-          ? nil : "select keys with --prefix, or put the word in quotes")
-    }
+    guard (text.unquoted + unquotedValues).contains(where: Word.isWildcard),
+      SystemCalls.paths(matching: value.text).contains(where: { $0 != value.text })
+    else { return nil }
+    return Difference(
+      syntax: "an unquoted wildcard that matches local files", word: word,
+      remedy: "select keys with --prefix, or put the word in quotes")
   }
+
+  private func unquotedValues(in text: BashText) -> [UInt8] {
+    text.variables.filter { !$0.isQuoted }.flatMap { variables.values[$0.name] ?? [] }
+  }
+
+  private static func isBlank(_ byte: UInt8) -> Bool { " \t\n".utf8.contains(byte) }
 
   private func check(hereDocument word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
     // For etch it is an argument, which could become the end of a range.
@@ -130,6 +210,12 @@ struct BashAgreement {
 }
 
 extension Word {
+  /// Only JSON is taken as it was typed, although it isn't bare.
+  fileprivate var isUnquotedJSON: Bool { quotedSource == bytes && !endsBare }
+
+  /// The metacharacters that this word may have in `txn if mod(/a) > 1 then put /a 1; del /b`, unlike `2>"log"`.
+  fileprivate var comparisonSigns: String { sign != nil || text.contains(")>") || text.contains(")<") ? "()<>" : "();" }
+
   /// True for `{"a":1}`, of which Bash would remove the quotes.
   fileprivate var beginsWithQuotedJSON: Bool {
     guard let source = quotedSource, let quote = source.firstIndex(where: "\"'".utf8.contains) else { return false }
@@ -150,6 +236,15 @@ extension BashText {
 }
 
 extension CommandTable.Parsed {
+  /// Bash rejects such a line, so its operators are etch's own.
+  fileprivate var hasUnquotedComparison: Bool {
+    [.comparisons, .requests].contains(command.syntax)
+      && words.prefix(2).contains {
+        $0.origin != .hereDocument
+          && BashText($0.quotedSource ?? $0.bytes, isHereDocument: false).unquoted.contains(UInt8(ascii: "("))
+      }
+  }
+
   fileprivate func namesFileInHome(_ word: Word) -> Bool {
     let arguments = words.indices.filter { command.parameter(at: $0).kind == .file }.map { words[$0] }
     let files = arguments + command.flags.filter { $0.kind == .file }.compactMap(flags.word)

@@ -45,9 +45,18 @@ package indirect enum LineKind: Sendable {
     }
   }
 
+  /// Splits at parentheses. After an argument, as in `echo Done (etch get /a shows it)`, Bash starts no command there.
+  private static func commands(in text: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+    let pieces = text.split(separator: UInt8(ascii: "("), omittingEmptySubsequences: false)
+    return zip([[]] + pieces, pieces).filter { before, _ in
+      let words = before.split(whereSeparator: RequestLine.isBlank).map { String(decoding: $0, as: UTF8.self) }
+      return "$<>".utf8.contains(before.last ?? 0) || words.allSatisfy(leadingWords.contains)
+    }.map(\.1)
+  }
+
   /// True if one of the commands in a system shell's line runs etch, etcdctl or etcdutl.
   package static func callsClient(_ text: [UInt8], _ table: CommandTable) -> Bool {
-    text.split(whereSeparator: ";&|(`".utf8.contains).contains { command in
+    text.split(whereSeparator: ";&|`".utf8.contains).flatMap(commands).contains { command in
       let texts = command.split(whereSeparator: RequestLine.isBlank)
       guard texts.dropLast().contains(where: isClientName) else { return false }
       let words = texts.map { Word(Array($0)) }.drop { leadingWords.contains($0.text) }

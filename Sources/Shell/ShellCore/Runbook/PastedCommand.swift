@@ -37,7 +37,8 @@ package struct PastedCommand: Sendable {
     statement = typed.replacingCommand(with: command)
 
     // After `< FILE`, the line for the system shell is put together from these words, so they must keep their quotes.
-    guard typed.tail?.kind == .read else { return }
+    let isComparison = command.last?.bytes.last == UInt8(ascii: ")")
+    guard typed.tail?.kind == .read, !isComparison else { return }
     for (index, word) in statement.words.enumerated().dropFirst(command.count + 2) where word.origin == .quoted {
       statement.words[index] = Word(word.quotedSource ?? word.bytes, line: word.line, column: word.column)
     }

@@ -50,7 +50,12 @@ struct PastedTail {
 
   /// The commands that a shell script would run in its own process, unlike those in a pipeline or in parentheses.
   private var laterCommands: [(separator: Substring, words: [Substring])] {
-    text.replacing(/\(.*\)|(?:^|[^|])\| ?(?:while|for|if|\{) .* (?:done|fi|\})/, with: " _")
+    var text = text
+    // A regular expression would take quadratic time for parentheses that are never closed.
+    if let open = text.firstIndex(of: "("), let close = text[open...].lastIndex(of: ")") {
+      text.replaceSubrange(open...close, with: " _")
+    }
+    return text.replacing(/(?:^|[^|])\| ?(?:while|for|if|\{) .* (?:done|fi|\})/, with: " _")
       .matches(of: /(;|&&|\|\|) ?(?:(?:\{|if|then|else|do) )*([^|&; ][^|&;]*)/)
       .map { ($0.1, $0.2.split(separator: " ")) }
   }

@@ -28,18 +28,19 @@ extension Runbook {
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:
-      if case .failure(let error) = line.command, isForBash(line) {
-        let isPlainAssignment = !error.commands.isEmpty && (try? agreement.check(line)) != nil
+      if case .failure(var error) = line.command, isForBash(line) {
+        let isPlainAssignment = !error.commands.isEmpty && agreement.isExact(line)
         let hasEquivalent = isPlainAssignment || CommandSpelling.first(matching: line.statement.words) != nil
-        throw line.masked(hasEquivalent ? alsoAdvisingBash(error) : advisingBash(error), session.table)
+        error.cause = error.cause ?? "etch does not run a system shell's own commands, conditions or loops"
+        throw line.masked(hasEquivalent ? error : withGeneralRemedy(error), session.table)
       }
       if pendingNote == nil { pendingNote = noteOnMeaning(of: line) }
     case .client(let pasted):
       hasClientLines = true
       // Bash would not take `$NAME` as text.
-      if let warning = line.warnings.first { throw line.masked(alsoAdvisingBash(warning.problem), session.table) }
+      if let warning = line.warnings.first { throw line.masked(warning.problem, session.table) }
       if let tail = PastedTail(of: line.statement), let message = doubt(about: tail, of: pasted, line) {
-        try session.notePossibleMistake(Warning(message, remedy: bashRemedy, at: tail.sign, repetition: .once))
+        try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
       }
     case .export(let words):
       if let other = words.first(where: { !$0.namesClientVariable }) {
@@ -47,7 +48,10 @@ extension Runbook {
       }
       return false
     }
-    if hasClientLines, let note = pendingNote.take() { try session.notePossibleMistake(note) }
+    if hasClientLines, let note = pendingNote.take() {
+      try note.asPossibleMistake.enforce(session.settings)
+      if !exchange(&hasShownNote, with: true) { session.note(note) }
+    }
     return true
   }
 
@@ -87,7 +91,7 @@ extension Runbook {
     let name = first.text
     if Self.sharedCommands.contains(name) {
       let hasOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
-      if !hasOption, line.warnings.isEmpty, (try? agreement.check(line)) != nil { return nil }
+      if !hasOption, line.warnings.isEmpty, agreement.isExact(line) { return nil }
     } else if parsed.command.runsSystemLine {
       // In Bash, `! COMMAND` negates the exit status.
       guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }
@@ -96,7 +100,8 @@ extension Runbook {
     }
     return Warning(
       "this is etch's own `\(name)`, which does not do what the line would do in Bash",
-      remedy: "if this is a shell script, \(bashRemedy); if not, remove `etcdctl` and `etch` from its lines", at: first,
+      cause: "lines without `etcdctl` or `etch` are etch's commands, so `cd`, `cp` and `rm` act on keys",
+      remedy: "if you intend that, remove `etcdctl` and `etch` from the other lines", at: first,
       repetition: .once)
   }
 }

@@ -1,7 +1,7 @@
 import ShellLanguage
 import ShellTerminal
 
-/// Checks the lines that were written for a system shell. Such a line means what it means in Bash, or doesn't run.
+/// Checks the lines that were written for a system shell. Such a line never silently differs from Bash.
 package struct Runbook: Sendable {
   let session: Session
   /// The session whose connection the lines must name; nil if it is not known yet.
@@ -12,6 +12,7 @@ package struct Runbook: Sendable {
   var hasClientLines = false
   /// The note for a line before the first of those.
   var pendingNote: Warning?
+  var hasShownNote = false
   /// True after a line such as `if …; then`, beyond which only `--keep-going` gets.
   var mayBeInBlock = false
 
@@ -55,7 +56,12 @@ package struct Runbook: Sendable {
       throw BashAgreement.Difference(syntax: "the condition, loop or function above this line", word: first)
     }
     for word in pasted.removedWords { try BashAgreement.checkIsOneWord(word) }
-    try agreement.check(line)
+    if let difference = try agreement.check(line) {
+      try session.notePossibleMistake(
+        Warning(
+          "Bash would store another value, because of \(difference.syntax)",
+          remedy: difference.remedy, at: difference.word, repetition: .once))
+    }
     let needsSameEndpoints =
       layers.contains { Self.memberCommands.contains($0.command.name) }
       && !line.statement.words.contains { $0.text == "--cluster" }
@@ -139,41 +145,26 @@ package struct Runbook: Sendable {
       error.remedy = remedy
       return error
     }
-    guard kind.pasted != nil, !line.warnings.isEmpty, let correction = error.remedy else { return advisingBash(error) }
-    if readsFile { error.remedy = "\(correction); or \(bashRemedy)" }
-    return error
+    let hasCorrection = kind.pasted != nil && !line.warnings.isEmpty && error.remedy != nil
+    return hasCorrection ? error : withGeneralRemedy(error)
   }
 
   /// The error with the remedy for all of the shell syntax that etch lacks.
-  func advisingBash(_ original: ShellError) -> ShellError {
+  func withGeneralRemedy(_ original: ShellError) -> ShellError {
     var error = original
     error.usage = nil
     error.commands = []
-    error.remedy = bashRemedy
+    error.remedy = generalRemedy
     return error
   }
 
-  /// The same for an error whose own remedy works too.
-  package func alsoAdvisingBash(_ original: ShellError) -> ShellError {
-    var error = original
-    error.remedy = [bashRemedy, error.remedy].compactMap(\.self).joined(separator: "; otherwise, ")
-    return error
-  }
-
-  /// False for lines from the prompt or from `-c`.
-  private var readsFile: Bool { ![nil, "-c"].contains(session.input.scriptName) }
-
-  var bashRemedy: String {
-    guard readsFile else {
-      return """
-        put literal text in single quotes; or put ! before the line to run it in the system shell, without this \
-        session's connection
-        """
-    }
-    // A plain `bash FILE` could write to another cluster, but etcdctl rejects the variable together with its flag.
-    let command = session.node.isEmbedded ? "etch -- bash" : "ETCDCTL_ENDPOINTS=HOST:PORT bash"
-    return "run the file with Bash: `\(command) FILE`, or `bash FILE` if it has --endpoints"
-      + ((connected ?? session).settings.writes.isDryRun ? " (that is not a dry run)" : "")
+  /// Never suggests running a file with Bash, which would drop `-v` and `--atomic`, and apply `rm` to local files.
+  var generalRemedy: String {
+    guard [nil, "-c"].contains(session.input.scriptName) else { return "see `help lines for etcdctl`" }
+    return """
+      put literal text in single quotes; or put ! before the line to run it in the system shell, without this \
+      session's connection
+      """
   }
 
   /// Nil if a variable is set neither in the session nor in etch's environment.
