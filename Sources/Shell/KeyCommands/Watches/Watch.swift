@@ -160,6 +160,7 @@ struct Watch {
   }
 
   fileprivate func noteIfEmpty(_ request: WatchCreateRequest) async {
+    if invocation.waitsForLiteralDirectory { return }
     if request.rangeEnd.isEmpty { return await invocation.warnOfDirectory(request.key) }
     guard invocation.isPattern(at: 0) else { return }
     var names = invocation.scan(request.range, keysOnly: true)

@@ -139,7 +139,9 @@ extension Invocation {
     return (Data(key), revision)
   }
 
-  var mayHavePatterns: Bool { session.expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) }
+  var mayHavePatterns: Bool {
+    session.expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) || waitsForLiteralDirectory
+  }
 
   /// Runs the command's body with its resolved arguments.
   func resolveAndRun() async throws {

@@ -33,6 +33,8 @@ extension Invocation {
     guard session.expandsPatterns else {
       if words[index].hasActiveWildcard, !session.settings.isEtcdctlLine {
         try await noteLiteralWildcard(at: index, for: use)
+      } else if waitsForLiteralDirectory {
+        await noteLiteralDirectory()
       }
       return self
     }
@@ -157,6 +159,24 @@ extension Invocation {
         "\(word.shown) selects no key, because a script takes wildcards literally",
         remedy: "add `:set patterns on` to expand them as the prompt does, or quote the name", at: word,
         repetition: .once))
+  }
+
+  /// True for a script's `watch /app/`, which at the prompt would watch the directory. With a program, `watch` has a
+  /// warning of its own.
+  package var waitsForLiteralDirectory: Bool {
+    guard !command.effects.isDisjoint(with: Session.waitingEffects), words.count == 1 else { return false }
+    let parameter = command.parameter(at: 0)
+    return words[0].endsBare && words[0].bytes.last == DirectoryPath.separator && parameter.kind == .key
+      && parameter.use == .reads && !flags[Scope.prefix] && !flags[Scope.directory] && session.mode != .oneShot
+      && !session.expandsPatterns && !session.settings.isEtcdctlLine
+  }
+
+  private func noteLiteralDirectory() async {
+    guard await exists(words[0].data, as: command.parameter(at: 0), at: 0) == false else { return }
+    session.note(
+      Warning(
+        "\(words[0].shown) selects no key, because a script takes the final slash literally",
+        remedy: "add --prefix for the keys in that directory, or quote the name", at: words[0], repetition: .once))
   }
 }
 

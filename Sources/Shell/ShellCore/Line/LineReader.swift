@@ -298,6 +298,11 @@ struct LineReader {
         "a command with a pipe or redirection cannot run in the background",
         remedy: "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`", at: sign)
     }
+    if statement.isBackground, BashText(rest).expansions.contains(where: { !$0.hasPrefix("$'") }) {
+      throw .badArguments(
+        "the file name of a background job can expand only ~ and $NAME",
+        remedy: "compute the name first, as in `let day = !date +%F`, and then use $day", at: rest.first)
+    }
     guard var first = rest.first else {
       throw .badArguments("\(sign.shown) needs a \(kind == .pipe ? "program" : "file") after it", at: sign)
     }
