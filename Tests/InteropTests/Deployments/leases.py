@@ -145,6 +145,18 @@ def restart_under_lock(deployment, uses_nginx=False):
     job.finish()
 
 
+@case("early-renewal")
+def early_renewal(deployment):
+    """The proxy has no stream to the member until the first renewal, which would be due after 100 seconds."""
+    [member] = deployment.start(deployment.etcd)
+    port = free_port()
+    command = [*deployment.etcd, "grpc-proxy", "start", f"--endpoints={member.endpoint}", f"--listen-addr=127.0.0.1:{port}"]
+    job = Job(deployment, 300, endpoints=deployment.start_proxy(command, port))
+    streams = r'grpc_server_started_total\{grpc_method="LeaseKeepAlive".*'
+    assert wait_until(lambda: metric(member, streams), 20), "the proxy has no stream that would outlast a stop"
+    job.finish()
+
+
 @case("restart-keep-alive")
 def restart_under_keep_alive(deployment):
     member = start_with_watcher(deployment)

@@ -127,6 +127,8 @@ extension Etcd {
       }
     }
     guard let source = unwrapped as? any LeaseRenewalSource else { return try await renewUntilGone() }
+    // etcd's gRPC proxy opens its own stream to a member only at the first renewal. A short program ends before this.
+    pause = min(pause, .milliseconds(100))
     try await source.keepingRenewalStream(renewUntilGone)
   }
 }
