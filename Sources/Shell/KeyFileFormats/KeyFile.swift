@@ -219,7 +219,7 @@ package struct KeyFile: KeyPages {
       documents = try Document.all(inYAML: bytes, valueLimit: text.meter.roomForValues).filter { $0.meaning != .null }
     } catch {
       if error == .tooManyValues { throw text.meter.refusal }
-      throw text.flaw("is not YAML", cause: error.text, line: error.place?.line)
+      throw text.flaw("is not YAML", cause: error.textWithoutContent, line: error.place?.line)
     }
     for document in documents { try text.meter.add(values: document.valueCount) }
     let mistakes = YAMLMistakes(in: bytes)

@@ -182,8 +182,10 @@ extension Document {
       if meaning == .text { return self }
       if ["true", "false"].contains(word.lowercased()) { return .plain(word.lowercased()) }
       if (try? json()) != word {
+        // Digits may be a password, unlike `no` and `off`.
+        let subject = word.contains(where: \.isNumber) ? "a number that" : "the value \(word), which"
         try text.warn(
-          "has the value \(word), which is not valid JSON, so it is stored as a quoted string", kind: "word",
+          "has \(subject) is not valid JSON, so it is stored as a quoted string", kind: "word",
           line: place?.line)
       }
       return self

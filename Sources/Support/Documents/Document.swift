@@ -44,9 +44,15 @@ package struct Document: Sendable {
   /// The reason why a document can't be read or used.
   package struct Flaw: Error, Equatable {
     package var text: String
+    /// For a log. What the text quotes from the document may be a password.
+    package var textWithoutContent: String
     package var place: Place?
 
-    package init(_ text: String, at place: Place? = nil) { (self.text, self.place) = (text, place) }
+    package init(_ text: String, withoutContent: String? = nil, at place: Place? = nil) {
+      self.text = text
+      textWithoutContent = withoutContent ?? text
+      self.place = place
+    }
   }
 
   package var content: Content

@@ -27,7 +27,8 @@ extension Document.Flaw {
     func missingSpace(_ place: Document.Place) -> Self? {
       let word = line(place).trimmingWhitespace().prefix { !$0.isWhitespace }
       guard word.dropLast().contains(":"), !word.hasSuffix(":"), !word.hasPrefix("#") else { return nil }
-      return Self("a space is missing after the colon in \(word)", at: place)
+      let text = "a space is missing after the colon"
+      return Self("\(text) in \(word)", withoutContent: text, at: place)
     }
     let isAtEnd = lines.dropFirst(place.line - 1).joined().unicodeScalars.dropFirst(place.column - 1).isEmpty
     let noBreakLine = lines.prefix(place.line).lastIndex { $0.contains(":\u{a0}") }.map { $0 + 1 } ?? 0
@@ -43,9 +44,10 @@ extension Document.Flaw {
     case "found character that cannot start any token":
       self.init("a value that begins with this character must be in quotes", at: place)
     case "could not find expected ':'":
+      let text = "expected a colon and a space after the key"
       self =
         missingSpace(start)
-        ?? Self("expected a colon and a space after the key \(line(start).trimmingWhitespace())", at: start)
+        ?? Self("\(text) \(line(start).trimmingWhitespace())", withoutContent: text, at: start)
     case _ where problem.hasPrefix("mapping values are not allowed"):
       let above = Document.Place(line: max(1, place.line - 1), column: 1)
       self =

@@ -136,7 +136,9 @@ private struct YAMLReader {
 
   private mutating func alias(_ event: Event, depth: Int) throws(Flaw) -> Document {
     guard let document = anchors[event.anchor ?? ""] else {
-      throw Flaw("no value above has the anchor &\(event.anchor ?? "")", at: event.place)
+      throw Flaw(
+        "no value above has the anchor &\(event.anchor ?? "")",
+        withoutContent: "the alias has no anchor; a value that begins with * needs quotes", at: event.place)
     }
     aliasWeight += document.weight
     guard aliasWeight <= Self.aliasWeightMax else {
@@ -192,7 +194,8 @@ private struct YAMLReader {
   }
 
   private func unknown(_ tag: String, _ event: Event) -> Flaw {
-    Flaw("the tag \(tag) is unknown; a value that begins with ! needs quotes", at: event.place)
+    let problem = "is unknown; a value that begins with ! needs quotes"
+    return Flaw("the tag \(tag) \(problem)", withoutContent: "the tag \(problem)", at: event.place)
   }
 }
 

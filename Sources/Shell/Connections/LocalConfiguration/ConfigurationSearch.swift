@@ -114,7 +114,7 @@ struct ConfigurationSearch {
     } catch let flaw as Document.Flaw {
       let line = flaw.place.map { "line \($0.line): " } ?? ""
       throw ShellError.badArguments(
-        "cannot use \(reader.name(of: path))", cause: line + flaw.text.escapingControls,
+        "cannot use \(reader.name(of: path))", cause: line + flaw.textWithoutContent.escapingControls,
         remedy: "specify another file with --local=FILE, or replace --local with --endpoints and the TLS flags")
     }
   }

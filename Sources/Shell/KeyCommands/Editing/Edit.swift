@@ -128,9 +128,12 @@ private struct Editing {
   }
 
   private func offerAnotherTry(after flaw: Document.Flaw, in text: Data) async throws {
-    let message = (flaw.place.map { "line \($0.line): " } ?? "") + flaw.text.escapingControls
+    let place = flaw.place.map { "line \($0.line): " } ?? ""
+    let message = place + flaw.text.escapingControls
     guard invocation.asks else {
-      var error = ShellError(message, cause: unsavedNote, remedy: Self.retryRemedy)
+      var error = ShellError(
+        place + flaw.textWithoutContent.escapingControls, cause: unsavedNote, remedy: Self.retryRemedy)
+      error.otherWordings = [message]
       if value.isTextStorable {
         error.remedy = "to store the edited text without validation, use `put`"
         let put = invocation.suggestion(old == nil ? "put" : "put --ignore-lease", keys: [key])
