@@ -41,6 +41,7 @@ complete -c etch -n '__etch_after; and string match -q -- "*/*" (commandline -ct
 complete -c etch -s w -l write-out -x -a 'simple fields json protobuf table ndjson yaml' -d 'the output format'
 complete -c etch -l hex -d 'print keys and values in hexadecimal'
 complete -c etch -l command-timeout -x -d 'timeout for a command, not counting the time to connect'
+complete -c etch -l show-secrets -d 'don\'t hide passwords and tokens in previews, errors and --echo'
 complete -c etch -s h -l help -d 'show help for the command'
 complete -c etch -l endpoints -x -d 'comma-separated addresses of the members to connect to; may be repeated'
 complete -c etch -l context -x -a '(__etch_contexts)' -d 'connect using this context from ~/.etchrc (see `help context`)'

@@ -24,11 +24,12 @@ extension Command {
     let revision = invocation.viewpoint.revision
     let node = session.node
     let place = Browser.Place(name: node.shortName, style: node.style, isReadOnly: session.settings.isReadOnly)
-    let browser = Browser(
+    var browser = Browser(
       invocation.directory(at: 0), place: place, at: revision == 0 ? nil : revision,
       decodes: session.settings.decodesValues)
+    browser.secretPolicy = invocation.secretPolicy
     let cluster = BrowsedCluster(invocation)
-    try await invocation.untilInterrupted {
+    try await invocation.untilInterrupted { [browser] in
       let finalState = try await loop.run(browser) { request, answer in
         await cluster.perform(request, lendTerminal: { try await loop.lendTerminal(to: $0) }, answer)
       }

@@ -65,7 +65,9 @@ actor BrowsedCluster {
           $0.limit = isDirectory ? KeyFacts.firstCount : 0
         })
       return .facts(
-        isDirectory ? KeyFacts(ofDirectory: response) : KeyFacts(of: response.kvs.first, at: response.header.revision))
+        isDirectory
+          ? KeyFacts(ofDirectory: response, under: invocation.secretPolicy)
+          : KeyFacts(of: response.kvs.first, at: response.header.revision))
     case .watch(let prefix, let start, let number): return try await follow(prefix, from: start, number, answer)
     case .past(let key, let revision):
       do throws(EtcdError) {

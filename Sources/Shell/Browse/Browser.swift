@@ -4,6 +4,7 @@ import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 import ShellTerminal
 
 /// The state of `browse`: a directory with its entries, the facts about those on the screen, and what is open above
@@ -72,6 +73,7 @@ struct Browser: ScreenView {
   /// The revision that is shown; nil for the newest, which is followed.
   let pastRevision: Int64?
   let decodes: Bool
+  var secretPolicy = SecretPolicy()
 
   // MARK: The screen
 
@@ -264,7 +266,7 @@ struct Browser: ScreenView {
     let source = Document.Source(key: kv.key, revision: kv.modRevision, columns: valueWidth, isHex: isHex)
     if document?.source != source {
       if document?.source.key != kv.key { scroll = 0 }
-      document = Document(kv.value, source)
+      document = Document(kv.value, source, under: secretPolicy)
     }
     scroll = max(0, min(scroll, document!.count - valueHeight))
   }

@@ -19,9 +19,9 @@ struct Document: Sendable, Equatable {
   /// The bytes, whose lines are only written when they are shown. Nil for text.
   private let bytes: Data?
 
-  init(_ value: Data, _ source: Source) {
+  init(_ value: Data, _ source: Source, under policy: SecretPolicy) {
     self.source = source
-    mayBeSecret = Secrets.isSecret(value, named: source.key)
+    mayBeSecret = policy.hides(value, named: source.key)
     bytes = source.isHex ? value : nil
     text = (source.isHex ? [] : ColoredValue(value).lines).flatMap { pieces in
       var line = ScreenLine()

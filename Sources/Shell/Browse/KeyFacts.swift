@@ -32,13 +32,13 @@ struct KeyFacts: Sendable, Equatable {
     first = kv.map { [$0] } ?? []
   }
 
-  init(ofDirectory response: RangeResponse) {
+  init(ofDirectory response: RangeResponse, under policy: SecretPolicy) {
     revision = response.header.revision
     count = Int(response.count)
     let measured = response.kvs.reduce(0) { $0 + $1.value.count }
     isEstimate = count > response.kvs.count
     size = isEstimate ? measured / max(1, response.kvs.count) * count : measured
-    secretKeys = Set(response.kvs.filter { Secrets.isSecret($0.value, named: $0.key) }.map(\.key))
+    secretKeys = Set(response.kvs.filter { policy.hides($0.value, named: $0.key) }.map(\.key))
     first = response.kvs.map { kv in
       var kv = kv
       kv.value = Data(kv.value.prefix(Self.previewSize))

@@ -13,9 +13,11 @@ package enum GlobalFlags {
   package static let hex = Flag.bool("hex", "print keys and values in hexadecimal")
   package static let commandTimeout = Flag.duration(
     "command-timeout", default: .seconds(5), "timeout for a command, not counting the time to connect")
+  package static let showSecrets = Flag.bool(
+    "show-secrets", "don't hide passwords and tokens in previews, errors and --echo")
   package static let help = Flag.bool("help", short: "h", "show help for the command")
 
-  package static let everywhere = Flag.list(format, hex, commandTimeout, help)
+  package static let everywhere = Flag.list(format, hex, commandTimeout, showSecrets, help)
 
   /// etcdutl takes it with every command, and the shell with those that lock a file.
   package static let lockTimeout = Flag.duration(
@@ -89,7 +91,9 @@ package enum GlobalFlags {
 
   /// The flags that have an environment variable. Scripts may already use names such as ETCDCTL_LOCAL for their own
   /// purposes, and must not be sent to another cluster.
-  package static let withVariable = all.filter { flag in !(host + [help.flag]).contains { $0.name == flag.name } }
+  package static let withVariable = all.filter { flag in
+    !(host + Flag.list(showSecrets, help)).contains { $0.name == flag.name }
+  }
 
   // MARK: Only on the program's command line
 

@@ -8,7 +8,8 @@ public struct ShellError: Error, Sendable, Equatable {
   public var message: String
   /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
   public var plainMessage: String?
-  /// The messages that a release gives for the same error when its output goes elsewhere.
+  /// The messages that a release gives for the same error when its output goes elsewhere, or shows secrets. They are
+  /// only matched, and never printed.
   public var otherWordings: [String] = []
   public var cause: String?
   /// The syntax of the command, if it was used incorrectly.

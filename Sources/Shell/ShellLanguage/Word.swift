@@ -19,6 +19,7 @@ public struct Word: Sendable, Equatable {
 
     var quotedSource: [UInt8]?
     var losesCharacters = false
+    var hasSecretVariable = false
     var variableParts: [Range<Int>] = []
     var valueParts: [Range<Int>] = []
     var bareSymbols: [Bool]?
@@ -52,6 +53,12 @@ public struct Word: Sendable, Equatable {
   public var valueParts: [Range<Int>] {
     get { allMarks.valueParts }
     set { allMarks.valueParts = newValue }
+  }
+
+  /// True if one of those variables is a credential.
+  public var hasSecretVariable: Bool {
+    get { if case .of(let marks)? = marks { marks.hasSecretVariable } else { false } }
+    set { allMarks.hasSecretVariable = newValue }
   }
 
   /// For each typed ``isSymbol(_:)``, whether it was outside quotes; nil if ``origin`` tells.

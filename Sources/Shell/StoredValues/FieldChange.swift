@@ -16,6 +16,12 @@ package struct FieldChange {
   package var old: Document?
   package var new: Document?
 
+  package init(path: [Step], old: Document? = nil, new: Document? = nil) {
+    self.path = path
+    self.old = old
+    self.new = new
+  }
+
   /// The members by which Kubernetes and others tell the items of a list apart.
   private static let itemNames = ["name", "type", "id", "key"]
 
@@ -81,7 +87,7 @@ package struct FieldChange {
 
 extension Document {
   /// Equal for two documents with the same data. Numbers are compared as spelled, so that no digit is lost.
-  fileprivate var identity: [UInt8] {
+  package var identity: [UInt8] {
     func framed(_ mark: UInt8, _ bytes: [UInt8]) -> [UInt8] { [mark] + "\(bytes.count):".utf8 + bytes }
     switch content {
     case .plain(let word): return framed(meaning == .text ? 0 : 1, Array(word.utf8))

@@ -66,8 +66,9 @@ extension Command {
         remedy: "filter the output, or write it to a file with `> FILE`", status: ExitStatus.invalidInput, at: name)
     }
     if session.script.leftOut.count == leftOutCount {
+      let isSecret = invocation.isInnerResultSecret
       session.changeVariables {
-        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last)
+        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, isSecret: isSecret)
       }
     } else if !session.variables.parameters.contains(name.text) {
       let isComputed =

@@ -170,6 +170,7 @@ struct Launch: Sendable {
   private mutating func apply(_ flags: FlagValues) throws(ShellError) {
     settings.format = flags.given(GlobalFlags.format) ?? settings.format
     settings.isHex = flags.given(GlobalFlags.hex) ?? settings.isHex
+    settings.showsSecrets = flags[GlobalFlags.showSecrets]
     settings.keepsGoing = flags[GlobalFlags.keepGoing]
     embedded.configFile = flags.given(GlobalFlags.configFile)
     if embedded.configFile?.isEmpty == true {

@@ -69,7 +69,7 @@ struct ScriptCheck {
           status = (error as? ExitAfterReport)?.status ?? ShellError(any: error).status
         }
         if error is ExitAfterReport { continue }
-        let error = ShellError(any: line?.masked(error, session.table) ?? error)
+        let error = ShellError(any: line?.masked(error, in: session) ?? error)
         let row = error.line ?? statement?.line ?? 1
         let column = error.column ?? statement?.words.first?.column ?? 1
         console.writeErrorLine("\(reader.name):\(row):\(column): \(session.describe(error))")

@@ -80,7 +80,7 @@ struct ScriptPreflight {
       try Guards(of: session).checkForm(of: parsed, isKept: false)
       for layer in parsed.layers { try await follow(layer, isOwn: kind.pasted == nil, usesResults: usesResults) }
     } catch {
-      throw line.masked(error, session.table)
+      throw line.masked(error, in: session)
     }
   }
 

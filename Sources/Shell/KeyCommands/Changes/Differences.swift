@@ -9,14 +9,14 @@ import ShellOutput
 /// Reports changes of keys, for `diff` and for dry runs. A struct would copy the invocation for each change.
 final class Differences: Sendable {
   private let invocation: Invocation
-  /// Nobody has asked for the values in a dry run. Scripts may compare their fields, so there only the
-  /// key's name decides.
-  private let hidesSecrets: Bool
+  /// Nobody has asked for the values in a dry run.
+  private let secretPolicy: SecretPolicy
   private let decodesValues: Bool
 
   init(_ invocation: Invocation, isDryRun: Bool = false) {
     self.invocation = invocation
-    hidesSecrets = isDryRun || invocation.flags[DryRun.flag]
+    secretPolicy =
+      isDryRun || invocation.flags[DryRun.flag] ? invocation.secretPolicy : SecretPolicy(showsSecrets: true)
     // At the prompt, a person also reads the output of `diff … | head`.
     let isPipedToPerson = invocation.typedPipeline != nil && !invocation.isHex
     decodesValues = invocation.decodesValues || isPipedToPerson && invocation.session.settings.decodesValues
@@ -43,7 +43,8 @@ final class Differences: Sendable {
   }
 
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
-    let isSecret = hidesSecrets && holdsSecret(change)
+    let isSecret = holdsSecret(change)
+    if isSecret { invocation.didHideValue() }
     let mask = Data(Secrets.mask.utf8)
     func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key(isSecret ? mask : $0.value) } ?? .nothing }
     func lease(_ kv: KeyValue?) -> Records.Field {
@@ -59,26 +60,35 @@ final class Differences: Sendable {
         let lease = change.old?.lease == change.new?.lease || kv.lease == 0 ? "" : " lease \(leaseText(kv.lease))"
         write(sign, name + Array(lease.utf8), TerminalStyle.heading)
       }
-      let (old, new) = LineDifference.comparable(
-        change.old?.value, change.new?.value, decodes: decodesValues)
-      func shown(_ text: Data) -> Data { isSecret ? mask : invocation.written(text) }
-      for line in LineDifference.lines(from: old, to: new) {
-        switch line {
-        case .removed(let text): write("-", shown(text), TerminalStyle.bad)
-        case .added(let text): write("+", shown(text), TerminalStyle.good)
-        case .kept(let text): write(" ", shown(text))
-        case .skipped(let old, let new): write("@@ ", Data("-\(old) +\(new) @@".utf8), TerminalStyle.dim)
-        }
+      let (old, new) = (change.old?.value, change.new?.value)
+      if isSecret, let fields = secretPolicy.changedFields(from: old, to: new, named: change.key) {
+        let summary = fields.changes.isEmpty && old != new ? "only comments or formatting changed" : "changed fields"
+        if old != new { write("@@ ", Data("\(summary) @@".utf8), TerminalStyle.dim) }
+        return write(fields.lines, as: invocation.written)
       }
+      let texts = LineDifference.comparable(old, new, decodes: decodesValues)
+      write(LineDifference.lines(from: texts.0, to: texts.1)) { isSecret ? mask : invocation.written($0) }
     }
   }
 
   private func holdsSecret(_ change: KeyChange) -> Bool {
-    let values = [change.old, change.new].compactMap { $0?.value }
-    if invocation.showsExtras { return values.contains { Secrets.isSecret($0, named: change.key) } }
-    // Here the values are a result that programs read, so it takes more than a suspicion to replace one.
-    let needed: Secrets.Evidence = invocation.printsFields ? .name : .content
-    return values.contains { Secrets.evidence(for: $0, named: change.key) >= needed }
+    // Where the values are a result that programs read, it takes more than a suspicion to replace one.
+    let needed: Secrets.Evidence =
+      if invocation.showsExtras { .appearance } else if invocation.printsFields { .name } else { .token }
+    return [change.old, change.new].compactMap { $0?.value }.contains {
+      secretPolicy.hides($0, named: change.key, on: needed)
+    }
+  }
+
+  private func write(_ lines: [LineDifference.Line], as shown: (Data) -> Data) {
+    for line in lines {
+      switch line {
+      case .removed(let text): write("-", shown(text), TerminalStyle.bad)
+      case .added(let text): write("+", shown(text), TerminalStyle.good)
+      case .kept(let text): write(" ", shown(text))
+      case .skipped(let old, let new): write("@@ ", Data("-\(old) +\(new) @@".utf8), TerminalStyle.dim)
+      }
+    }
   }
 
   private func write(_ sign: String, _ text: Data, _ style: String? = nil) {
@@ -91,6 +101,8 @@ extension Session {
   package func show(_ changes: [KeyChange], between revisions: (old: Int64, new: Int64)) {
     let diff = Invocation(
       CommandTable.Parsed(command: .diff), session: self, viewpoint: Viewpoint(), console: console, etcd: etcd)
-    for change in changes { Differences(diff, isDryRun: true).show(change, between: revisions) }
+    let differences = Differences(diff, isDryRun: true)
+    for change in changes { differences.show(change, between: revisions) }
+    noteHiddenValues()
   }
 }

@@ -33,24 +33,24 @@ extension Invocation {
   func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
     let head = head ?? change.kind.sign + label(ofKey: change.key)
     let values = [change.old, change.new].compactMap { $0?.value }
-    if values.contains(where: { Secrets.isSecret($0, named: change.key) }) {
+    if values.contains(where: { secretPolicy.hides($0, named: change.key) }) {
       return secretLines(of: change, after: head)
     }
     guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
     return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
   }
 
-  /// Names the fields of a JSON value that have changed, and shows those that are not secret.
+  /// Names the fields of a document that have changed, and shows those that are not secret.
   private func secretLines(of change: KeyChange, after head: String) -> [String] {
-    var masked = change
-    masked.old?.value = change.old.flatMap { Secrets.maskingFields(in: $0.value, named: change.key) } ?? Data()
-    masked.new?.value = change.new.flatMap { Secrets.maskingFields(in: $0.value, named: change.key) } ?? Data()
-    let shown = masked.fields.map(\.name)
-    // A name may itself be a token.
-    let hidden = change.fields.map(\.name).filter { !shown.contains($0) && !Secrets.hasGeneratedToken($0[...]) }
-    let tail = hidden.isEmpty ? "" : " \(hidden.joined(separator: ", ").escapingControls)"
-    if shown.isEmpty { return ["\(head)\(tail) \(Secrets.mask)"] }
-    return lines(of: masked, after: head) + (hidden.isEmpty ? [] : [" \(tail) \(Secrets.mask)"])
+    guard let old = change.old, let new = change.new,
+      let fields = secretPolicy.changedFields(from: old.value, to: new.value, named: change.key)?.changes
+    else { return ["\(head) \(Secrets.mask)"] }
+    func isHidden(_ field: FieldChange) -> Bool { (field.new ?? field.old)?.string == Secrets.mask }
+    let shown = fields.filter { !isHidden($0) }
+    let hidden = fields.filter(isHidden).map(\.name)
+    let tail = (hidden.isEmpty ? "" : " \(hidden.joined(separator: ", ").escapingControls)") + " \(Secrets.mask)"
+    if shown.isEmpty { return [head + tail] }
+    return ValueChange(shown, style: terminalStyle).lines(after: head) + (hidden.isEmpty ? [] : [" " + tail])
   }
 
   func show(_ change: KeyChange, after head: String, before tail: String) {

@@ -80,7 +80,9 @@ private struct Transfer {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         let readsTargets = plan.isPreviewed || hasTargets == true
         let targets = readsTargets ? try await invocation.etcd.pairs(of: names, at: revision) : nil
+        let secretPolicy = invocation.secretPolicy
         for (kv, name) in zip(page, names) {
+          if secretPolicy.isMarked(kv.key) { invocation.session.script.markSecret(name) }
           let source = KeyChange(key: kv.key, old: kv)
           let target = KeyChange(
             key: name, old: targets?[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))

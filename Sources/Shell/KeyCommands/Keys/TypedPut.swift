@@ -27,6 +27,7 @@ struct TypedPut {
     }
     output.flush()
     request.value = Data(result.value)
+    if invocation.isInnerResultSecret { invocation.session.script.markSecret(request.key) }
     guard !request.value.isEmpty, !result.isFull else {
       throw ShellError("the pipeline's output is \(result.isFull ? "too large" : "empty"), so nothing was written")
     }
@@ -63,7 +64,8 @@ struct TypedPut {
       return try value.value(afterEdit: old.value.last == newline ? text + [newline] : text)
     } catch {
       throw ShellError(
-        "the pipeline's output cannot replace the value, so nothing was written", cause: error.text.escapingControls,
+        "the pipeline's output cannot replace the value, so nothing was written",
+        cause: error.textWithoutContent.escapingControls,
         remedy: "to store it without validation, end the pipeline with `> FILE`, and then run `put KEY < FILE`")
     }
   }
@@ -77,15 +79,16 @@ struct TypedPut {
       var lines = ["OK, created \(name)"]
       // A comment or an operator may have cut the typed value short. A variable may hold a secret.
       if invocation.words.count > 1, invocation.words[1].valueParts.isEmpty,
-        !Secrets.isSecret(new.value, named: new.key)
+        !invocation.secretPolicy.hides(new.value, named: new.key)
       {
-        lines[0] += " = " + ValuePreview.text(of: new.value, named: new.key)
+        lines[0] += " = " + ValuePreview.text(of: new.value, named: new.key, under: invocation.secretPolicy)
       }
       if let old {
         let head = "OK, \(old.value == new.value ? "rewrote" : "changed") \(name)"
         lines = invocation.maskedLines(of: KeyChange(key: request.key, old: old, new: new), after: head)
-        if invocation.inner?.words.contains(where: { Secrets.isSecretName($0.bytes) && $0.data != request.key }) == true
-        {
+        if invocation.inner?.words.contains(where: {
+          invocation.secretPolicy.hidesValue(named: $0.bytes) && $0.data != request.key
+        }) == true {
           lines = ["\(head) \(Secrets.mask)"]
         }
       }

@@ -56,7 +56,8 @@ struct Contender: Sendable {
     let recipe = LockRecipe(invocation.etcd)
     return try await invocation.waiting {
       guard let holder = try await holder(of: name, by: recipe), holder.lease != lease.id else { return nil }
-      let proposal = holder.value.isEmpty ? "" : " (\(Quoting.quoted(holder.value).truncated(to: 40)))"
+      let isSecret = invocation.secretPolicy.hides(holder.value, named: [], on: .content)
+      let proposal = holder.value.isEmpty || isSecret ? "" : " (\(Quoting.quoted(holder.value).truncated(to: 40)))"
       return "waiting for \(Quoting.name(name)), which is held by \(Quoting.name(holder.key))\(proposal)"
     } _: {
       try await firstResult {

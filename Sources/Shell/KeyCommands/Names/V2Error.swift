@@ -9,7 +9,7 @@ import ShellOutput
 package enum V2Error {
   case keyNotFound(Data)
   case revisionDiffers(Data, expected: Int64, actual: Int64)
-  case valueDiffers(Data, expected: Data, actual: Data)
+  case valueDiffers(Data, expected: Data, actual: Data, isSecret: Bool)
   case notAFile(Data)
   case notADirectory(Data)
   case keyAlreadyExists(Data)
@@ -17,8 +17,13 @@ package enum V2Error {
 
   package func error(at revision: Int64, word: Word? = nil, remedy: String? = nil) -> ShellError {
     // Scripts look for the second space in "Error:  100".
-    ShellError(
+    var error = ShellError(
       " \(text) [\(revision)]", plainly: plainText, remedy: remedy, status: ExitStatus.conditionFailed, at: word)
+    if case .valueDiffers(let key, let expected, let actual, isSecret: true) = self {
+      error.otherWordings =
+        Self.valueDiffers(key, expected: expected, actual: actual, isSecret: false).error(at: revision).wordings
+    }
+    return error
   }
 
   /// The same for a person, with the key as typed.
@@ -29,9 +34,9 @@ package enum V2Error {
     case .revisionDiffers(let key, let expected, 0): "\(shown(key)) does not exist: expected \(expected), but found 0"
     case .revisionDiffers(let key, let expected, let actual):
       "\(shown(key)) was last modified at revision \(actual): expected \(expected), but found \(actual)"
-    case .valueDiffers(let key, _, let actual) where Secrets.isSecret(actual, named: key):
+    case .valueDiffers(let key, _, _, isSecret: true):
       "\(shown(key)) has another value than expected"
-    case .valueDiffers(_, let expected, let actual):
+    case .valueDiffers(_, let expected, let actual, _):
       "expected \(Quoting.shown(Array(expected))), but found \(Quoting.shown(Array(actual)))"
     case .notAFile(let key): "\(shown(key)) is a directory"
     case .notADirectory(let key): "\(shown(key)) is a key, not a directory"
@@ -44,7 +49,8 @@ package enum V2Error {
     switch self {
     case .keyNotFound(let key): "100: Key not found (\(path(key)))"
     case .revisionDiffers(_, let expected, let actual): "101: Compare failed ([\(expected) != \(actual)])"
-    case .valueDiffers(_, let expected, let actual):
+    case .valueDiffers(_, _, _, isSecret: true): "101: Compare failed ([\(Secrets.mask) != \(Secrets.mask)])"
+    case .valueDiffers(_, let expected, let actual, _):
       "101: Compare failed ([\(Quoting.shown(Array(expected))) != \(Quoting.shown(Array(actual)))])"
     case .notAFile(let key): "102: Not a file (\(path(key)))"
     case .notADirectory(let key): "104: Not a directory (\(path(key)))"

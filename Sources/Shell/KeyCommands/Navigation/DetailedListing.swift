@@ -95,7 +95,11 @@ struct DetailedListing {
     var entry = Entry(
       key: key, details: details, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil, lease: kv?.lease ?? 0)
     if showsValues, let value = kv?.value {
-      entry.preview = { .text(ValuePreview.text(of: value, named: key)) }
+      entry.preview = { [invocation] in
+        let text = ValuePreview.text(of: value, named: key, under: invocation.secretPolicy)
+        if text == ValuePreview.hidden || text.contains("\"\(Secrets.mask)\"") { invocation.didHideValue() }
+        return .text(text)
+      }
       roomForValues -= value.count
       if roomForValues < 0 { entry.preview = { [preview = entry.preview()] in preview } }
     }

@@ -56,18 +56,17 @@ extension Command {
     for (words, _) in clusterParts { invocation.noteLiteralQuotes(in: words) }
     var comparisons: [Comparison] = []
     for words in keyParts { comparisons.append(try await Comparison(words, for: invocation, takesNumbers: true)) }
-    func failure(_ text: String, _ found: String, at word: Word?) -> ShellError {
-      ShellError("assertion failed: \(text)", cause: found, status: ExitStatus.conditionFailed, at: word)
-    }
+    let head = "assertion failed"
     try await retrying(for: limit) {
       do {
         for (words, comparison) in clusterParts {
           guard let found = try await comparison.contradiction(for: invocation) else { continue }
-          return failure(words.map(\.text).joined(separator: " "), found, at: words.first)
+          let text = words.map(\.text).joined(separator: " ")
+          return ShellError("\(head): \(text)", cause: found, status: ExitStatus.conditionFailed, at: words.first)
         }
         if comparisons.isEmpty { return nil }
         return try await invocation.firstUnmet(of: comparisons).map { index, found in
-          failure(comparisons[index].text, found, at: keyParts[index].first)
+          comparisons[index].failure(head, cause: found, under: invocation.secretPolicy, at: keyParts[index].first)
         }
       } catch let error as EtcdError where error.isSilence && limit > .zero {
         // The cluster may be electing a leader.
@@ -105,7 +104,8 @@ extension Command {
       let isMisuse = ShellError(any: error).status == ExitStatus.badArguments
       if isMisuse || error is ExitRequest || Task.isCancelled { throw error }
       let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
-      let message = String(failure.message.trimmingWhitespace())
+      let message = invocation.secretMask(for: invocation.words).applied(
+        to: String(failure.message.trimmingWhitespace()))
       guard let expected = invocation.given(failsWith) else {
         invocation.console.writeErrorLine("failed as expected: \(message)")
         return nil
@@ -142,10 +142,10 @@ extension Invocation {
       }
     ).map(\.kvs.first)
     for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
-      try warn("\(comparison.text) compares bytes; use `assert number(KEY)` to compare numbers")
+      try warn("\(comparison.text(under: secretPolicy)) compares bytes; use `assert number(KEY)` to compare numbers")
     }
     return comparisons.indices.first { !comparisons[$0].holds(for: found[$0]) }.map {
-      ($0, comparisons[$0].fact(about: found[$0]))
+      ($0, comparisons[$0].fact(about: found[$0], under: secretPolicy))
     }
   }
 }

@@ -33,6 +33,7 @@ package struct Comparison {
     let isNumeric = takesNumbers && words.first?.bytes.starts(with: "number(".utf8) == true
     self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: invocation.viewpoint)
     self.isNumeric = isNumeric
+    if compare.target == .value { invocation.markSecret(compare.key, ifIn: words.last) }
     if isNumeric, Self.number(compare.value) == nil {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }
@@ -67,7 +68,7 @@ package struct Comparison {
   }
 
   /// `mod(/app/port) > 3`
-  var text: String {
+  func text(under policy: SecretPolicy) -> String {
     let expected = KeyValue.with { kv in
       kv.value = compare.value
       kv.lease = compare.lease
@@ -75,19 +76,28 @@ package struct Comparison {
       kv.createRevision = compare.createRevision
       kv.modRevision = compare.modRevision
     }
-    let (subject, value) = field(of: expected)
+    let (subject, value) = field(of: expected, under: policy)
     return "\(subject) \([.notEqual: "!=", .less: "<", .greater: ">"][compare.result] ?? "=") \(value)"
   }
 
-  /// `mod(/app/port) is 2`
-  func fact(about found: KeyValue?) -> String {
-    found.map(field).map { "\($0) is \($1)" } ?? "there is no key \(Quoting.quoted(compare.key))"
+  /// The error for a comparison that doesn't hold. `assert --fails-with` also matches its unmasked message.
+  func failure(_ head: String, cause: String, under policy: SecretPolicy, at word: Word? = nil) -> ShellError {
+    var error = ShellError(
+      "\(head): \(text(under: policy))", cause: cause, status: ExitStatus.conditionFailed, at: word)
+    error.otherWordings = ["\(head): \(text(under: SecretPolicy(showsSecrets: true)))"]
+    return error
   }
 
-  private func field(of kv: KeyValue) -> (subject: String, value: String) {
+  /// `mod(/app/port) is 2`
+  func fact(about found: KeyValue?, under policy: SecretPolicy) -> String {
+    found.map { field(of: $0, under: policy) }.map { "\($0) is \($1)" }
+      ?? "there is no key \(Quoting.quoted(compare.key))"
+  }
+
+  private func field(of kv: KeyValue, under policy: SecretPolicy) -> (subject: String, value: String) {
     let key = Quoting.quoted(compare.key)
     return switch compare.target {
-    case .value where Secrets.isSecret(kv.value, named: compare.key):
+    case .value where policy.hides(kv.value, named: compare.key):
       ("\(isNumeric ? "number" : "value")(\(key))", Secrets.mask)
     case .value:
       (

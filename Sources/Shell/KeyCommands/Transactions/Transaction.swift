@@ -75,7 +75,7 @@ extension Command {
     defer { invocation.session.transactionPart = nil }
     invocation.session.transactionPart = .comparisons
     request.compare = try await reader.part("compares:") { line, reader in
-      Comparison(try Comparison.parse(line, filling: reader.filled), from: invocation.viewpoint).compare
+      try reader.comparison(line)
     }
     invocation.session.transactionPart = .requests
     request.success = try await reader.part("success requests (get, put, del):") { line, reader in
@@ -114,9 +114,9 @@ extension Invocation {
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
     let unmet = try? await firstUnmet(
       of: request.comparisons, at: viewpoint.revision != 0 ? nil : response.header.revision - (hasWritten ? 1 : 0))
-    throw ShellError(
-      "a comparison has failed" + (unmet.map { ": \(request.comparisons[$0.index].text)" } ?? ""), cause: unmet?.found,
-      status: ExitStatus.conditionFailed)
+    let head = "a comparison has failed"
+    guard let unmet else { throw ShellError(head, status: ExitStatus.conditionFailed) }
+    throw request.comparisons[unmet.index].failure(head, cause: unmet.found, under: secretPolicy)
   }
 
   /// etcd compares at the newest revision only.
@@ -228,8 +228,24 @@ struct TransactionReader {
     }
   }
 
+  func comparison(_ line: [UInt8]) throws(ShellError) -> Compare {
+    var words: [Word] = []
+    let typed = try Comparison.parse(line) { word throws(ShellError) in
+      words.append(try filled(word))
+      return words[words.count - 1]
+    }
+    let compare = Comparison(typed, from: invocation.viewpoint).compare
+    invocation.markSecret(compare.key, ifIn: words.last)
+    return compare
+  }
+
   func request(_ line: [UInt8]) async throws -> RequestOp {
-    try await request(try RequestLine(line).words().map(filled), in: String(decoding: line.trimmed, as: UTF8.self))
+    let words = try RequestLine(line).words().map(filled)
+    do {
+      return try await request(words, in: String(decoding: line.trimmed, as: UTF8.self))
+    } catch {
+      throw invocation.secretMask(for: words).applied(to: error)
+    }
   }
 
   /// Reads a `put`, `get` or `del` with its flags, by the table that also parses them as commands.

@@ -137,7 +137,7 @@ struct TypedComparison {
       typed.contains(/[\s&|,;](?:ver(?:sion)?|c(?:reate)?|m(?:od)?|val(?:ue)?|lease|number|cluster)\([^()]*\)\s*[=!<>]/)
     else { return }
     throw malformed(
-      "pass each comparison as its own argument, with `and` between them; if this is one value, pass it as its own argument"
+      "quote each comparison separately, or else only the value"
     )
   }
 

@@ -103,6 +103,7 @@ private struct V2Writer {
   ) throws(ShellError) -> WriteCondition? {
     try refuseTogether(value, index)
     if let revision = invocation.given(index) { return .modified(revision) }
+    invocation.markSecret(invocation.words[0].bytes, ifIn: invocation.word(of: value))
     return invocation.given(value).map { .value(Data($0)) }
   }
 
@@ -118,15 +119,24 @@ private struct V2Writer {
     var request = PutRequest()
     request.key = Data(invocation.words[0].bytes)
     request.value = Data(invocation.words[1].bytes)
+    invocation.markSecret(request.key, ifIn: invocation.words[1])
     switch try await invocation.put(request, when: condition, leasedFor: invocation.given(PutFlags.timeToLive)) {
     case nil: break
     case .done(let response):
       try await invocation.show(.put(response)) {
-        try await invocation.show(.range(.with { $0.kvs = [.with { $0.value = request.value }] }, valueOnly: true))
+        try await invocation.show(echo(of: [KeyValue(request.key, request.value)]))
       }
     case .refused(let current, let revision):
-      throw condition!.failure(of: request.key, current).error(at: revision, word: invocation.words[0])
+      throw condition!.failure(of: request.key, current, under: invocation.secretPolicy).error(
+        at: revision, word: invocation.words[0])
     }
+  }
+
+  /// etcdctl v2 repeats the value that it has written or deleted. Scripts read that, so only a secret variable hides it.
+  private func echo(of pairs: [KeyValue]) -> CommandOutput {
+    let mayHide = !invocation.showsSecrets && !invocation.console.isRedirected
+    let shown = pairs.map { mayHide && invocation.secretPolicy.isMarked($0.key) ? Data(Secrets.mask.utf8) : $0.value }
+    return .range(.with { $0.kvs = shown.map { KeyValue(Data(), $0) } }, valueOnly: true)
   }
 
   func remove(_ key: Data, when condition: WriteCondition) async throws {
@@ -142,19 +152,22 @@ private struct V2Writer {
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
       try await invocation.show(.deleteRange(response)) {
-        if invocation.showsExtras, response.prevKvs.contains(where: { Secrets.isSecret($0.value, named: key) }) {
+        if invocation.showsExtras,
+          response.prevKvs.contains(where: { invocation.secretPolicy.hides($0.value, named: key) })
+        {
           return invocation.console.writeLine("deleted \(Quoting.name(key, isKey: true))")
         }
         invocation.console.write(
           invocation.sentence("PrevNode.Value: ", plainly: "deleted \(Quoting.name(key, isKey: true)); its value was: ")
         )
-        try await invocation.show(.range(.with { $0.kvs = response.prevKvs }, valueOnly: true))
+        try await invocation.show(echo(of: response.prevKvs))
       }
     case .refused(let current, let revision):
       if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {
         throw Removal.directoryError(key, at: revision, word: invocation.words[0])
       }
-      throw condition.failure(of: key, current).error(at: revision, word: invocation.words[0])
+      throw condition.failure(of: key, current, under: invocation.secretPolicy).error(
+        at: revision, word: invocation.words[0])
     }
   }
 
@@ -187,15 +200,16 @@ private struct V2Writer {
 
 extension WriteCondition {
   /// The error for a condition that doesn't hold.
-  fileprivate func failure(of key: Data, _ current: KeyValue?) -> V2Error {
+  fileprivate func failure(of key: Data, _ current: KeyValue?, under policy: SecretPolicy) -> V2Error {
     switch self {
     case .modified(0): .keyAlreadyExists(key)
     case .exists: .keyNotFound(key)
     case .modified(let revision):
       current.map { .revisionDiffers(key, expected: revision, actual: $0.modRevision) } ?? .keyNotFound(key)
     case .value(let value):
-      current.map {
-        .valueDiffers(key, expected: value, actual: $0.value)
+      current.map { kv in
+        .valueDiffers(
+          key, expected: value, actual: kv.value, isSecret: [value, kv.value].contains { policy.hides($0, named: key) })
       } ?? .keyNotFound(key)
     }
   }

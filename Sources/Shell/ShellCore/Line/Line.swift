@@ -73,8 +73,12 @@ package struct Line: Sendable {
   }
 
   /// The error without the line's secrets.
-  package func masked(_ error: any Error, _ table: CommandTable) -> any Error {
-    SecretMask(words, table: table).applied(to: error)
+  package func masked(_ error: any Error, in session: Session) -> any Error {
+    let isAsked = words.prefix { $0.text != "--" }.contains {
+      $0.looksLikeFlag && $0.text == "--\(GlobalFlags.showSecrets.flag.name)"
+    }
+    return SecretMask(words, table: session.table, showsValues: isAsked || session.settings.showsSecrets).applied(
+      to: error)
   }
 }
 

@@ -66,7 +66,7 @@ extension LineReader {
     guard let first = words.first, let last = words.last, !first.isArgument else { return }
     // In a transaction a semicolon ends a request.
     if last.endsInSemicolon, parsed.command.readsFlags, parsed.command.syntax != .requests {
-      let word = SecretMask(Array(words), table: table).applied(to: last.shown)
+      let word = SecretMask(Array(words), table: table, showsValues: settings.showsSecrets).applied(to: last.shown)
       warnings.append(
         .syntax(
           "the semicolon in \(word) is treated as part of the argument; commands do not need a trailing semicolon",

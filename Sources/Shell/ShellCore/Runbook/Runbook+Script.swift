@@ -28,17 +28,14 @@ extension Runbook {
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:
-      if case .failure(var error) = line.command, isForBash(line) {
-        let isPlainAssignment = !error.commands.isEmpty && agreement.isExact(line)
-        let hasEquivalent = isPlainAssignment || CommandSpelling.first(matching: line.statement.words) != nil
-        error.cause = error.cause ?? "etch does not run a system shell's own commands, conditions or loops"
-        throw line.masked(hasEquivalent ? error : withGeneralRemedy(error), session.table)
+      if case .failure(let error) = line.command, let explained = explaining(error, ifMeantForBash: line) {
+        throw line.masked(explained, in: session)
       }
       if pendingNote == nil { pendingNote = noteOnMeaning(of: line) }
     case .client(let pasted):
       hasClientLines = true
       // Bash would not take `$NAME` as text.
-      if let warning = line.warnings.first { throw line.masked(warning.problem, session.table) }
+      if let warning = line.warnings.first { throw line.masked(warning.problem, in: session) }
       if let tail = PastedTail(of: line.statement), let message = doubt(about: tail, of: pasted, line) {
         try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
       }
@@ -73,16 +70,27 @@ extension Runbook {
       || line.statement.words.contains { $0.isKeyword("exit") }
   }
 
-  /// Tells a line of a shell script from a mistyped command.
-  private func isForBash(_ invalid: Line) -> Bool {
-    let words = invalid.statement.words
+  /// Nil for a mistyped command, unlike a line of a shell script.
+  private func explaining(_ original: ShellError, ifMeantForBash line: Line) -> ShellError? {
+    let words = line.statement.words
     let name = words[0].text
+    var error = original
     let setsOption = name == "set" && words.dropFirst().first?.text.wholeMatch(of: /-[a-zE]+;?/) != nil
-    if setsOption || Self.shellKeywords.contains(name) { return true }
-    guard hasClientLines || looksLikeShellScript else { return false }
-    if session.table.beginsCommand(name) { return Self.differentCommands.union(Self.sharedCommands).contains(name) }
-    return !name.allSatisfy(\.isLetter) || PastedTail.shellBuiltins.contains(name[...])
-      || ChildProcess.isInstalled(name)
+    if setsOption || Self.shellKeywords.contains(name) {
+      error.cause = "etch does not support Bash's `\(name)`"
+      return withGeneralRemedy(error)
+    }
+    guard hasClientLines || looksLikeShellScript else { return nil }
+    if Self.differentCommands.contains(name) {
+      error.cause = error.cause ?? "this is etch's own `\(name)`, and not the system's"
+      return error
+    }
+    guard !session.table.beginsCommand(name),
+      !name.allSatisfy(\.isLetter) || PastedTail.shellBuiltins.contains(name[...]) || ChildProcess.isInstalled(name)
+    else { return nil }
+    error.cause = error.cause ?? "etch does not support a system shell's other commands and assignments"
+    let isPlainAssignment = !error.commands.isEmpty && agreement.isExact(line)
+    return isPlainAssignment || CommandSpelling.first(matching: words) != nil ? error : withGeneralRemedy(error)
   }
 
   private func noteOnMeaning(of line: Line) -> Warning? {

@@ -40,7 +40,7 @@ package struct Runbook: Sendable {
         throw BashAgreement.Difference(syntax: "etcdctl or etch after another command", word: line.statement.words[0])
       }
     } catch let difference as BashAgreement.Difference {
-      throw line.masked(refusal(of: line, kind, for: difference), session.table)
+      throw line.masked(refusal(of: line, kind, for: difference), in: session)
     }
   }
 

@@ -32,6 +32,10 @@ package final class ScriptState: Sendable {
     /// The leases for which the session has run `lease revoke`.
     var revokedLeases: Set<Int64> = []
     var hasRunProgram = false
+    /// The keys that have been written or compared with a secret variable.
+    var secretKeys: Set<[UInt8]> = []
+    /// True after a preview that has hidden a value.
+    var hasHiddenValue = false
     fileprivate var haltReason: ShellError?
   }
 
@@ -53,6 +57,9 @@ package final class ScriptState: Sendable {
   func noteWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
 
   package func willRevoke(_ lease: Int64) { state.withLock { _ = $0.revokedLeases.insert(lease) } }
+
+  /// Hides all values of the key from now on, including the one that a write replaces.
+  package func markSecret(_ key: some Sequence<UInt8>) { state.withLock { _ = $0.secretKeys.insert(Array(key)) } }
 
   package var reviewer: (any ScriptReviewer)? {
     get { self[\.reviewer] }

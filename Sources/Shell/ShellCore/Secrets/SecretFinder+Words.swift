@@ -40,7 +40,7 @@ extension SecretFinder {
     }
     // `--key` takes a file, and `--initial-cluster-token` a name.
     let takesPassword = Self.isNear(noun, "password") || (Secrets.isSecretName(name.utf8) && noun != "auth")
-    let isExempt = name.hasPrefix("no-") || name.hasSuffix("cluster-token")
+    let isExempt = name.hasPrefix("no-") || name.hasSuffix("cluster-token") || name == GlobalFlags.showSecrets.flag.name
     return takesPassword && !isExempt ? holder.secret(from: offset) : []
   }
 
@@ -135,12 +135,25 @@ extension SecretFinder {
   }
 
   func value(_ item: Item, named name: [UInt8]) -> [Secret] {
-    !item.word.isVariable && Secrets.isSecret(item.word.data, named: name) ? item.secret() : []
+    if showsValues || item.word.isVariable { return [] }
+    return item.word.hasSecretVariable || Secrets.isSecret(item.word.data, named: name) ? item.secret() : []
+  }
+
+  /// The words that were built from a secret variable, except for the names of keys.
+  func secretVariables(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
+    let built = items.filter(\.word.hasSecretVariable)
+    if showsValues || built.isEmpty { return [] }
+    var keys = zip(names, command.parameters).filter { $1.isKey || $1.kind == .directory }.map(\.0)
+    if command.syntax == .requests || command.syntax == .comparisons {
+      keys = zip(names, names.dropFirst()).filter { table.beginsCommand($0.0.text) }.map(\.1)
+      keys += names.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }
+    }
+    return built.filter { item in !keys.contains { $0.index == item.index } }.flatMap { $0.secret() }
   }
 
   /// A word that has both a credential's name and its value.
   func assignment(in item: Item) -> [Secret] {
-    Secrets.evidence(for: item.word.data, named: []) >= .content ? item.secret() : []
+    !showsValues && Secrets.evidence(for: item.word.data, named: []) >= .content ? item.secret() : []
   }
 
   private func fullKey(_ item: Item) -> [UInt8] {

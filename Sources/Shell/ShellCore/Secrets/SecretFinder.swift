@@ -43,6 +43,8 @@ package struct SecretFinder {
   package var directory: [UInt8]
   /// False if an unknown command is known to be no mistyped `login` or `put`.
   package var suspectsTypos = true
+  /// True to find only the passwords of logins.
+  package var showsValues = false
   private var depth = 0
 
   /// Commands that are nested more deeply count as secret, since following them could exhaust the stack.
@@ -121,6 +123,7 @@ package struct SecretFinder {
     if let alias = settings.aliases[first.text] {
       var finder = SecretFinder(table: table, variables: variables, directory: directory)
       finder.depth = depth
+      finder.showsValues = showsValues
       return leading + finder.secrets(inCommand: (alias.map { Item($0, at: nil) } + items)[...], before: rest)
     }
     let name = first.text.lowercased()
@@ -142,7 +145,9 @@ package struct SecretFinder {
     if command.runsSystemLine { return items.filter { holdsSecret(inSystemLine: $0) }.flatMap { $0.secret() } }
     if command.syntax == .literal {
       // `echo x > /db/password`, `echo x | etcdctl user add joe --interactive=false`
-      let isPassword = rest.contains { Secrets.isSecretName($0.word.bytes) || $0.text == "--interactive=false" }
+      let isPassword = rest.contains {
+        !showsValues && Secrets.isSecretName($0.word.bytes) || $0.text == "--interactive=false"
+      }
       return isPassword ? items.flatMap { $0.secret() } : values(among: Array(items)) + secrets(inProgram: items)
     }
     if command.syntax == .assignment, let name = items.first {
@@ -164,10 +169,12 @@ package struct SecretFinder {
       return secrets(inSettings: items[..<start]) + values(among: Array(items[..<start]))
         + nested.secrets(inCommand: items[start...], before: rest)
     }
-    if command.effects.contains(.runsPrograms) { return secrets(inProgram: items) }
+    let fromVariables = secretVariables(in: items, names: names, of: command)
+    if command.effects.contains(.runsPrograms) { return fromVariables + secrets(inProgram: items) }
     // The arguments of a read are names and patterns, and so is anything after `--`.
     let flags = items.prefix { $0.text != "--" }
-    let found = secrets(inSettings: flags, onlyFlags: command.effects == .readsKeys)
+    let onlyFlags = command.effects == .readsKeys || showsValues && command.effects.contains(.writesKeys)
+    let found = fromVariables + secrets(inSettings: flags, onlyFlags: onlyFlags)
     // `user delete joe:x` is an easy mistake after `user add joe:x`.
     let namesUser = command.name.hasPrefix("user ") && command.parameters.count == 1
     if namesUser || command.parameters.contains(where: \.isAccount) { return found + secrets(inAccount: names[...]) }
@@ -191,7 +198,7 @@ package struct SecretFinder {
   private func holdsSecret(inSystemLine item: Item) -> Bool {
     var finder = nested
     finder.suspectsTypos = false
-    return Secrets.isSecret(item.word.data, named: []) || !finder.secrets(in: Self.roughWords(item.text[...])).isEmpty
+    return !value(item, named: []).isEmpty || !finder.secrets(in: Self.roughWords(item.text[...])).isEmpty
   }
 
   /// The words that are neither flags nor their values. For a command with a value, an unknown flag may be that value.

@@ -12,8 +12,11 @@ package struct SecretMask {
   private var replacements: [(secret: String, shown: String)] = []
   private var secrets: Set<String> = []
 
-  package init(_ words: [Word], table: CommandTable) {
-    for secret in SecretFinder(table: table).secrets(in: words) {
+  /// - Parameter showsValues: hides only the passwords of logins.
+  package init(_ words: [Word], table: CommandTable, showsValues: Bool = false) {
+    var finder = SecretFinder(table: table)
+    finder.showsValues = showsValues
+    for secret in finder.secrets(in: words) {
       let word = words[secret.index]
       let bytes = Array(word.bytes[secret.range])
       let text = String(decoding: bytes.prefix(Self.searchedLength), as: UTF8.self)
@@ -27,7 +30,12 @@ package struct SecretMask {
       // An ordinary word may also be one of the error's own, and hiding it there would give it away.
       let isOrdinary = text.count < 4 || text.allSatisfy { $0.isLetter || $0.isNumber }
       let contexts = [("\"", "\""), (" ", "\""), ("=", ""), ("= ", ""), (":", "@"), ("echo ", ""), ("-password ", "")]
-      for (before, after) in isOrdinary ? contexts : [("", "")] {
+      let isInKeyName = word.hasSecretVariable && words.contains { !$0.hasSecretVariable && $0.bytes.contains(bytes) }
+      for (before, after) in isOrdinary || isInKeyName ? contexts : [("", "")] {
+        replace(bytes, with: Secrets.mask, between: before, after)
+      }
+      guard word.hasSecretVariable, text.count >= 4 else { continue }
+      for (before, after) in [(" ", " "), (" ", ":"), ("'", "'")] {
         replace(bytes, with: Secrets.mask, between: before, after)
       }
     }
@@ -43,7 +51,9 @@ package struct SecretMask {
   }
 
   package func applied(to text: String) -> String {
-    replacements.reduce(text) { $0.replacing($1.secret, with: $1.shown) }
+    // The spaces let a secret match at either end.
+    let padded = replacements.reduce(" \(text) ") { $0.replacing($1.secret, with: $1.shown) }
+    return String(padded.trimmingPrefix(" ").dropLast(padded.hasSuffix(" ") ? 1 : 0))
   }
 
   /// True if a command line, or an argument in it, contains a password.
@@ -67,7 +77,9 @@ package struct SecretMask {
     }
     // A command with a masked password would set or send the mask.
     masked.commands.removeAll { revealsPassword(Word($0.text)) }
-    return masked == original ? error : masked
+    if masked == original { return error }
+    masked.otherWordings += original.wordings
+    return masked
   }
 }
 

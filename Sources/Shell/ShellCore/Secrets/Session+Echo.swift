@@ -5,7 +5,9 @@ extension Session {
   /// The statement as `--echo` and `undo` show it. Variables keep their names, and secrets are masked.
   func maskedText(of statement: Statement) -> String {
     let words = statement.words
-    let secrets = Dictionary(grouping: secretFinder.secrets(in: words), by: \.index)
+    var finder = secretFinder
+    finder.showsValues = settings.showsSecrets
+    let secrets = Dictionary(grouping: finder.secrets(in: words), by: \.index)
     var shown = words.enumerated().map { index, word in
       if word.isVariable { return word.text }
       if words[0].text == "export", word.namesClientVariable, let name = word.assignment?.name {

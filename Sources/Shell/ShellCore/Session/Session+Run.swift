@@ -48,7 +48,7 @@ extension Session {
     do {
       try await run(try review(line), on: other)
     } catch {
-      throw line.masked(error, table)
+      throw line.masked(error, in: self)
     }
   }
 
@@ -129,6 +129,7 @@ extension Session {
     // The user may stay in the pager until after the next compaction.
     let undoWarning = isAttended ? await savePreviousValues() : nil
     if let page { await page.end() }
+    noteHiddenValues()
     if let undoWarning { console.writeErrorLine(undoWarning) }
     // Ctrl-C is the usual end of a command that waits, such as for a lock.
     if effects.isDisjoint(with: Self.openEndedEffects), recorder?.isInterrupted == true {

@@ -48,6 +48,8 @@ package struct Settings: Sendable {
   var pipesThroughBash = false
   /// Prints each line of a script before it runs.
   package var echoes = false
+  /// Turns masking off, except for the history and login passwords.
+  package var showsSecrets = false
   /// Prints a line with the status after each command of a script.
   package var showsFrames = false
   package var writes = WriteMode.direct

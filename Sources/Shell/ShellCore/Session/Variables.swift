@@ -1,6 +1,8 @@
+import Essentials
 import Platform
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 
 /// The parameters of a script, and the results that `let` has kept.
 package struct Variables: Sendable {
@@ -13,34 +15,52 @@ package struct Variables: Sendable {
   package private(set) var parameters: Set<String> = []
   /// The variables whose text ends in an empty one, as after `let prefix = echo /tenants/$name`.
   private var openEnded: Set<String> = []
+  /// The variables that are credentials, or were computed from one.
+  package private(set) var secretNames: Set<String> = []
   /// True from the first `let` on, even if that fails. Until then, a `$` in a script is an ordinary character.
   package var areInUse = false
 
   package init() {}
 
   package mutating func give(_ value: [UInt8], as name: String) {
-    values[name] = value
-    areInUse = true
+    set(name, to: value)
     parameters.insert(name)
   }
 
   /// - Parameters:
   ///   - revision: kept as `NAME_revision`; nil if the command had none.
   ///   - source: the last word of the command, which may be the value itself.
-  package mutating func keep(_ value: [UInt8], revision: Int64?, as name: String, from source: Word? = nil) {
+  package mutating func keep(
+    _ value: [UInt8], revision: Int64?, as name: String, from source: Word? = nil, isSecret: Bool = false
+  ) {
     if let source, source.bytes == value, source.endsInEmptyVariable(asPrefix: true) {
       openEnded.insert(name)
     } else {
       openEnded.remove(name)
     }
-    values[name] = value
-    areInUse = true
+    set(name, to: value, isSecret: isSecret)
     parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
   }
 
+  private mutating func set(_ name: String, to value: [UInt8], isSecret: Bool = false) {
+    values[name] = value
+    areInUse = true
+    if isSecret || Secrets.isCredential(Data(value), named: name.utf8) {
+      secretNames.insert(name)
+    } else {
+      secretNames.remove(name)
+    }
+  }
+
+  /// True if a line for the system shell uses a secret variable.
+  func hasSecret(namedIn line: String) -> Bool { secretNames.contains { Self.isNamed($0, in: line) } }
+
   /// Replaces the variables in a word by their values.
   func replace(in word: inout Word, keepingJSON keepsJSON: Bool) throws(ShellError) {
+    if !secretNames.isEmpty, word.references.contains(where: { secretNames.contains($0.name) }) {
+      word.hasSecretVariable = true
+    }
     var isOpenEnded = false
     try word.replaceVariables(keepingJSON: keepsJSON) { name, word throws(ShellError) in
       isOpenEnded = openEnded.contains(name)

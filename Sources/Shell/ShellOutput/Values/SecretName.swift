@@ -2,6 +2,9 @@ import StoredValues
 
 /// What the name of a key, field or variable says about its value. Names match broadly, and are then exempt if they
 /// only describe a credential, as `password_file` and `token_ttl` do.
+///
+/// The word lists are frozen, because any change either reveals a value or alters a result that programs read. Users
+/// can override them with `--show-secrets` and with the name of a variable.
 enum SecretName {
   /// `db_pass`, or anything below `/secrets`.
   case credential
@@ -18,7 +21,8 @@ enum SecretName {
   /// These count anywhere in a word, as in `requirepass`.
   private static let credentialFragments = ["credential", "pass", "pwd", "secret", "token"].map { Array($0.utf8) }
   private static let unrelatedWords: Set = [
-    "bypass", "compass", "oauth", "passed", "passenger", "passengers", "passes", "passing", "passive", "passthrough",
+    "bypass", "compass", "oauth", "passed", "passenger", "passengers", "passes", "passing", "passive", "passport",
+    "passthrough", "passwordless",
     "secretary", "tokenizer",
   ]
   /// These are too short to count within a word.
@@ -35,6 +39,7 @@ enum SecretName {
   private static let properties: Set = [
     "algorithm", "count", "days", "enabled", "expiration", "expiry", "field", "host",
     "interval", "issuer", "length", "lifetime", "limit", "message", "method", "mode", "name", "policy", "port",
+    "prefix",
     "rate", "ratio", "regex", "replicas", "seconds", "size", "threshold", "timeout", "ttl", "type",
   ]
   private static let addresses: Set = ["endpoint", "uri", "url"]
@@ -93,6 +98,7 @@ enum SecretName {
     guard let first = words.first, let last = words.last else { return false }
     if locations.contains(last) { return !isSecretAddress(words, after: parent) }
     return properties.contains(last) || (["max", "min", "num"].contains(first) && last == "tokens")
+      || words.contains(["tokens", "per"])
   }
 
   /// Whoever knows the address of a webhook can use it.

@@ -1,4 +1,3 @@
-import Documents
 import Essentials
 import ShellLanguage
 import StoredValues
@@ -12,6 +11,8 @@ package enum Secrets {
     case none
     /// The value looks generated, or mentions a credential.
     case appearance
+    /// The value contains a long run of random letters and digits, unlike a commit hash or a UUID.
+    case token
     /// The value assigns or contains a credential.
     case content
     case name
@@ -27,6 +28,14 @@ package enum Secrets {
   /// By byte, whether it separates names and values.
   private static let isSeparator = (UInt8.min...UInt8.max).map { " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains($0) }
   private static let shortestToken = 12
+  private static let publicKeyHeads = ["-----BEGIN CERTIFICATE", "-----BEGIN PUBLIC KEY", "ssh-rsa ", "ssh-ed25519 "]
+
+  // A regular expression is slow to set up. These have no closures, so threads can share them.
+  private nonisolated(unsafe) static let path = /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/
+  private nonisolated(unsafe) static let startOfLocation = /(?:[a-z\d_~-]*|[A-Z_${}]+)[.:\/]|[\w\/.-]+\.[a-z\d]+$/
+  private nonisolated(unsafe) static let address =
+    /\w+:\/\/[\w.:-]+(?:\/v?\d?)?|[\w.-]+\.[\w-]+:\d{2,5}|\d+(?:\.\d+){3}/
+  private nonisolated(unsafe) static let quantityOrHost = /[\d.]{1,5}[a-z]{0,2}|[\w-]+:\d{2,5}/
 
   package static func isSecret(_ value: Data, named name: some Collection<UInt8>) -> Bool {
     (value.count > sizeLimit && KubernetesObject(value) == nil) || evidence(for: value, named: name) != .none
@@ -42,87 +51,52 @@ package enum Secrets {
       if kind == .credential { return .name }
       return object.kind == "Secret" ? .content : .none
     }
-    var found: Evidence = EncryptedValue(value) == nil ? .none : .content
-    guard let document = document(in: value, named: name) else {
-      return max(found, evidence(inText: Array(value), kind))
-    }
-    _ = masked(document, named: rootName(forKey: name), &found)
-    return min(found, .content)
+    if let document = jsonDocument(in: value, named: name) { return evidence(inFieldsOf: document, at: name) }
+    let found = max(EncryptedValue(value) == nil ? .none : .content, evidence(inText: Array(value), kind))
+    // Only the structure shows that `name: DB_PASSWORD` labels the next line.
+    guard found == .appearance, case .yaml(let document) = StructuredValue(value) else { return found }
+    return max(found, evidence(inFieldsOf: document, at: name))
   }
 
-  /// A JSON map or list in which the secret fields are masked; nil if the value can only be hidden as a whole.
-  package static func maskingFields(in value: Data, named name: some Collection<UInt8>) -> Data? {
-    guard KubernetesObject(value) == nil, let document = document(in: value, named: name) else { return nil }
-    var found = Evidence.none
-    return (try? masked(document, named: rootName(forKey: name), &found).json()).map { Data($0.utf8) }
+  /// True if the value is a credential itself, and not a document that contains one.
+  package static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
+    let isDocument =
+      value.count > sizeLimit || value.trimmed.contains(UInt8(ascii: "\n")) || StructuredValue(value) != nil
+    if isDocument, !isSecretName(name) { return false }
+    return evidence(for: value, named: name) >= .content
   }
 
-  private static func document(in value: Data, named name: some Collection<UInt8>) -> Document? {
-    guard value.count <= sizeLimit, "{[".utf8.contains(value.trimmed.first ?? 0), !isSecretName(name) else {
-      return nil
-    }
-    return try? Document(json: Array(value))
-  }
-
-  /// The fields of a webhook include its secret address. Other topics, such as `auth`, are mostly just services.
-  private static func rootName(forKey name: some Collection<UInt8>) -> [UInt8] {
-    let webhook = Array("webhook".utf8)
-    return Array(name).withUnsafeBytes { $0.contains(text: webhook) } ? webhook : []
-  }
-
-  /// A field's name is its path, as if the document were split into keys.
-  private static func masked(_ document: Document, named name: [UInt8], _ found: inout Evidence) -> Document {
-    // In `["--password", "x"]` and `{"name": "DB_PASSWORD", "value": "x"}`, one text labels another.
-    func path(labelledBy labels: [Document]) -> [UInt8] {
-      labels.compactMap(\.bytes).first(where: isSecretName).map { name + "/".utf8 + $0 } ?? name
-    }
-    var own = Evidence.none
-    if let bytes = document.bytes {
-      own = evidence(inText: bytes, SecretName(name))
-    } else if SecretName(name) == .credential {
-      own = .name
-    } else if let items = document.items {
-      return .list(zip([.null] + items, items).map { masked($1, named: path(labelledBy: [$0]), &found) })
-    } else if let members = document.members {
-      let parent = path(labelledBy: ["name", "key", "type", "kind"].compactMap { document[$0] }) + "/".utf8
-      let shown = members.map { Document.Member($0.key, masked($0.value, named: parent + $0.key, &found)) }
-      guard members.contains(where: { hasGeneratedToken($0.name[...]) }) else { return .map(shown) }
-      own = .appearance
-    }
-    found = max(found, own)
-    return own == .none ? document : .text(mask.utf8)
-  }
-
-  private static func evidence(inText bytes: [UInt8], _ name: SecretName) -> Evidence {
-    let isNamed = isCredential(bytes[...], name)
-    if isNamed, name != .withinTopic { return .name }
+  static func evidence(inText bytes: [UInt8], _ name: SecretName) -> Evidence {
+    let isNamed = mayBeCredential(bytes[...], name)
+    let hasToken = name != .identifier && hasRandomToken(bytes)
+    if isNamed, name != .withinTopic || hasToken && !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
     let pieces = bytes.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }
     let hasMarker = bytes.withUnsafeBytes { markers.contains(where: $0.contains(text:)) }
     if hasMarker || pieces.contains(where: hasAccount) { return .content }
+    if hasToken { return max(.token, evidence(inAssignmentsOf: bytes)) }
     let head = String(decoding: Array(pieces.prefix(headLength).joined(separator: " ".utf8)), as: UTF8.self)
     let looksGenerated = name != .identifier && hasGeneratedToken(head.prefix(headLength))
     return max(evidence(inAssignmentsOf: bytes), isNamed || looksGenerated ? .appearance : .none)
   }
 
   /// True if the name suggests a credential, and the value doesn't rule that out. A password may well be `1234`.
-  private static func isCredential(_ value: ArraySlice<UInt8>, _ name: SecretName) -> Bool {
+  private static func mayBeCredential(_ value: ArraySlice<UInt8>, _ name: SecretName) -> Bool {
     guard name.suggestsSecret || name == .withinTopic || name == .location else { return false }
     let text = String(decoding: value.trimmed, as: UTF8.self)
     if switches.contains(text.lowercased()) { return false }
-    // A regular expression is slow to set up.
-    if value.contains(UInt8(ascii: "/")), text.wholeMatch(of: /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/) != nil {
+    if value.contains(UInt8(ascii: "/")), text.wholeMatch(of: path) != nil {
       return false
     }
     if name == .credential { return true }
     // A path or a URL has a separator after at most one plain word or variable, or else an extension. A query may
     // contain a key.
     if name == .location {
-      return text.contains("?") || text.prefixMatch(of: /(?:[a-z\d_~-]*|[A-Z_${}]+)[.:\/]|[\w\/.-]+\.[a-z\d]+$/) == nil
+      return text.contains("?") || text.prefixMatch(of: startOfLocation) == nil
     }
-    if text.wholeMatch(of: /\w+:\/\/[\w.:-]+(?:\/v?\d?)?|[\w.-]+\.[\w-]+:\d{2,5}|\d+(?:\.\d+){3}/) != nil {
+    if text.wholeMatch(of: address) != nil {
       return false
     }
-    return name == .topic || text.wholeMatch(of: /[\d.]{1,5}[a-z]{0,2}|[\w-]+:\d{2,5}/) == nil
+    return name == .topic || text.wholeMatch(of: quantityOrHost) == nil
   }
 
   /// `password=x`, `token: x`, `<secret>x`, and less certainly `--password x`.
@@ -137,7 +111,9 @@ package enum Secrets {
       let value = line.prefix { !"\"',;&<}".utf8.contains($0) }
       if name == .credential, assigns(gap), !endsValue(line[value.endIndex...]) { return .content }
       // In `auth:8080`, the name is that of a host.
-      guard isCredential(value, name == .topic && gap.elementsEqual(":".utf8) ? .withinTopic : name) else { continue }
+      guard mayBeCredential(value, name == .topic && gap.elementsEqual(":".utf8) ? .withinTopic : name) else {
+        continue
+      }
       // Attributes can come between an element's name and its value.
       let isElement = name == .credential && text[..<token.startIndex].last == UInt8(ascii: "<")
       if assigns(gap) || isElement { return .content }
@@ -160,12 +136,31 @@ package enum Secrets {
     return assigns(restOfLine[word.endIndex...].prefix { isSeparator[Int($0)] })
   }
 
-  /// `postgres://joe:x@host`, `joe:x@tcp(host)/db`
+  /// `postgres://joe:x@host`, `joe:x@tcp(host)/db`, but not the image `shop:1.5@sha256:…`.
   private static func hasAccount(_ text: ArraySlice<UInt8>) -> Bool {
-    text.drop { $0 != UInt8(ascii: ":") }.contains(UInt8(ascii: "@"))
+    let rest = text.drop { $0 != UInt8(ascii: ":") }.drop { $0 != UInt8(ascii: "@") }
+    return !rest.isEmpty && (!rest.starts(with: "@sha256:".utf8) || rest.dropFirst().contains(UInt8(ascii: "@")))
   }
 
-  package static func hasGeneratedToken(_ text: Substring) -> Bool {
+  /// True for 20 or more letters of both cases and digits, unless most are small, as in `Http2MaxConcurrentStreams`.
+  static func hasRandomToken(_ text: [UInt8]) -> Bool {
+    var (small, capitals, digits) = (0, 0, 0)
+    for byte in text + [0] {
+      switch byte {
+      case UInt8(ascii: "a")...UInt8(ascii: "z"): small += 1
+      case UInt8(ascii: "A")...UInt8(ascii: "Z"): capitals += 1
+      case UInt8(ascii: "0")...UInt8(ascii: "9"): digits += 1
+      default:
+        if small + capitals + digits >= 20, min(small, capitals, digits) > 0, small < 3 * (capitals + digits) {
+          return !publicKeyHeads.contains { text.starts(with: $0.utf8) }
+        }
+        (small, capitals, digits) = (0, 0, 0)
+      }
+    }
+    return false
+  }
+
+  static func hasGeneratedToken(_ text: Substring) -> Bool {
     // Bytes are much faster to split than characters, and rule out most prose.
     guard Array(text.utf8).split(separator: UInt8(ascii: " ")).contains(where: { $0.count >= shortestToken }) else {
       return false

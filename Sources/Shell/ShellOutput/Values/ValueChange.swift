@@ -43,6 +43,11 @@ package struct ValueChange {
     }
   }
 
+  package init(_ fields: [FieldChange], style: TerminalStyle) {
+    self.style = style
+    parts = fields.map(pieces)
+  }
+
   /// The change on the line of its key if it fits there, and otherwise below.
   ///
   /// - Parameters:
@@ -138,7 +143,7 @@ package struct ValueChange {
   }
 
   /// A text has quotes if it could be taken for something else, such as a number.
-  private static func text(of field: Document) -> String {
+  static func text(of field: Document) -> String {
     if field.meaning == .null { return "null" }
     if let word = field.string, !word.isEmpty, Quoting.isPrintable(word), !word.contains(where: " ,\"{[".contains) {
       if case .plain = field.content { return word }

@@ -8,9 +8,9 @@ package enum ValuePreview {
   package static let hidden = "(hidden: may be a secret)"
 
   /// - Parameter name: the full key, or the name of a variable.
-  package static func text(of value: Data, named name: some Collection<UInt8>) -> String {
-    let isSecret = Secrets.isSecret(value, named: name)
-    if isSecret, Secrets.isSecretName(name) || EncryptedValue(value) != nil { return hidden }
+  package static func text(of value: Data, named name: some Collection<UInt8>, under policy: SecretPolicy) -> String {
+    let isSecret = policy.hides(value, named: name)
+    if isSecret, policy.hidesValue(named: name) || EncryptedValue(value) != nil { return hidden }
     if value.isEmpty { return "(empty)" }
     let size = sizeText(Int64(value.count))
     if value.count > Secrets.sizeLimit { return "(\(size))" }
@@ -20,7 +20,7 @@ package enum ValuePreview {
     guard !value.contains(0), var text = String(validating: value, as: UTF8.self) else { return "(binary, \(size))" }
     if isSecret {
       guard let masked = Secrets.maskingFields(in: value, named: name) else { return hidden }
-      text = String(decoding: masked, as: UTF8.self)
+      text = masked
     }
     return Quoting.shown(Array(text.split(whereSeparator: \.isWhitespace).joined(separator: " ").utf8))
   }

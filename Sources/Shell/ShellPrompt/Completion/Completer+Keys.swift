@@ -110,11 +110,11 @@ extension Completer {
 
   /// Nil if the key can't be read.
   private func preview(of key: [UInt8]) async -> String? {
-    if Secrets.isSecretName(key) { return ValuePreview.hidden }
+    if session.secretPolicy.hidesValue(named: key) { return ValuePreview.hidden }
     let request = RangeRequest(KeyRange(key: Data(key)), at: session.viewpoint.revision) {
       $0.serializable = !hasQuorum
     }
     guard let kv = try? await session.etcd.range(request).kvs.first else { return nil }
-    return ValuePreview.text(of: kv.value, named: key)
+    return ValuePreview.text(of: kv.value, named: key, under: session.secretPolicy)
   }
 }

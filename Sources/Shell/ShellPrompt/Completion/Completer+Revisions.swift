@@ -57,7 +57,7 @@ extension Completer {
     }
     // Checking every value of a long history for credentials would be slow.
     for case (let index, let value?) in values.enumerated() {
-      let text = ValuePreview.text(of: value, named: viewpoint.key(key))
+      let text = ValuePreview.text(of: value, named: viewpoint.key(key), under: session.secretPolicy)
       query.learn { $0.words[index].description = text }
     }
   }

@@ -116,12 +116,14 @@ final class Completer: Sendable {
     let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }
     let found = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
     if found.isEmpty { return nil }
+    let secretNames = Set(session.variables.secretNames.map { Array($0.utf8) })
+    let policy = SecretPolicy(showsSecrets: session.settings.showsSecrets, markedKeys: secretNames)
     return Completion(
       replacing: (cursor - typed.count)..<(cursor + rest.count + (hasBrace ? 1 : 0)),
       candidates: found.map { name, value in
         Candidate(
           insertion: isBraced ? name + "}" : name, display: "$" + name,
-          description: ValuePreview.text(of: Data(value), named: Array(name.utf8)),
+          description: ValuePreview.text(of: Data(value), named: name.utf8, under: policy),
           isWhole: line.quote == nil)
       })
   }

@@ -38,7 +38,7 @@ struct PromptInterpreter: Sendable {
       case .failure(var error) = mistake.line.command
     {
       error.cause = "none of the line's \(list.count) commands was run; to use a literal ; or &&, put it in quotes"
-      throw mistake.line.masked(error, session.table)
+      throw mistake.line.masked(error, in: session)
     }
     try await run(list)
   }

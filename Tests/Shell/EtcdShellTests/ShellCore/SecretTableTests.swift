@@ -17,12 +17,35 @@ struct SecretTableTests {
     "traefik/http/middlewares/m1/forwardAuth/authResponseHeaders/0",
   ]
 
+  private func rows(in name: String) throws -> [[String]] {
+    try String(contentsOfFile: Repository.file("Tests/Shell/EtcdShellTests/ShellCore/\(name)"), encoding: .utf8)
+      .split(separator: "\n").filter { !$0.hasPrefix("#") }
+      .map { $0.replacing("\\n", with: "\n").components(separatedBy: "\t") }
+  }
+
+  @Test("A dry run in a pipe misjudges only these difficult values")
+  func dryRun() async throws {
+    var misjudged: [String: [String]] = [:]
+    for row in try rows(in: "SecretsInDocuments.tsv") {
+      let stage = try Stage(on: EtcdNode.boot())
+      stage.session.change { $0.writes = .dryRun() }
+      let isShown = await stage.run("put -- \(row[1]) '\(row[2])'").output.contains(row[3])
+      if isShown == (row[0] == "secret") { misjudged[row[0], default: []].append(row[1]) }
+    }
+    #expect(
+      misjudged["secret"]
+        == ["redis.conf", "netrc", "pgbouncer/userlist", "sms", "aesKey", "args"].map { "/app/\($0)" })
+    #expect(
+      misjudged["plain"] == [
+        "/app/contact", "/app/kafka/partition_key", "/services/token-service/replicas", "/services/auth",
+      ])
+  }
+
   @Test func table() async throws {
-    let path = Repository.file("Tests/Shell/EtcdShellTests/ShellCore/Secrets.tsv")
-    let rows = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").filter { !$0.hasPrefix("#") }
+    let rows = try rows(in: "Secrets.tsv")
     #expect(rows.count >= 215)
     let session = try Stage(on: EtcdNode.boot()).session
-    for row in rows.map({ $0.components(separatedBy: "\t") }) {
+    for row in rows {
       let isHidden = (row[0] == "secret") != Self.misjudgedKeys.contains(row[1])
       let isCommand = row[1] == "-"
       let put = "put \(row[1]) '\(row[2])'"
@@ -34,7 +57,7 @@ struct SecretTableTests {
         if !isCommand { #expect(echo.contains(Secrets.mask) == isHidden, "\(echo)") }
       }
       if isCommand { continue }
-      let preview = ValuePreview.text(of: Data(row[2].utf8), named: row[1].utf8)
+      let preview = ValuePreview.text(of: Data(row[2].utf8), named: row[1].utf8, under: SecretPolicy())
       #expect(preview.contains(row[3].prefix(4)) != isHidden, "preview of \(row[1]): \(preview)")
     }
     await session.end()

@@ -13,7 +13,7 @@ import Testing
 @Suite("Previews and descriptions in the completion menu", .timeLimit(.minutes(2)))
 struct CompletionPreviewTests {
   private func preview(_ value: String, key: String = "/app/key") -> String {
-    ValuePreview.text(of: Data(value.utf8), named: Array(key.utf8))
+    ValuePreview.text(of: Data(value.utf8), named: Array(key.utf8), under: SecretPolicy())
   }
 
   @Test(

@@ -35,6 +35,32 @@ struct EverySecretTests {
     }
   }
 
+  /// Each flag that takes a value gets a wrong one, which fails conditions such as `--swap-with-value` and `--if-rev`.
+  @Test(
+    "No error quotes a stored secret or a secret variable",
+    arguments: Command.names {
+      $0.keyParameter != nil && $0.effects.isDisjoint(with: [.keepsRunning, .waits, .writesFiles]) && $0.name != "edit"
+    })
+  func errors(name: String) async throws {
+    let command = Command.named(name)
+    let flags = command.flags.filter { $0.kind != .file }.map { $0.needsValue ? "--\($0.name)=77" : "--\($0.name)" }
+    var failureCount = 0
+    for (key, value) in Self.secrets {
+      for flag in flags + ["", "--command-timeout $PASSWORD"] {
+        let node = try EtcdNode.boot()
+        _ = try await node.txn(TxnRequest([.put(key, value), .put("/copy", value)]))
+        let stage = try Stage(on: node)
+        stage.session.changeVariables { $0.give(Array("hunter2".utf8), as: "PASSWORD") }
+        let line = command.line(flag, key: key)
+        let outcome = await stage.run(line)
+        #expect(!outcome.errors.contains("hunter2"), "\(line): \(outcome.errors)")
+        if outcome.status != 0 { failureCount += 1 }
+        await stage.session.end()
+      }
+    }
+    #expect(failureCount > 0)
+  }
+
   @Test("A script's dry run, echo and assertions hide a secret", arguments: secrets)
   func script(key: String, value: String) async throws {
     let node = try EtcdNode.boot()

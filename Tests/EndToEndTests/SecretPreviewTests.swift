@@ -1,0 +1,132 @@
+import TestSupport
+import Testing
+
+@Suite("A reviewer sees what a script changes, and decides about secrets", .timeLimit(.minutes(5)))
+struct SecretPreviewTests {
+  private let folder = TemporaryFolder()
+
+  /// Returns both outputs of a script that runs after the seed.
+  private func run(_ script: String, _ flags: String = "--dry-run", seed: String = "put /k earlier") async throws
+    -> String
+  {
+    try folder.write(seed + "\n", to: "seed")
+    try folder.write(script + "\n", to: "script")
+    return try await folder.bash(
+      """
+      rm -rf data; etch --data-dir data -f seed >/dev/null 2>&1
+      etch --data-dir data --strict -v DB_PASSWORD=plumtree7 \(flags) -f script 2>&1
+      """
+    ).text
+  }
+
+  private func changedLines(in preview: String) -> [String] {
+    preview.split(separator: "\n").map(String.init).filter { $0.prefixMatch(of: /\+[^+]|-[^-]|[ ]/) != nil }
+  }
+
+  @Test(
+    "A document shows its changed fields, and nothing else",
+    arguments: [
+      (#"{"pool":10,"host":"a","password":"x"}"#, #"{"pool":20,"host":"a","password":"x"}"#, "-pool: 10|+pool: 20"),
+      ("# was abc\ndb:\n  password: x", "# was x\ndb:\n  password: y", "-db.password: ***|+db.password: ***"),
+      ("auth:\n  enabled: true", "auth:\n  enabled: false", "-auth.enabled: true|+auth.enabled: false"),
+      ("password: &p abc\nb: *p", "password: &p def\nb: *p", "-password: ***|+password: ***|-b: ***|+b: ***"),
+      ("- name: TOKEN\n  value: a", "- name: TOKEN\n  value: b", "-[TOKEN].value: ***|+[TOKEN].value: ***"),
+      (#"{"a":"abc"}"#, #"{"a":"Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1"}"#, "-a: ***|+a: ***"),
+      ("[]", #"[{"key":"Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1","n":1}]"#, "+[***].key: ***|+[***].n: 1"),
+      (#"{"pw":"x"}"#, #"{"pw":"x","oauth2ClientId":"web"}"#, "+oauth2ClientId: web"),
+      (#"{"pw":"x"}"#, #"{"pw":"x","a":{"Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1":1}}"#, "-***|+***"),
+      ("kind: Secret\ndata: {a: b}", "kind: Secret\ndata: {a: c}", " ***|-***|+***"),
+      ("pw=abc: 1\nb: 1", "pw=abc: 2\nb: 1", "-***|+***| ***"), ("pw=abc", #"{"a":"abc"}"#, "-***|+***"),
+    ])
+  func fields(old: String, new: String, expected: String) async throws {
+    let preview = try await run("put -- /k '\(new)'", seed: "put -- /k '\(old)'")
+    #expect(changedLines(in: preview).joined(separator: "|") == expected, "\(preview)")
+  }
+
+  @Test("Generated documents show exactly the fields that a flat model says have changed")
+  func generatedDocuments() async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let names = ["pool", "host", "password", "api_key"]
+    var scripts = ["", ""]
+    var expected: [String] = []
+    for number in 0..<TestTier.count(merge: 100) {
+      let models = scripts.map { _ in names.map { _ in [nil, "va", "vb"].randomElement(using: &random)! } }
+      for (side, model) in models.enumerated() {
+        let fields =
+          [("token", "t")]
+          + zip(names, model).compactMap { name, value in value.map { (name, "\($0)\(name.count)\(name.prefix(1))") } }
+        let order = fields.shuffled(using: &random)
+        let json = "{\"s\(number)\":{" + order.map { "\"\($0)\":\"\($1)\"" }.joined(separator: ",") + "}}"
+        let yaml = "s\(number):" + order.map { "\n  \($0): \($1) # \($1)" }.joined()
+        scripts[side] += "put /\(number) '\(Bool.random(using: &random) ? json : yaml)'\n"
+        for (index, name) in names.enumerated() where models[0][index] != models[1][index] {
+          guard let value = fields.first(where: { $0.0 == name })?.1 else { continue }
+          expected.append("\(side == 0 ? "-" : "+")s\(number).\(name): \(index < 2 ? value : "***")")
+        }
+      }
+    }
+    #expect(changedLines(in: try await run(scripts[1], seed: scripts[0])).sorted() == expected.sorted())
+  }
+
+  @Test(
+    "Neither a value from a secret variable nor the one that it replaces is printed unasked",
+    arguments: [
+      #"put /k "use $DB_PASSWORD""#, "set /k $DB_PASSWORD", "put /k <<E\na: $DB_PASSWORD\nE",
+      "put /t $DB_PASSWORD\nmv /t /k",
+      "txn put /k $DB_PASSWORD", "txn\n\nput /k $DB_PASSWORD\n\n", "let a = echo x$DB_PASSWORD\nput /k $a",
+      "let a = !echo $DB_PASSWORD\nput /k $a", "put /t $DB_PASSWORD\nlet a = get /t\nput /k $a",
+      "etcdctl put /k \"$DB_PASSWORD\"", "assert value(/k) = $DB_PASSWORD", "assert number(/k) = $DB_PASSWORD",
+      "txn\nvalue(\"/k\") = \"$DB_PASSWORD\"\n\n\nfail", "set /k 1 --swap-with-value $DB_PASSWORD",
+      "sleep $DB_PASSWORD",
+    ])
+  func variables(script: String) async throws {
+    for flags in ["--echo", "-w ndjson"] {
+      let text = try await run(script, "--dry-run --run-let \(flags)")
+      #expect(text.contains("***") && !text.contains("plumtree7") && !text.contains("earlier"), "\(text)")
+    }
+    #expect(try await run(script, "--dry-run --run-let --show-secrets").contains("plumtree7"))
+  }
+
+  @Test(
+    "Other values, names and requested results stay exact",
+    arguments: [
+      ("put /k $DB_PASSWORD\nput /user plumtree7", "--dry-run", "+plumtree7"),
+      ("get /$DB_PASSWORD", "", "(/plumtree7)"),
+      ("put /k $DB_PASSWORD\nget /k", "", "plumtree7"), ("echo $DB_PASSWORD", "", "plumtree7"),
+      ("put /k $TOKEN_TTL", "--dry-run -v TOKEN_TTL=60", "+60"),
+      ("put /k $BUILD", "--dry-run -v BUILD=9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "+9f3a"),
+      ("put /c $CONFIG", #"--dry-run -v 'CONFIG={"pool":1,"pw":"x"}'"#, "+pool: 1"),
+      (#"put /c {"pw":"abc"}"#, "--dry-run -w ndjson", "abc"),
+      ("put /REDIS_KEY_PREFIX shop", "--dry-run -w ndjson", "shop"),
+      ("put /password abc", "--echo --show-secrets", "+ put /password abc"),
+      ("put /db postgres://a:b@c", "--echo --show-secrets", "a:b@c"),
+      ("user add joe:abc", "--echo --show-secrets", "joe:***"), ("login joe x abc", "--show-secrets", #""***""#),
+      ("set /k 1 --swap-with-value green", "", "[green != earlier]"),
+      ("assert --fails-with '= green' assert value(/auth/color) = green\necho passed", "", "passed"),
+      ("put /pw abc\nassert --fails-with 'x != abc' set /pw 1 --swap-with-value x\necho passed", "", "passed"),
+    ])
+  func exact(script: String, flags: String, expected: String) async throws {
+    let text = try await run(script, flags)
+    #expect(text.contains(expected), "\(text)")
+  }
+
+  @Test(
+    "A message about an imported file gives the line, but not its password",
+    arguments: ["pw: !plum0777", "pw: *plum0777", "pw:plum0777", "pw plum0777", "l: [{pw: 0777}]"])
+  func importedFile(line: String) async throws {
+    try folder.write("a: 1\n\(line)\nb: 2\n", to: "a.yaml")
+    let text = try await run("import a.yaml --into /app", "")
+    #expect(text.contains("line 2") && !text.contains("0777"), "\(text)")
+  }
+
+  @Test("The prompt names the flag once, and the flag doesn't affect the history")
+  func prompt() throws {
+    let terminal = try PseudoTerminal.run(Program.etch, arguments: [], environment: ["HOME": folder.path])
+    _ = try terminal.run("put /db/password hunter2 --show-secrets")
+    #expect(try terminal.run("ls -l /db").contains("add --show-secrets"))
+    #expect(try !terminal.run("ls -l /db").contains("add --show-secrets"))
+    #expect(try terminal.run("ls --show-secrets -l /db").contains("hunter2"))
+    let history = try folder.read(".etch_history")
+    #expect(history.contains("--show-secrets") && !history.contains("hunter2"))
+  }
+}
