@@ -22,7 +22,8 @@ struct ShellScriptTests {
     "Other shell syntax stops a file before its first line, and a pipe at that line",
     arguments: foreignLines + [
       "echo seeding && etcdctl put /k v", "set -e", "for i in 1; do", "P=/app", "etcdctl get /a | grep a && exit 0",
-      "export ETCDCTL_API=3; date", "etcdctl get /a | grep a && exit $?",
+      "export ETCDCTL_API=3; date", #"etcdctl put /k {"a":"`date`"}"#, "echo a; (etcdctl del /a)",
+      #"etch txn if mod(/a) > 0 then del /a 2>"log""#, "etcdctl get /a | grep a && exit $?",
     ])
   func refused(line: String) async throws {
     let commands = [
@@ -30,7 +31,7 @@ struct ShellScriptTests {
     ]
     for command in TestTier.sample(commands, every: commands.count, for: line) {
       let output = try await run("etcdctl put /a 1\n\(line)\nput /b 1", as: command)
-      #expect(output.status != 0 && output.errorText.contains("run the file with Bash"), "\(command): \(output)")
+      #expect(output.status != 0 && output.errorText.contains("does not support"), "\(command): \(output)")
       #expect(output.text == (command.hasPrefix("cat") ? "OK\n" : ""), "\(command): \(output)")
     }
   }
@@ -38,14 +39,14 @@ struct ShellScriptTests {
   @Test(
     "A refusal begins with the smallest fix",
     arguments: [
-      ("job -f seed.sh", "remedy: add a space"), ("job --dry-run -f seed.sh", "not a dry run"),
+      ("job -f seed.sh", "remedy: add a space"),
       ("job -c 'etcdctl del /a; date'", "remedy: put"),
       ("job -c 'etcdctl get /*'", "remedy: select keys with --prefix"),
     ])
   func remedy(command: String, expected: String) async throws {
     let output = try await run("etcdctl del /a >/dev/null", as: command)
     #expect(output.errorText.contains(expected), "\(output)")
-    #expect(output.errorText.contains("run the file") == command.hasSuffix("seed.sh"), "\(output)")
+    #expect(!output.errorText.contains("bash"), "\(output)")
   }
 
   @Test("The common beginning of etcdctl's variables is a prefix of keys")
@@ -160,7 +161,7 @@ struct ShellScriptTests {
 
   @Test(arguments: [
     ("get /d/", "job -f seed.sh", ":set patterns on"), ("get /d/a@2", "job -f seed.sh", ":set patterns on"),
-    (#"etcdctl put /k {"a":1}"#, "job -f seed.sh", "single quotes"),
+    (#"etcdctl put /k {"a":1}"#, "job --warnings-as-errors=all -f seed.sh", "single quotes"),
     ("etcdctl put /k << E\nv\nE", "job -f seed.sh", "no line of seed.sh was run"),
     ("", "etch --check seed.etch", "-f"),
     ("etcdctl --endpoints=127.0.0.1:1 get a", "job -f seed.sh -- true", "--listen"),
@@ -171,10 +172,53 @@ struct ShellScriptTests {
   }
 
   @Test(
-    "A comparison may be one argument",
-    arguments: [("cluster(health) = healthy", 0), ("mod(/a) > 1", 0), ("value(/a) = x y", 0), ("value(/a) != x y", 4)])
-  func quotedComparison(text: String, status: Int32) async throws {
-    let output = try await run("put /a 'x y'\nassert '\(text)'")
-    #expect(output.status == status, "\(output)")
+    "A line that Bash would reject or damage runs as it did in 0.6.0",
+    arguments: [
+      ("let d = !echo a b\netcdctl put /k $d", "a b", true),
+      (#"etcdctl put /k {"a": 1, "b": 2}"#, #"{"a": 1, "b": 2}"#, true),
+      ("let n = echo -Xmx2g\netcdctl put /k \"$n\"", "-Xmx2g", false),
+      ("etch assert value(/k) = 1 and mod(/k) > 1", "1", false),
+      ("etch txn if mod(/k) < 9 then put /k 'a b'; del /z", "a b", false),
+      ("echo Done (etch get /k shows it)", "1", false),
+    ])
+  func tolerated(lines: String, value: String, isNoted: Bool) async throws {
+    let script = "etcdctl put /k 1\n\(lines)\nget /k"
+    let output = try await run(script, as: "job --strict --warnings-as-errors -f seed.sh")
+    #expect(output.text.hasSuffix("/k\n\(value)\n") && output.errorText.isEmpty != isNoted, "\(output)")
+    #expect(try await run(script, as: "job --warnings-as-errors=all -f seed.sh").status == (isNoted ? 128 : 0))
+  }
+
+  @Test("A flag in a value's variable is refused", arguments: ["--prev-kv", "v --lease=7", "v -w json"])
+  func flagInValue(value: String) async throws {
+    let output = try await run("etcdctl put /k $V", as: "job -v 'V=\(value)' -f seed.sh")
+    #expect(output.text.isEmpty && output.errorText.contains("a flag in a variable"), "\(output)")
+  }
+
+  @Test("The note about etch's own commands appears once, but =all stops each of them")
+  func oneNote() async throws {
+    let script = "etcdctl put /a 1\ncd /\nrm /a\nkeys"
+    #expect(try await run(script).errorText.ranges(of: "etch's own").count == 1)
+    #expect(try await run(script, as: "job --keep-going --warnings-as-errors=all -f seed.sh").text == "OK\n/a\n")
+  }
+
+  @Test(
+    "Waiting for a literal DIR/ gets a note that only informs",
+    arguments: [
+      ("watch /app/ &", true), ("assert --fails await /app/ --timeout 1ms", true), ("watch '/app/' &", false),
+      ("watch --prefix /app/ &", false), ("etcdctl watch /app/ &", false), ("put /app/ 1\nwatch /app/ &", false),
+      (":set patterns on\nwatch /app/ &", false),
+    ])
+  func literalDirectory(lines: String, isNoted: Bool) async throws {
+    let output = try await run(lines, as: "job --strict --warnings-as-errors=all -f seed.sh")
+    #expect(output.status == 0 && output.errorText.contains("final slash") == isNoted, "\(output)")
+  }
+
+  @Test(
+    "A job's file name is never left unexpanded",
+    arguments: [
+      (#""w$(date)""#, ""), (#""w`date`""#, ""), (#""w b""#, "w b\n"), ("~/w", "w\n"), ("$HOME/w$LOG", "wlog\n"),
+    ])
+  func jobFile(name: String, files: String) async throws {
+    #expect(try await run("watch /a > \(name) &", as: "job -f seed.sh >/dev/null; ls w*").text == files)
   }
 }

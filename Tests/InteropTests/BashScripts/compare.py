@@ -12,15 +12,16 @@ import json
 import os
 import pathlib
 import random
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
 
-from grammar import FILES, KEYS, VARIABLES, Grammar
+from grammar import FILES, KEYS, RESPELLED, VARIABLES, Grammar
 
 EVERYTHING = {"key": "AA==", "range_end": "AA=="}
-NOTES = ["this is etch's own", "`export` sets only", "a separate shell", "`||` does not apply"]
+NOTES = ["this is etch's own", "`export` sets only", "a separate shell", "`||` does not apply", "Bash would store"]
 VARIABLE_FLAGS = [f"-v{name}" for name in VARIABLES]
 Result = collections.namedtuple("Result", "status state errors output")
 
@@ -85,6 +86,13 @@ class Stage:
             self.reset_keys_and_files()
         return Result(done.returncode, state, done.stderr.decode(errors="replace"), done.stdout)
 
+    def run_bash(self):
+        text, copy = self.script.read_text(), self.script.with_suffix(".bash")
+        for line, spelling in RESPELLED.items():
+            text = text.replace(line, spelling)
+        copy.write_text(text)
+        return self.run(["bash", "-e", copy])
+
     def verdict(self, result, bash):
         if result[:2] == bash[:2]:
             return "same" if bash.status == 0 else "same failure"
@@ -92,13 +100,16 @@ class Stage:
             return "refused"
         if any(note in result.errors for note in NOTES):
             return "noted"
+        has_flag_as_value = any(value.startswith(b"-") for value, _ in result.state["keys"].values())
+        if re.search(r"unexpected token `[()]'", bash.errors) or (has_flag_as_value and re.search("unknown .*flag", bash.errors)):
+            return "invalid in Bash"
         return "silent" if result.status == 0 else "stopped"
 
 
 def against_bash(stage, options, generator, counts):
     """Yields what is wrong with the current script's results."""
     flags = generator.choice([[], ["--strict"]]) + VARIABLE_FLAGS
-    bash = stage.run(["bash", "-e", stage.script])
+    bash = stage.run_bash()
     result = stage.run([options.etch, *flags, "-f", stage.script])
     verdict = stage.verdict(result, bash)
     counts[verdict] += 1
@@ -114,7 +125,7 @@ def against_bash(stage, options, generator, counts):
 
 def against_previous(stage, options, _, counts):
     """Yields the differences from the previous release, except where that release disagreed with Bash or failed."""
-    bash = stage.run(["bash", "-e", stage.script])
+    bash = stage.run_bash()
     for flags in [], ["--strict"], ["--warnings-as-errors"], ["--strict", "--warnings-as-errors"]:
         old, new = [stage.run([etch, *flags, *VARIABLE_FLAGS, "-f", stage.script]) for etch in (options.previous, options.etch)]
         was_wrong = visible(old) != visible(bash) and stage.verdict(old, bash) != "refused"
@@ -124,6 +135,8 @@ def against_previous(stage, options, _, counts):
             counts["now agrees with Bash"] += 1
         elif was_wrong and stage.verdict(new, bash) in ("refused", "noted"):
             counts["was wrong, and is now refused or noted"] += 1
+        elif old.status != 0 and stage.verdict(new, bash) in ("noted", "invalid in Bash"):
+            counts["was refused, and now runs"] += 1
         elif new.status == old.status == bash.status and stage.verdict(new, bash) == "refused":
             counts["failed halfway, and now before its first line"] += 1
         else:

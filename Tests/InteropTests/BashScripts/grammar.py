@@ -3,11 +3,12 @@
 KEYS = ["/app/a", "/app/b", "/z", "f", "0", "zz"]
 FILES = {"f": "from f\n", "g.txt": "from g", "prod/f": "from prod/f\n"}
 VARIABLES = {"V": "val", "KEY": "/app/a", "LOG": "log", "TWO": "a b", "EMPTY": "", "FLAG": "--prefix", "STAR": "*.txt",
-             "QUOTE": 'say "hi"'}
+             "QUOTE": 'say "hi"', "HEAP": "-Xmx2g", "LEASED": "v --lease=7"}
 
 PLAIN = ["x", "8080", "a=b", "h:1,h:2", "é", "a@2", "50%", "a#b", "+1", "a!", "^a"]
 EXPANSIONS = ["$V", "${V}", "$TWO", "$EMPTY", "$FLAG", "$STAR", "$QUOTE", "$UNSET", "${V:-d}", "${#V}", "${V^^}", "${!V}", "$1",
-              "${1}", "$#", "$?", "$@", "$(pwd)", "$(cat f)", "`pwd`", "`cat f`", "$((1+2))", "$[1+2]", "$/", "$.", "$V\\\nx"]
+              "${1}", "$#", "$?", "$@", "$(pwd)", "$(cat f)", "`pwd`", "`cat f`", "$((1+2))", "$[1+2]", "$/", "$.", "$V\\\nx",
+              "$HEAP", "$LEASED"]
 SYMBOLS = ["*.txt", "*.none", "?.txt", "[g].txt", "[1,2]", "{a,b}", "{1..2}", "{id}", "{}", '{"a":1}', '{"a": "$V"}', '["a"]',
            "[1, 2]", "~", "~/x", "~root", "~1.2", "a=~/x", ";", "|", ">", "<", "(", ")", "&&", "#", " "]
 ESCAPES = ["\\ ", "\\;", "\\$", "\\\\", '\\"', "\\`", "\\n", "\\*", "\\>", "\\\n"]
@@ -21,6 +22,13 @@ SHELL_COMMANDS = ["echo done", "echo 'a; b'", 'echo "$V"', "true", "touch made",
                   "export ETCDCTL_HEX=true", "export ETCDCTL_API=3 V=other", "[[ -f f ]]"]
 COMPOUNDS = ["if true; then\n  %s\nfi", "for i in 1 2; do %s; done", "(%s)", "{ %s; }", "X=$(%s)", "time %s", "echo `%s`",
              "echo seeding && %s", "echo seeding;%s", "cd prod && %s", "echo piped | %s"]
+# Bash rejects these lines, so it gets another spelling of what they mean.
+RESPELLED = {
+    "etch assert value(/z) = old": "true", "etch assert mod(/z) > 0 and version(/none) < 1": "true",
+    "echo Done (etch get /z shows it)": "echo 'Done (etch get /z shows it)'",
+    'etcdctl put /heap "$HEAP"': 'etcdctl put -- /heap "$HEAP"', "etcdctl put /call f(x)": "etcdctl put /call 'f(x)'",
+    "let words = !echo a b\netcdctl put /words $words": "words=$(echo a b)\netcdctl put /words $words",
+}
 
 
 class Grammar:
@@ -88,5 +96,7 @@ class Grammar:
 
     def script(self):
         lines = [self.pick(SHELL_COMMANDS) if self.chance(0.15) else self.command() for _ in range(self.pick([1, 1, 2]))]
+        if self.chance(0.1):
+            lines.insert(0, self.pick(list(RESPELLED)))
         # The first line shows a late refusal, and the last ones what has become of the shell's state.
         return "\n".join(["etcdctl put first 1", *lines, 'etcdctl put "last-$V" < f']) + "\n"
