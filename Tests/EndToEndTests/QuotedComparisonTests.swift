@@ -16,15 +16,18 @@ struct QuotedComparisonTests {
     ("x", #"create("/a") = 0"#, 4), ("x", #"create("/a")="0""#, 4), ("x", "value('/a') = 'x'", 0),
     ("", #"value(/a) != """#, 4), ("", "value(/a)!=''", 4), ("x", "value(/a) != x and value(/b) = 1", 1),
     ("x", "version(/a)=0&&version(/b)=0", 1), ("x", #"value("/a") != "x" or y"#, 1), ("x", #"create("/a) = 0"#, 1),
+    ("x", #"create(\"/a\") = 0"#, 1), ("x", "value(/a) != x and (mod(/b) = 1)", 1), ("x", #"value("/a") != x "#, 4),
   ])
   func status(value: String, comparison: String, status: Int32) async throws {
     let output = try await run("put /a \(quoted(value))\nassert \(quoted(comparison))")
     #expect(output.status == status && !output.errorText.contains("note:"), "\(output)")
   }
 
-  @Test("The quotes of a JSON string stay, with a note unless the line has its own quotes around them")
+  @Test("Quotes and spaces around a value stay, with a note unless the value has its own quotes")
   func jsonString() async throws {
-    for (comparison, isNoted) in [(#"'value(/a) = "old"'"#, true), (#"value(/a)='"old"'"#, false)] {
+    for (comparison, isNoted) in [
+      (#"'value(/a) = "old"'"#, true), (#"value(/a)='"old"'"#, false), ("'value(/a)!= 1'", true),
+    ] {
       let output = try await run("put /a '\"old\"'\nassert \(comparison)")
       #expect(output.status == 0 && output.errorText.contains("note:") == isNoted, "\(output)")
     }

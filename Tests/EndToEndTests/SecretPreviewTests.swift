@@ -35,11 +35,28 @@ struct SecretPreviewTests {
       ("[]", #"[{"key":"Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1","n":1}]"#, "+[***].key: ***|+[***].n: 1"),
       (#"{"pw":"x"}"#, #"{"pw":"x","oauth2ClientId":"web"}"#, "+oauth2ClientId: web"),
       (#"{"pw":"x"}"#, #"{"pw":"x","a":{"Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1":1}}"#, "-***|+***"),
+      ("pw: 482913\nc: a", "pw: 482913\nc: cli -a 482913", "-c: ***|+c: ***"),
+      ("a: 1\nd: {pw: x}", "a: 1\nd: {pw: x,y}", " ***|-***|+***"),
       ("kind: Secret\ndata: {a: b}", "kind: Secret\ndata: {a: c}", " ***|-***|+***"),
       ("pw=abc: 1\nb: 1", "pw=abc: 2\nb: 1", "-***|+***| ***"), ("pw=abc", #"{"a":"abc"}"#, "-***|+***"),
     ])
   func fields(old: String, new: String, expected: String) async throws {
     let preview = try await run("put -- /k '\(new)'", seed: "put -- /k '\(old)'")
+    #expect(changedLines(in: preview).joined(separator: "|") == expected, "\(preview)")
+  }
+
+  @Test(
+    "A document with a secret variable shows its other changes, unless the secret has become syntax",
+    arguments: [
+      ("a: old\nn: 1", "a: x$PW\nn: 2", "new", "-a: ***|+a: ***|-n: 1|+n: 2"),
+      ("a: old\nn: 1", "b: $PW\nn: 1", "new", "+b: ***|-a: ***"),
+      ("n: 1\nl: [p, old]", "n: 1\nl: [v, p, $PW]", "new", "-l[0]: ***|+l[0]: v|-l[1]: ***|+l[1]: p|+l[2]: ***"),
+      ("a: old\nn: 1", "a: $PW\nn: '$PW'", "new #1", "-***|-***|+***|+***"),
+      ("a: old\nn: 1", "$PW: $PW\nn: 1", "new", "-***|+***| ***"),
+      ("pw: old\nn: 1", "pw: '$PW'\nn: 1", "", #"-pw: ***|+pw: """#),
+    ])
+  func template(old: String, new: String, password: String, expected: String) async throws {
+    let preview = try await run("put /k \"\(new)\"", "--dry-run -v 'PW=\(password)'", seed: "put /k '\(old)'")
     #expect(changedLines(in: preview).joined(separator: "|") == expected, "\(preview)")
   }
 
@@ -78,6 +95,8 @@ struct SecretPreviewTests {
       "etcdctl put /k \"$DB_PASSWORD\"", "assert value(/k) = $DB_PASSWORD", "assert number(/k) = $DB_PASSWORD",
       "txn\nvalue(\"/k\") = \"$DB_PASSWORD\"\n\n\nfail", "set /k 1 --swap-with-value $DB_PASSWORD",
       "sleep $DB_PASSWORD",
+      "import - --into / --format yaml <<E\nk: $DB_PASSWORD\nE", "let a = set /t $DB_PASSWORD\nput /k $a",
+      "put /t/u $DB_PASSWORD\nlet a = get --prefix /t/ --print-value-only\nput /k $a",
     ])
   func variables(script: String) async throws {
     for flags in ["--echo", "-w ndjson"] {
@@ -93,6 +112,9 @@ struct SecretPreviewTests {
       ("put /k $DB_PASSWORD\nput /user plumtree7", "--dry-run", "+plumtree7"),
       ("get /$DB_PASSWORD", "", "(/plumtree7)"),
       ("put /k $DB_PASSWORD\nget /k", "", "plumtree7"), ("echo $DB_PASSWORD", "", "plumtree7"),
+      ("set /k $REPO", "-v REPO=ssh://git@h/r.git", "ssh://git"), ("set /k $LOCK_KEY", "-v LOCK_KEY=/lock", "/lock"),
+      ("assert --fails assert \"value(/$DB_PASSWORD) = 5\"\nput /$DB_PASSWORD 6", "--dry-run", "+6"),
+      ("put /k AmazonS3ReadOnlyAccess", "--dry-run", "+Amazon"),
       ("put /k $TOKEN_TTL", "--dry-run -v TOKEN_TTL=60", "+60"),
       ("put /k $BUILD", "--dry-run -v BUILD=9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "+9f3a"),
       ("put /c $CONFIG", #"--dry-run -v 'CONFIG={"pool":1,"pw":"x"}'"#, "+pool: 1"),

@@ -19,7 +19,7 @@ public struct Word: Sendable, Equatable {
 
     var quotedSource: [UInt8]?
     var losesCharacters = false
-    var hasSecretVariable = false
+    var secretValues: [[UInt8]] = []
     var variableParts: [Range<Int>] = []
     var valueParts: [Range<Int>] = []
     var bareSymbols: [Bool]?
@@ -55,11 +55,13 @@ public struct Word: Sendable, Equatable {
     set { allMarks.valueParts = newValue }
   }
 
-  /// True if one of those variables is a credential.
-  public var hasSecretVariable: Bool {
-    get { if case .of(let marks)? = marks { marks.hasSecretVariable } else { false } }
-    set { allMarks.hasSecretVariable = newValue }
+  /// The values of those variables that are credentials, once for each use.
+  public var secretValues: [[UInt8]] {
+    get { if case .of(let marks)? = marks { marks.secretValues } else { [] } }
+    set { allMarks.secretValues = newValue }
   }
+
+  public var hasSecretVariable: Bool { !secretValues.isEmpty }
 
   /// For each typed ``isSymbol(_:)``, whether it was outside quotes; nil if ``origin`` tells.
   var bareSymbols: [Bool]? {

@@ -62,8 +62,7 @@ final class Differences: Sendable {
       }
       let (old, new) = (change.old?.value, change.new?.value)
       if isSecret, let fields = secretPolicy.changedFields(from: old, to: new, named: change.key) {
-        let summary = fields.changes.isEmpty && old != new ? "only comments or formatting changed" : "changed fields"
-        if old != new { write("@@ ", Data("\(summary) @@".utf8), TerminalStyle.dim) }
+        if old != new { write("@@ ", Data("\(fields.heading) @@".utf8), TerminalStyle.dim) }
         return write(fields.lines, as: invocation.written)
       }
       let texts = LineDifference.comparable(old, new, decodes: decodesValues)

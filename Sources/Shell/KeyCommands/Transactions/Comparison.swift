@@ -33,7 +33,7 @@ package struct Comparison {
     let isNumeric = takesNumbers && words.first?.bytes.starts(with: "number(".utf8) == true
     self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: invocation.viewpoint)
     self.isNumeric = isNumeric
-    if compare.target == .value { invocation.markSecret(compare.key, ifIn: words.last) }
+    invocation.markSecret(compare.key, if: compare.value, isFrom: words)
     if isNumeric, Self.number(compare.value) == nil {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }

@@ -36,7 +36,9 @@ struct TypedComparison {
     target = String(decoding: first.bytes[..<open], as: UTF8.self)
     let rest = texts[0][(open + 1)...]
     // In `value(/a)='""'`, the tokenizer has already read the quotes that are syntax.
-    let hasRawQuotes = first.isArgument || first.quotedSource?.prefix(2).contains(where: Self.quotes.contains) == true
+    let hasRawQuotes =
+      first.isArgument
+      || first.quotedSource?.prefix { $0 != UInt8(ascii: "(") }.contains(where: Self.quotes.contains) == true
     if hasRawQuotes, let quoted = try readQuoted(rest) {
       key = quoted.bytes
       try readAfterQuotedKey(quoted.rest, then: texts.dropFirst())
@@ -49,10 +51,20 @@ struct TypedComparison {
 
   private mutating func readWhole(_ text: Text) throws(ShellError) {
     try refuseFurtherComparison(in: text)
+    if text.prefix(2).elementsEqual(#"\""#.utf8, by: { $0 == ($1, true) }) {
+      throw malformed("remove the backslashes before the quotes")
+    }
     let literal = try readKeyAndSign(Self.splitAtSign(text))
     value = literal.map(\.byte)
+    if (literal.prefix(1) + literal.suffix(1)).contains(where: { $0 == Self.space }) {
+      doubt = "the extra spaces are part of the value that is compared"
+    }
     if let quoted = try? readQuoted(literal), quoted.rest.isEmpty {
-      if quoted.bytes.isEmpty { value = [] } else { doubt = "the quotes are part of the value that is compared" }
+      if quoted.bytes.isEmpty {
+        (value, doubt) = ([], nil)
+      } else {
+        doubt = "the quotes are part of the value that is compared"
+      }
     }
     if key.trimmed.count < key.count { doubt = "the spaces in the parentheses are part of the key" }
   }
@@ -66,7 +78,10 @@ struct TypedComparison {
       guard quoted.rest.isEmpty else { throw malformed("remove the text after the value") }
       value = quoted.bytes
     } else {
-      if others.isEmpty { try refuseFurtherComparison(in: rest) }
+      if others.isEmpty {
+        try refuseFurtherComparison(in: rest)
+        while let last = rest.last, last == Self.space { rest.removeLast() }
+      }
       value = rest.map(\.byte)
     }
   }
@@ -134,7 +149,8 @@ struct TypedComparison {
   private func refuseFurtherComparison(in text: Text) throws(ShellError) {
     let typed = String(decoding: text.filter(\.isTyped).map(\.byte), as: UTF8.self)
     guard typed.contains("("),
-      typed.contains(/[\s&|,;](?:ver(?:sion)?|c(?:reate)?|m(?:od)?|val(?:ue)?|lease|number|cluster)\([^()]*\)\s*[=!<>]/)
+      typed.contains(
+        /[\s&|,;][(!]*(?:ver(?:sion)?|c(?:reate)?|m(?:od)?|val(?:ue)?|lease|number|cluster)\([^()]*\)\s*[=!<>]/)
     else { return }
     throw malformed(
       "quote each comparison separately, or else only the value"

@@ -116,7 +116,11 @@ struct Importer {
   func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
     let changes = ChangeSet(isRepeatable: false) { takeUnchecked in
       try await withScope(checksFileFirst: !prunes) { scope, keys, history in
+        let templates = invocation.words.filter(\.hasSecretVariable)[...]
         func take(_ step: ChangeSet.Step) async throws {
+          for change in templates.isEmpty ? [] : step.changes {
+            invocation.markSecret(change.key, if: change.new?.value ?? Data(), isFrom: templates)
+          }
           try await invocation.warnOfDeletionMarks(in: step, from: history)
           try await takeUnchecked(step)
         }

@@ -124,7 +124,7 @@ private struct V2Writer {
     case nil: break
     case .done(let response):
       try await invocation.show(.put(response)) {
-        try await invocation.show(echo(of: [KeyValue(request.key, request.value)]))
+        try await invocation.show(echo(of: request.value, isSecret: invocation.words[1].hasSecretVariable))
       }
     case .refused(let current, let revision):
       throw condition!.failure(of: request.key, current, under: invocation.secretPolicy).error(
@@ -133,10 +133,9 @@ private struct V2Writer {
   }
 
   /// etcdctl v2 repeats the value that it has written or deleted. Scripts read that, so only a secret variable hides it.
-  private func echo(of pairs: [KeyValue]) -> CommandOutput {
-    let mayHide = !invocation.showsSecrets && !invocation.console.isRedirected
-    let shown = pairs.map { mayHide && invocation.secretPolicy.isMarked($0.key) ? Data(Secrets.mask.utf8) : $0.value }
-    return .range(.with { $0.kvs = shown.map { KeyValue(Data(), $0) } }, valueOnly: true)
+  private func echo(of value: Data, isSecret: Bool) -> CommandOutput {
+    let isHidden = isSecret && !invocation.showsSecrets && !invocation.console.isRedirected
+    return .range(.with { $0.kvs = [.with { $0.value = isHidden ? Data(Secrets.mask.utf8) : value }] }, valueOnly: true)
   }
 
   func remove(_ key: Data, when condition: WriteCondition) async throws {
@@ -160,7 +159,9 @@ private struct V2Writer {
         invocation.console.write(
           invocation.sentence("PrevNode.Value: ", plainly: "deleted \(Quoting.name(key, isKey: true)); its value was: ")
         )
-        try await invocation.show(echo(of: response.prevKvs))
+        for kv in response.prevKvs {
+          try await invocation.show(echo(of: kv.value, isSecret: invocation.secretPolicy.isMarked(key)))
+        }
       }
     case .refused(let current, let revision):
       if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {

@@ -167,6 +167,7 @@ extension Invocation {
     guard !command.effects.isDisjoint(with: Session.waitingEffects), words.count == 1 else { return false }
     let parameter = command.parameter(at: 0)
     return words[0].endsBare && words[0].bytes.last == DirectoryPath.separator && parameter.kind == .key
+      && !parameter.isPrefix
       && parameter.use == .reads && !flags[Scope.prefix] && !flags[Scope.directory] && session.mode != .oneShot
       && !session.expandsPatterns && !session.settings.isEtcdctlLine
   }

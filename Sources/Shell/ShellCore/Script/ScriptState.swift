@@ -1,6 +1,7 @@
 import Keyspace
 import ShellInput
 import ShellLanguage
+import ShellOutput
 import Synchronization
 
 /// The state that the files of one script share, and the way to stop it from outside its lines.
@@ -32,8 +33,7 @@ package final class ScriptState: Sendable {
     /// The leases for which the session has run `lease revoke`.
     var revokedLeases: Set<Int64> = []
     var hasRunProgram = false
-    /// The keys that have been written or compared with a secret variable.
-    var secretKeys: Set<[UInt8]> = []
+    var secretKeys: SecretPolicy.MarkedKeys = [:]
     /// True after a preview that has hidden a value.
     var hasHiddenValue = false
     fileprivate var haltReason: ShellError?
@@ -59,7 +59,9 @@ package final class ScriptState: Sendable {
   package func willRevoke(_ lease: Int64) { state.withLock { _ = $0.revokedLeases.insert(lease) } }
 
   /// Hides all values of the key from now on, including the one that a write replaces.
-  package func markSecret(_ key: some Sequence<UInt8>) { state.withLock { _ = $0.secretKeys.insert(Array(key)) } }
+  package func markSecret(_ key: some Sequence<UInt8>, containing secrets: [[UInt8]] = []) {
+    state.withLock { $0.secretKeys[Array(key)] = secrets }
+  }
 
   package var reviewer: (any ScriptReviewer)? {
     get { self[\.reviewer] }

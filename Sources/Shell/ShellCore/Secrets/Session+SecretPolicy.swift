@@ -1,3 +1,4 @@
+import Essentials
 import ShellFlags
 import ShellLanguage
 import ShellOutput
@@ -25,7 +26,15 @@ extension Invocation {
 
   /// Marks a key as secret if a value for it was built from a secret variable.
   package func markSecret(_ key: some Sequence<UInt8>, ifIn value: Word?) {
-    if value?.hasSecretVariable == true { session.script.markSecret(key) }
+    if let value, value.hasSecretVariable { session.script.markSecret(key, containing: value.secretValues) }
+  }
+
+  /// The same for a value that is only a part of the words. YAML may have cut the secret short.
+  package func markSecret(_ key: Data, if value: Data, isFrom words: ArraySlice<Word>) {
+    let secrets = words.flatMap(\.secretValues).filter {
+      value.contains($0) || !value.isEmpty && $0.starts(with: value)
+    }
+    if !secrets.isEmpty { session.script.markSecret(key, containing: secrets) }
   }
 
   /// True if the output of the inner command may be built from a secret variable.
@@ -34,7 +43,10 @@ extension Invocation {
       let systemLine = parsed.command.runsSystemLine ? parsed.words.first?.text : parsed.redirection?.systemText
       if systemLine.map(session.variables.hasSecret) == true { return true }
       if parsed.command.syntax == .literal { return parsed.words.contains(where: \.hasSecretVariable) }
-      return !parsed.effects.writes && parsed.words.contains { secretPolicy.isMarked(viewpoint.key($0.bytes)) }
+      let selectsMany = parsed.flags[Scope.prefix] || parsed.flags[Scope.directory] || parsed.effects.contains(.backsUp)
+      return parsed.words.map { viewpoint.key($0.bytes) }.contains { name in
+        selectsMany ? session.script[\.secretKeys].keys.contains { $0.starts(with: name) } : secretPolicy.isMarked(name)
+      }
     }
   }
 

@@ -58,8 +58,8 @@ package struct Variables: Sendable {
 
   /// Replaces the variables in a word by their values.
   func replace(in word: inout Word, keepingJSON keepsJSON: Bool) throws(ShellError) {
-    if !secretNames.isEmpty, word.references.contains(where: { secretNames.contains($0.name) }) {
-      word.hasSecretVariable = true
+    if !secretNames.isEmpty {
+      word.secretValues += word.references.filter { secretNames.contains($0.name) }.compactMap { values[$0.name] }
     }
     var isOpenEnded = false
     try word.replaceVariables(keepingJSON: keepsJSON) { name, word throws(ShellError) in

@@ -39,7 +39,7 @@ enum SecretName {
   private static let properties: Set = [
     "algorithm", "count", "days", "enabled", "expiration", "expiry", "field", "host",
     "interval", "issuer", "length", "lifetime", "limit", "message", "method", "mode", "name", "policy", "port",
-    "prefix",
+
     "rate", "ratio", "regex", "replicas", "seconds", "size", "threshold", "timeout", "ttl", "type",
   ]
   private static let addresses: Set = ["endpoint", "uri", "url"]
@@ -98,7 +98,7 @@ enum SecretName {
     guard let first = words.first, let last = words.last else { return false }
     if locations.contains(last) { return !isSecretAddress(words, after: parent) }
     return properties.contains(last) || (["max", "min", "num"].contains(first) && last == "tokens")
-      || words.contains(["tokens", "per"])
+      || words.contains(["tokens", "per"]) || words.suffix(2) == ["key", "prefix"]
   }
 
   /// Whoever knows the address of a webhook can use it.

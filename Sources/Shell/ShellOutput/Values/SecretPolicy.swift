@@ -2,11 +2,13 @@ import Essentials
 
 /// Decides what previews and errors hide. What the user has said comes before the rules of ``Secrets``.
 package struct SecretPolicy: Sendable {
-  private let showsSecrets: Bool
-  /// The keys that have been written or compared with a secret variable.
-  private let markedKeys: Set<[UInt8]>
+  /// The keys that have been written or compared with secret variables, and those variables' values if they are known.
+  package typealias MarkedKeys = [[UInt8]: [[UInt8]]]
 
-  package init(showsSecrets: Bool = false, markedKeys: Set<[UInt8]> = []) {
+  private let showsSecrets: Bool
+  private let markedKeys: MarkedKeys
+
+  package init(showsSecrets: Bool = false, markedKeys: MarkedKeys = [:]) {
     self.showsSecrets = showsSecrets
     self.markedKeys = markedKeys
   }
@@ -28,10 +30,12 @@ package struct SecretPolicy: Sendable {
 
   /// What can still be shown of a hidden change; nil if nothing can.
   package func changedFields(from old: Data?, to new: Data?, named key: Data) -> MaskedFields? {
-    hidesValue(named: key) ? nil : MaskedFields(from: old, to: new, named: key)
+    let inserted = markedKeys[Array(key)]
+    if Secrets.isSecretName(key) || inserted == [] { return nil }
+    return MaskedFields(from: old, to: new, named: key, inserted: inserted ?? [])
   }
 
   package func isMarked(_ key: some Collection<UInt8>) -> Bool {
-    !markedKeys.isEmpty && markedKeys.contains(Array(key))
+    !markedKeys.isEmpty && markedKeys[Array(key)] != nil
   }
 }

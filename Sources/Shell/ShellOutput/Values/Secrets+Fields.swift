@@ -61,18 +61,25 @@ extension Secrets {
     return own == .none ? document : replacement(document, own)
   }
 
-  /// Text that only happens to be valid YAML can have anything in a name.
+  /// Text that only happens to be valid YAML can have anything in a name. So can `{password: a,b}`.
   static func hasSecretInName(_ document: Document) -> Bool {
-    (document.items ?? []).contains(where: hasSecretInName)
-      || (document.members ?? []).contains { member in
+    guard let members = document.members else { return document.items?.contains(where: hasSecretInName) == true }
+    let hasSplitValue = zip(members, members.dropFirst()).contains { before, member in
+      member.value.meaning == .null && member.value.bytes == [] && before.place?.line == member.place?.line
+    }
+    return hasSplitValue
+      || members.contains { member in
         hasGeneratedName(member) || evidence(inText: member.key, .identifier) != .none || hasSecretInName(member.value)
       }
   }
 
-  /// False for `oauth2ClientId`.
+  /// False for `oauth2ClientId`, which has the vowels and the few capitals of real words.
   private static func hasGeneratedName(_ member: Document.Member) -> Bool {
     let name = member.name
     guard hasGeneratedToken(name[...]) else { return false }
-    return name.count(where: \.isNumber) > 2 || !(1...max(1, name.count / 4)).contains(name.count(where: \.isUppercase))
+    let quarter = name.count / 4
+    let capitalCount = name.count(where: \.isUppercase)
+    return name.count(where: \.isNumber) > 2 || capitalCount == 0 || capitalCount > quarter
+      || name.lowercased().count(where: "aeiou".contains) < quarter
   }
 }

@@ -28,7 +28,9 @@ package enum Secrets {
   /// By byte, whether it separates names and values.
   private static let isSeparator = (UInt8.min...UInt8.max).map { " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains($0) }
   private static let shortestToken = 12
-  private static let publicKeyHeads = ["-----BEGIN CERTIFICATE", "-----BEGIN PUBLIC KEY", "ssh-rsa ", "ssh-ed25519 "]
+  private static let publicKeyHeads = [
+    "-----BEGIN CERTIFICATE", "-----BEGIN PUBLIC KEY", "ssh-rsa ", "ssh-ed25519 ", "ecdsa-sha2-",
+  ]
 
   // A regular expression is slow to set up. These have no closures, so threads can share them.
   private nonisolated(unsafe) static let path = /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/
@@ -58,12 +60,18 @@ package enum Secrets {
     return max(found, evidence(inFieldsOf: document, at: name))
   }
 
-  /// True if the value is a credential itself, and not a document that contains one.
+  /// True if a variable is a credential itself, and not a document that contains one.
   package static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
     let isDocument =
       value.count > sizeLimit || value.trimmed.contains(UInt8(ascii: "\n")) || StructuredValue(value) != nil
     if isDocument, !isSecretName(name) { return false }
-    return evidence(for: value, named: name) >= .content
+    let found = evidence(for: value, named: name)
+    guard found >= .content else { return false }
+    let text = String(decoding: value, as: UTF8.self)
+    // `ssh://git@host` has no password, and `LOCK_KEY=/lock` names a key.
+    if found == .content { return !text.contains("@") || text.contains(/@tcp\(|\/\/[^\/@]*:.+@/) }
+    let isKeyName = String(decoding: name, as: UTF8.self).lowercased().hasSuffix("key")
+    return !isKeyName || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
   }
 
   static func evidence(inText bytes: [UInt8], _ name: SecretName) -> Evidence {
@@ -142,22 +150,19 @@ package enum Secrets {
     return !rest.isEmpty && (!rest.starts(with: "@sha256:".utf8) || rest.dropFirst().contains(UInt8(ascii: "@")))
   }
 
-  /// True for 20 or more letters of both cases and digits, unless most are small, as in `Http2MaxConcurrentStreams`.
+  /// True for 20 or more letters of both cases and digits, unless most form words, as in `AmazonS3ReadOnlyAccess`.
   static func hasRandomToken(_ text: [UInt8]) -> Bool {
-    var (small, capitals, digits) = (0, 0, 0)
-    for byte in text + [0] {
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"): small += 1
-      case UInt8(ascii: "A")...UInt8(ascii: "Z"): capitals += 1
-      case UInt8(ascii: "0")...UInt8(ascii: "9"): digits += 1
-      default:
-        if small + capitals + digits >= 20, min(small, capitals, digits) > 0, small < 3 * (capitals + digits) {
-          return !publicKeyHeads.contains { text.starts(with: $0.utf8) }
-        }
-        (small, capitals, digits) = (0, 0, 0)
+    let small = UInt8(ascii: "a")...UInt8(ascii: "z")
+    let capital = UInt8(ascii: "A")...UInt8(ascii: "Z")
+    let digit = UInt8(ascii: "0")...UInt8(ascii: "9")
+    let hasToken = text.split { !small.contains($0) && !capital.contains($0) && !digit.contains($0) }.contains { run in
+      guard run.count >= 20, [small, capital, digit].allSatisfy({ run.contains(where: $0.contains) }) else {
+        return false
       }
+      let inWords = run.split { !small.contains($0) }.filter { $0.count >= 3 }.joined().count
+      return inWords * 5 < run.count * 3
     }
-    return false
+    return hasToken && !publicKeyHeads.contains { text.starts(with: $0.utf8) }
   }
 
   static func hasGeneratedToken(_ text: Substring) -> Bool {

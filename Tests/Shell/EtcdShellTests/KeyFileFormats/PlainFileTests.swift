@@ -117,7 +117,7 @@ struct PlainFileTests {
     arguments: [
       ("a.yaml", "a/b: 1\na:\n  b: 2", "line 3 of FILE gives a/b a second value: the first value is on line 1"),
       ("a.yaml", "a:\n\tb: 2", "line 2 of FILE is not YAML: the line is indented with a tab"),
-      ("a.yaml", "a: 1\nb: !vault c", "the tag !vault is unknown"),
+      ("a.yaml", "a: 1\nb: !vault c", "the tag is unknown"),
       ("a.yaml", "a: 1\nb: {{ c }}", "a key must be a text"),
       ("a.yaml", "apiVersion: v1\nkind: Pod\nmetadata: {name: a}", "begins a Kubernetes manifest"),
       ("a.json", "{\n\"a\": 1,\n}", "line 3 of FILE is not JSON"), ("a.json", #"{"a":"\ud83d"}"#, "not valid Unicode"),
