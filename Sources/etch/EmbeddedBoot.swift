@@ -119,6 +119,8 @@ struct EmbeddedBoot {
   {
     var configuration = EmbeddedCluster.Configuration(nodeCount: count ?? 1, folder: folder)
     configuration.node = ports.nodeConfiguration
+    // Nobody can replay a WAL that is in memory.
+    if folder == nil { configuration.node.retention.walCount = nil }
     if let backup {
       configuration.restore = { name, members, folder, disk throws(EtcdError) in
         var member = ports.nodeConfiguration

@@ -66,6 +66,8 @@ final class ProcessDisk: Disk {
     try disk.syncDirectory(path)
   }
 
+  func pin(_ path: String) throws(DiskError) -> PinnedFile? { try disk.pin(path) }
+
   private func check(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
     if files.withLock({ $0 == nil }) { throw DiskError.ended(operation, path) }
   }

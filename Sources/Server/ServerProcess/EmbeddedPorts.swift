@@ -17,6 +17,8 @@ public final class EmbeddedPorts: Sendable {
 
   /// Receives the calls at all of these ports; nil if there are none.
   public let monitor: CallMonitor?
+  /// The settings that all nodes share.
+  public let nodeConfiguration: NodeConfiguration
   private let requestedURLs: [String]
   private let settings: EmbeddedSettings
   private let tls: EmbeddedTLS?
@@ -28,6 +30,10 @@ public final class EmbeddedPorts: Sendable {
       try EmbeddedSettings(file: path, isCluster: isCluster)
     }
     self.settings = settings ?? EmbeddedSettings()
+    var node = self.settings.server.sharedNodeConfiguration(self.settings.logger)
+    // The writes of other clients would fill the disk.
+    node.retention.keepsEverything = options.isReadOnly && !options.listens
+    nodeConfiguration = node
     var addresses = options.addresses.isEmpty ? self.settings.listenURLs : options.addresses
     if addresses.isEmpty, options.needsPort { addresses = ["0"] }
     let hosts = addresses.compactMap { try? EtcdURL(Self.url(from: $0, tls: nil)).host }.filter { !$0.isEmpty }
@@ -45,8 +51,6 @@ public final class EmbeddedPorts: Sendable {
     }
   }
 
-  /// The settings that all nodes share.
-  public var nodeConfiguration: NodeConfiguration { settings.server.sharedNodeConfiguration(settings.logger) }
   /// The files that a client needs, by the name of etcdctl's flag.
   public var clientFiles: [String: String] { tls?.clientFiles ?? [:] }
   public var warnings: [String] { settings.warnings + (tls?.warnings ?? []) }

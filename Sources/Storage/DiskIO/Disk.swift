@@ -28,6 +28,9 @@ public protocol Disk: Sendable {
 
   /// Makes creations, renames and removals in this directory durable.
   func syncDirectory(_ path: String) throws(DiskError)
+
+  /// Remembers which file or directory is at a path. Nil for a disk that no other process can change.
+  func pin(_ path: String) throws(DiskError) -> PinnedFile?
 }
 
 public enum FileAccess: Sendable {
@@ -99,6 +102,8 @@ extension DiskFile {
 }
 
 extension Disk {
+  public func pin(_ path: String) throws(DiskError) -> PinnedFile? { nil }
+
   /// Reads a whole file.
   public func read(_ path: String, limit: SizeLimit) throws(DiskError) -> [UInt8] {
     let file = try open(path, .read)

@@ -113,6 +113,8 @@ public struct PosixDisk: Disk {
     try folder.sync()
   }
 
+  public func pin(_ path: String) throws(DiskError) -> PinnedFile? { try PinnedFile(path) }
+
   private func makeDirectory(_ path: String) -> Bool {
     guard mkdir(path, 0o700) == 0 else { return false }
     if owner != nil, case let folder = systemOpen(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC, 0), folder >= 0

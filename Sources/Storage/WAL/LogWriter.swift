@@ -106,11 +106,14 @@ public final class LogWriter {
   /// - Parameters:
   ///   - nextIndex: the index of the batch's first entry, or of the next one if it has none. A new segment is named
   ///     after it.
+  ///   - mayBeginSegment: asked when the tail is full. If false, the tail grows instead.
   ///   - written: called between the write and the sync.
-  public func append(_ records: [LogRecord], nextIndex: UInt64, written: () -> Void = {}) throws(LogError) {
+  public func append(
+    _ records: [LogRecord], nextIndex: UInt64, mayBeginSegment: () -> Bool = { true }, written: () -> Void = {}
+  ) throws(LogError) {
     if let failure { throw failure }
     do throws(DiskError) {
-      if position >= segmentSize { try beginSegment(firstIndex: nextIndex) }
+      if position >= segmentSize, mayBeginSegment() { try beginSegment(firstIndex: nextIndex) }
       try write(records)
       written()
       try tail.sync()
@@ -122,12 +125,18 @@ public final class LogWriter {
   }
 
   /// Gives up the segments that aren't needed to read the entries after `index`. The segment with that entry stays.
-  /// - Returns: nil if all are needed.
-  public func release(upTo index: UInt64) -> ReleasedSegments? {
-    guard let needed = segments.lastIndex(where: { $0.firstIndex <= index }), needed > 0 else { return nil }
-    segments.removeFirst(needed)
+  /// - Parameter count: the number of segments that stay in any case.
+  /// - Returns: nil if all stay.
+  public func release(upTo index: UInt64, keeping count: Int = 1) -> ReleasedSegments? {
+    let surplus = min(segments.lastIndex { $0.firstIndex <= index } ?? 0, segments.count - count)
+    // A failed append may have been the record of the checkpoint that replaces them.
+    guard surplus > 0, failure == nil else { return nil }
+    segments.removeFirst(surplus)
     return ReleasedSegments(folder: folder, disk: disk, firstNeeded: segments[0].sequence)
   }
+
+  /// The bytes to append until the tail is full, or its length is a multiple of `size`.
+  public func distanceToMultiple(of size: Int) -> Int { min(size - position % size, segmentSize - position) }
 
   public func close() {
     tail.close()

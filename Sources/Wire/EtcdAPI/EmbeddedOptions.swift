@@ -8,6 +8,8 @@ public struct EmbeddedOptions: Sendable {
   public var configFile: String?
   /// Whether a seed script must run before the nodes are reported as ready.
   public var awaitsSeed = false
+  /// Whether the session never writes. Other clients still may.
+  public var isReadOnly = false
 
   public init(addresses: [String] = []) { self.addresses = addresses }
 

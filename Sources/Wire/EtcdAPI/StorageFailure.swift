@@ -1,5 +1,10 @@
 /// The reason why a node in this process can no longer store data.
 public struct StorageFailure: Sendable, Equatable {
+  /// A server reports this message in its status.
+  package static let lostDirectory = "the node has lost its data directory"
+  package static let remedyForLostDirectory =
+    "move the directory back, or save the keys with `snapshot save` before you stop the member"
+
   public var endpoint: String
   public var error: EtcdError
   /// False if the node accepts writes again as soon as the cause is removed.

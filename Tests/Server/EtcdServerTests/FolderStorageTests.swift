@@ -15,11 +15,12 @@ import Testing
   /// Boots a node with small limits, so that a few hundred puts fill segments and need checkpoints.
   static func boot(
     on disk: any Disk, _ folder: String = folder, checkpointLogSize: Int = 8000, segmentSize: Int = 16 << 10,
-    runtime: any NodeRuntime = SystemRuntime()
+    runtime: any NodeRuntime = SystemRuntime(), retention: FileRetention = FileRetention()
   ) throws -> EtcdNode {
     let configuration = NodeConfiguration(.folder(folder))
     let (storage, recovered) = try FolderStorage.open(
-      folder, on: disk, runtime: runtime, identity: configuration.identity, checkpointLogSize: checkpointLogSize,
+      folder, on: disk, runtime: runtime, identity: configuration.identity, retention: retention,
+      checkpointLogSize: checkpointLogSize,
       segmentSize: segmentSize)
     return try EtcdNode.boot(
       configuration, on: storage, recovered: recovered, in: NodeEnvironment(runtime: runtime, seed: 1))

@@ -24,6 +24,7 @@ final class NullStorage: Storage {
 
   func beginWriting(_ recovered: Checkpoint?) {}
   func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {}
+  func findLoss() -> EtcdError? { nil }
   var isFull: Bool { false }
   var logByteCount: Int { 0 }
   var lastCheckpoint: LastCheckpoint { LastCheckpoint(size: 0) }

@@ -99,7 +99,7 @@ struct FlagTests {
   @Test("Every default is a valid value of its flag")
   func defaults() {
     for flag in FlagTable.all where flag.kind != .ignored {
-      #expect(flag.problem(with: flag.standard) == nil, "--\(flag.name)")
+      #expect(flag.standard.isEmpty || flag.problem(with: flag.standard) == nil, "--\(flag.name)")
     }
   }
 

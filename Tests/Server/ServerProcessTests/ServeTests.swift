@@ -207,11 +207,12 @@ struct ServeTests {
   @Test("A flag without effect is logged, unless it has the default value")
   func withoutEffect() async throws {
     let output = try await serve(
-      "--max-wals", "3", "--max-snapshots", "5", "--raft-read-timeout", "5000ms", "--initial-cluster",
+      "--backend-batch-limit", "3", "--max-wals", "3", "--max-snapshots", "5", "--raft-read-timeout", "5000ms",
+      "--initial-cluster",
       "nobody=http://localhost:2380", "--data-dir", "/nowhere", "--listen-peer-urls", "http://127.0.0.1:0",
       "--listen-client-urls", "http://127.0.0.1:0", "--advertise-client-urls", "http://127.0.0.1:0")
     let warnings = try lines(output.errorText).filter { $0["msg"] as? String == "flag has no effect here" }
-    #expect(warnings.map { $0["flag"] as? String } == ["--max-wals"])
+    #expect(warnings.map { $0["flag"] as? String } == ["--backend-batch-limit"])
     #expect(warnings.map { $0["level"] as? String } == ["warn"])
   }
 

@@ -183,7 +183,9 @@ extension Rules {
 
   private static func reportedErrors(_ probe: Probe, _ observation: Observation) -> [Finding] {
     guard let errors = probe.status?.errors else { return [] }
-    let isOutage = observation.members.count == 1 && probe.lacksLeader
+    let refusesWrites = errors.contains { $0.hasPrefix(StorageFailure.lostDirectory) }
+    let isOutage =
+      (observation.members.count == 1 && probe.lacksLeader) || (observation.voterCount == 1 && refusesWrites)
     // Other rules report alarms and a missing leader.
     return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map {
       Finding(
@@ -194,6 +196,7 @@ extension Rules {
 
   /// A status has only the text of each error, which ends with the operating system's message.
   private static func remedy(forReported error: String) -> String {
+    if error.hasPrefix(StorageFailure.lostDirectory) { return StorageFailure.remedyForLostDirectory }
     guard error.hasSuffix("No space left on device") else { return "check the member's log" }
     return "free some space on the member's disk, but don't delete files from its data directory"
   }

@@ -50,13 +50,15 @@ extension EtcdNode {
         (storage, recovered) = try FolderStorage.open(
           folder, walFolder: configuration.walFolder, on: environment.disk, runtime: environment.runtime,
           identity: identity, dropsV2Keys: configuration.dropsV2Keys,
-          checkpointEntryCount: configuration.snapshotCount,
+          checkpointEntryCount: configuration.snapshotCount, retention: configuration.retention,
           logger: configuration.logger, metrics: metrics)
       } catch {
         var failure = error
         failure.plainMessage = error.plainMessage ?? "cannot open the data directory \(folder)"
         throw failure
       }
+      var environment = environment
+      environment.disk = storage.disk
       return try recover(configuration, on: storage, recovered, in: environment, metrics: metrics)
     }
     return try begin(

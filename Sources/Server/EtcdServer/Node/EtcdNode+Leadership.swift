@@ -13,6 +13,8 @@ struct Duties: Sendable {
   var isLeaving = false
   /// Why the replicator has stopped.
   var failure: EtcdError?
+  /// Set while a server's data directory is not in its place.
+  var directoryLoss: EtcdError?
   /// Whether the member started on a full disk. It is then the only member of its cluster.
   var isReadOnly = false
 }
@@ -37,9 +39,8 @@ extension EtcdNode {
     case .leaseExpiry(let time): scheduleExpiry(at: time)
     case .installedSnapshot: catchUpAgain()
     case .removed: endRemoved()
-    case .failed(let error):
-      duties.withLock { $0.failure = error }
-      ended(error)
+    case .directoryLoss(let loss): note(directoryLoss: loss)
+    case .failed(let error): fail(with: error)
     }
   }
 

@@ -12,15 +12,32 @@ extension EtcdNode: StorageFailureSource {
       failure.isSinceStart = duties.withLock { $0.isReadOnly }
       return failure
     }
-    return missingDataDirectory.map { StorageFailure(endpoint: endpoint, error: $0, needsRestart: false) }
+    return directoryLoss.map { StorageFailure(endpoint: endpoint, error: $0, needsRestart: false) }
   }
 
   /// Writes to a deleted WAL succeed, but are lost when the file is closed.
-  var missingDataDirectory: EtcdError? {
-    guard let directory = configuration.requiredDirectory, (try? disk.exists(directory)) == false else { return nil }
-    return EtcdError(
-      .failedPrecondition, "the node has lost its data directory", cause: "\(directory) was deleted or moved",
-      remedy: "the keys are still in memory; save them before you exit", run: ["snapshot save rescued.db"])
+  var directoryLoss: EtcdError? {
+    // A server checks at each tick instead, because a hung disk would block the caller's event loop.
+    configuration.isEmbedded ? replicator?.storage.findLoss() : duties.withLock { $0.directoryLoss }
+  }
+
+  func note(directoryLoss loss: EtcdError?) {
+    duties.withLock { $0.directoryLoss = loss }
+    guard let loss else { return logger.info("the data directory is back; accepting writes again") }
+    logger.error(
+      "the member has lost its data directory; serving only reads",
+      metadata: [
+        "cause": "\(loss.cause ?? "")",
+        "remedy": .string(StorageFailure.remedyForLostDirectory),
+      ])
+  }
+
+  /// Ends the node, unless its memory may be the last copy of the data.
+  func fail(with error: EtcdError) {
+    duties.withLock { $0.failure = error }
+    guard stateMachine.isSoleVoter, let loss = replicator?.storage.findLoss() else { return ended(error) }
+    logger.error("the member must restart to accept writes", metadata: ["cause": "\(error.cause ?? error.message)"])
+    note(directoryLoss: loss)
   }
 }
 

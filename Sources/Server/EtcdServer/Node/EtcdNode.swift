@@ -93,7 +93,10 @@ public final class EtcdNode: Sendable {
       then(result)
     }
     guard let replicator else { return proposeInMemory(command, by: caller, then: then) }
-    if let missingDataDirectory { return then(.failure(missingDataDirectory)) }
+    if let directoryLoss {
+      // Saving the keys may need a login.
+      guard case .authenticate = command else { return then(.failure(directoryLoss)) }
+    }
     replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
   }
 

@@ -131,6 +131,7 @@ extension Replicator.Worker {
   /// `--force-new-cluster` keeps only the entries that the log knows to be committed.
   mutating func tick() {
     do throws(EtcdError) {
+      try checkDirectory()
       if isIdle {
         try writeCommitIndex()
         // Time may call for a checkpoint, and etcd ignores a finished one until the log has a record of it.
@@ -141,6 +142,21 @@ extension Replicator.Worker {
     } catch {
       halt(error)
     }
+  }
+
+  /// Other voters must not count on entries and votes that this member will forget. Embedded nodes keep running,
+  /// because a whole cluster of them shares one directory.
+  private mutating func checkDirectory() throws(EtcdError) {
+    if stateMachine.configuration.isEmbedded { return }
+    let loss = storage.findLoss()
+    if let loss, !stateMachine.isSoleVoter {
+      throw EtcdError(
+        loss.code, loss.message, cause: loss.cause,
+        remedy: "start the member again with its own or a restored data directory, or else use `member replace`")
+    }
+    guard loss != directoryLoss else { return }
+    directoryLoss = loss
+    notify(.directoryLoss(loss))
   }
 
   /// Writes a commit index that would otherwise wait for the next write.

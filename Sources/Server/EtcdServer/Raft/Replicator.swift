@@ -36,6 +36,8 @@ final class Replicator: Sendable {
     case installedSnapshot
     /// The cluster has removed this member.
     case removed
+    /// The only voter has lost its data directory; nil when that is back.
+    case directoryLoss(EtcdError?)
     /// The replicator has stopped. Sent before the callers get this error, so that a server's clients see their
     /// connections close, and try another member.
     case failed(EtcdError)
@@ -99,6 +101,7 @@ final class Replicator: Sendable {
     var unwritten: RaftHardState?
     /// True if nothing was written since the last tick.
     var isIdle = false
+    var directoryLoss: EtcdError?
     /// The reason why the replicator has stopped: the disk failed, or the log has an entry that can't be applied.
     var failure: EtcdError?
     /// Whether the node has started. Until then, a failure is thrown to its starter.
@@ -111,7 +114,7 @@ final class Replicator: Sendable {
   private let worker: Mutex<Worker>
   private let published: Mutex<(raftStatus: RaftStatus, time: Duration)>
   private let stateMachine: StateMachine
-  private let storage: any Storage
+  let storage: any Storage
   private let runtime: any NodeRuntime
 
   init(_ replica: Replica<Proposal, Reader>, applyingTo stateMachine: StateMachine, storage: any Storage) {

@@ -25,9 +25,8 @@ public struct NodeConfiguration: Sendable {
   /// Whether to publish the name and client URLs at every start, as etcd does. Otherwise only a new member publishes
   /// them.
   public var publishesAttributes = false
-  /// A directory that must exist for the node to accept writes. A server has none, because the check could block an
-  /// event loop on a hung disk.
-  var requiredDirectory: String?
+  /// Whether the node runs inside the shell.
+  var isEmbedded = false
   /// Whether to remove all other members from the cluster: etcd's `--force-new-cluster`.
   public var forcesNewCluster = false
   /// Whether keys in etcd's v2 store may be lost. Otherwise the node refuses a directory or a cluster that has any.
@@ -71,6 +70,7 @@ public struct NodeConfiguration: Sendable {
   /// The number of log entries after which a checkpoint is due. If nil, one is due only when the log has outgrown the
   /// last.
   public var snapshotCount: Int?
+  public var retention = FileRetention()
 
   // MARK: Users
 
@@ -125,7 +125,7 @@ extension NodeConfiguration {
   public func embedded(in folder: String?, clientURLs: [String]) -> NodeConfiguration {
     var configuration = self
     configuration.durability = folder.map(Durability.folder) ?? .inMemory
-    configuration.requiredDirectory = folder.map { "\($0)/member/wal" }
+    configuration.isEmbedded = true
     if !clientURLs.isEmpty {
       configuration.clientURLs = clientURLs
       configuration.publishesAttributes = true

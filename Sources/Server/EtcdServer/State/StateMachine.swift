@@ -362,6 +362,8 @@ extension StateMachine {
     set { core.withLock { $0.commitsAlone = newValue } }
   }
 
+  var isSoleVoter: Bool { membership.confState.voters == [memberID] }
+
   /// The signs that a member may be running etcd 3.4.
   var versionFacts: (membership: Membership, excludesEtcd34: Bool) {
     core.withLock { ($0.state.membership, $0.excludesEtcd34) }

@@ -36,7 +36,8 @@ final class CheckpointWriter: Sendable {
     var written: SnapshotMarker?
     /// The last log entry in the newest checkpoint that the log has a record of.
     var recordedIndex: UInt64
-    var releasableIndex: UInt64
+    /// The last log entry that may be deleted, once a recorded checkpoint has it.
+    var expendableIndex: UInt64 = 0
   }
 
   /// - Parameters:
@@ -53,24 +54,26 @@ final class CheckpointWriter: Sendable {
     self.logger = logger
     self.metrics = metrics
     placed = Mutex(index)
-    jobs = Mutex(Jobs(recordedIndex: recordedIndex, releasableIndex: index))
+    jobs = Mutex(Jobs(recordedIndex: recordedIndex))
     outcome = Mutex(LastCheckpoint(size: size))
   }
 
   var last: LastCheckpoint { outcome.withLock { $0 } }
   var placedIndex: UInt64 { placed.withLock { $0 } }
   var isWriting: Bool { jobs.withLock { $0.underWay > 0 } }
-  /// The last log entry in the newest checkpoint that doesn't keep the log, or in the one found at the start.
-  var releasableIndex: UInt64 { jobs.withLock { $0.releasableIndex } }
+  /// The last log entry that is needed neither for recovery nor as history.
+  var releasableIndex: UInt64 { jobs.withLock { min($0.expendableIndex, $0.recordedIndex) } }
+
+  func allowRelease(upTo index: UInt64) { jobs.withLock { $0.expendableIndex = max($0.expendableIndex, index) } }
 
   /// Writes a checkpoint in the background.
   /// - Parameter then: receives the error if the checkpoint could not be written.
   func begin(
-    _ checkpoint: Checkpoint, keepsLog: Bool = false, then: @escaping @Sendable (EtcdError?) -> Void = { _ in }
+    _ checkpoint: Checkpoint, isTimed: Bool = false, then: @escaping @Sendable (EtcdError?) -> Void = { _ in }
   ) {
     jobs.withLock { $0.underWay += 1 }
     runtime.run(on: .checkpoint) { [self] in
-      let failure = write(checkpoint, keepsLog: keepsLog)
+      let failure = write(checkpoint, isTimed: isTimed)
       jobs.withLock { $0.underWay -= 1 }
       then(failure)
     }
@@ -80,7 +83,7 @@ final class CheckpointWriter: Sendable {
   /// - Returns: the error if the checkpoint could not be written. The node can continue: its log is kept until a later
   ///   checkpoint succeeds.
   @discardableResult
-  func write(_ checkpoint: Checkpoint, keepsLog: Bool = false) -> EtcdError? {
+  func write(_ checkpoint: Checkpoint, isTimed: Bool = false) -> EtcdError? {
     let begun = runtime.now
     let result = Result { () throws(EtcdError) in try write(checkpoint, through: "db.tmp") }
     let took = runtime.now - begun
@@ -98,12 +101,9 @@ final class CheckpointWriter: Sendable {
     }
     switch result {
     case .success(let written):
-      jobs.withLock { jobs in
-        if written.size != nil { jobs.written = written.marker }
-        if !keepsLog { jobs.releasableIndex = max(jobs.releasableIndex, checkpoint.position.index) }
-      }
+      if written.size != nil { jobs.withLock { $0.written = written.marker } }
       logger.log(
-        level: keepsLog ? .debug : .info, "saved checkpoint",
+        level: isTimed ? .debug : .info, "saved checkpoint",
         metadata: ["snapshot-index": "\(checkpoint.position.index)", "took": .stringConvertible(took)])
       return nil
     case .failure(let error):

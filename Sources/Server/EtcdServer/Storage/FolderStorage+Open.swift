@@ -30,12 +30,13 @@ extension FolderStorage {
   public static func open(
     _ folder: String, walFolder: String? = nil, on disk: any Disk = PosixDisk(),
     runtime: any NodeRuntime = SystemRuntime(), identity: LogMetadata, dropsV2Keys: Bool = false,
-    checkpointEntryCount: Int? = nil,
+    checkpointEntryCount: Int? = nil, retention: FileRetention = FileRetention(),
     logger: Logger = NodeConfiguration.silentLogger, metrics: NodeMetrics = NodeMetrics(),
     checkpointLogSize: Int = FolderStorage.checkpointLogSize,
     segmentSize: Int = LogWriter.segmentSize
   ) throws(EtcdError) -> (storage: FolderStorage, recovered: RecoveredState) {
     let message = openingFailure(folder)
+    let disk = GuardedDisk(disk, folder: folder)
     let ownWALDirectory = "\(folder)/member/wal"
     let walDirectory = walFolder ?? ownWALDirectory
     var lock = try diskCall(message) { () throws(DiskError) in
@@ -109,7 +110,7 @@ extension FolderStorage {
     let storage = FolderStorage(
       folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics, log: log, lock: lock,
       history: history, isMisleading: isMisleading, checkpoints: checkpoints, checkpointLogSize: checkpointLogSize,
-      checkpointEntryCount: checkpointEntryCount)
+      checkpointEntryCount: checkpointEntryCount, retention: retention)
     let recovered = RecoveredState(
       state: checkpoint?.state ?? ClusterState(), position: history.position, entries: history.entries,
       earlierEntries: history.earlierEntries,

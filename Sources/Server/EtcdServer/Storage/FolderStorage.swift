@@ -15,7 +15,9 @@ import WAL
 ///     member/lock                 held by the process that has the folder open
 ///
 /// A checkpoint is written to `db.tmp` while writes continue, then renamed to `db`. After that, the log gets a record
-/// of it, and segments that are no longer needed are removed. A snapshot from the leader is stored the same way.
+/// of it. A snapshot from the leader is stored the same way.
+///
+/// The log is the history for point-in-time recovery, so old segments are only removed when their space is needed.
 ///
 /// etcd may get the directory back after any stop or crash. So a checkpoint replaces what some of its releases would
 /// misread: at the start, outdated members in the backend file, and at any time, an entry that
@@ -29,7 +31,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   // Everything but `checkpoints` is used by the replication thread only.
   let folder: String
-  let disk: any Disk
+  let disk: GuardedDisk
   private var log: Log
   /// Nil until the first write if the directory has no such file yet. The log has a lock of its own.
   private var lock: (any DiskFile)?
@@ -54,17 +56,22 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private let wasMisleading: Bool
   /// The last entry that misleads etcd, until a checkpoint with it has begun.
   private var misleadingIndex: UInt64?
+  private let retention: FileRetention
+  /// The entries of earlier runs, which are released once this run has appended `byteCount` bytes. A short run never
+  /// has a checkpoint that is due by size, so the length of the last segment counts the bytes across runs.
+  private var inherited: (index: UInt64, byteCount: Int)?
 
   public private(set) var isFull = false
 
   private let runtime: any NodeRuntime
 
   init(
-    folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, log: Log,
+    folder: String, disk: GuardedDisk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, log: Log,
     lock: (any DiskFile)?,
     history: LogHistory, isMisleading: Bool,
-    checkpoints: CheckpointWriter, checkpointLogSize: Int, checkpointEntryCount: Int?
+    checkpoints: CheckpointWriter, checkpointLogSize: Int, checkpointEntryCount: Int?, retention: FileRetention
   ) {
+    self.retention = retention
     self.runtime = runtime
     self.folder = folder
     self.disk = disk
@@ -110,7 +117,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         if lock == nil { lock = try Self.lock(folder, on: disk) }
         try disk.createDirectory(snapshotDirectory)
         // A snapshot that is arriving removes its own file.
-        for name in try disk.list(snapshotDirectory) where name.hasSuffix(".tmp") {
+        for name in try disk.list(snapshotDirectory) where name.hasSuffix(".tmp") && !retention.keepsEverything {
           try? disk.remove("\(snapshotDirectory)/\(name)")
         }
       }
@@ -120,6 +127,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
       log = .open(writer)
+      inherited = (checkpoints.placedIndex, writer.distanceToMultiple(of: checkpointLogSize))
       return writer
     }
   }
@@ -154,7 +162,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     let writer = try writer()
     do throws(LogError) {
       let begun = runtime.now
-      try writer.append(records, nextIndex: nextIndex) { metrics.logWrite.observe(runtime.now - begun) }
+      try writer.append(
+        records, nextIndex: nextIndex, mayBeginSegment: { findLoss() == nil },
+        written: { metrics.logWrite.observe(runtime.now - begun) })
     } catch {
       throw noteFailure(
         "the node cannot write to its log and takes no more writes",
@@ -175,35 +185,56 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       remedy: "`etch --from-snapshot DATA-DIR` can still read and back up the keys. To write again, \(remedy)")
   }
 
+  public func findLoss() -> EtcdError? { disk.findLoss() }
   public var logByteCount: Int { if case .open(let writer) = log { writer.byteCount } else { 0 } }
   public var lastCheckpoint: LastCheckpoint { checkpoints.last }
 
   public func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {
-    guard case .open = log else { return }
-    if let released = recordCheckpoint() { runtime.run(on: .checkpoint) { try? released.remove() } }
+    guard case .open(let writer) = log else { return }
+    if let released = recordCheckpoint() ?? releaseInherited(from: writer) {
+      runtime.run(on: .checkpoint) { try? released.remove() }
+    }
     guard !checkpoints.isWriting else { return }
-    let isDue =
+    let isDueBySize =
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
-      || entriesSinceCheckpoint >= checkpointEntryCount ?? .max || position.index >= misleadingIndex ?? .max
+      || entriesSinceCheckpoint >= checkpointEntryCount ?? .max
+    let isDue =
+      isDueBySize || position.index >= misleadingIndex ?? .max
       // A new cluster is complete once it has a version.
       || lacksCheckpoint && !state.membership.clusterVersion.isEmpty
     let hasChanges = checkpoints.placedIndex < min(lastChangeIndex, position.index)
     guard isDue || timer.hasRunOut(hasChanges: hasChanges, after: lastCheckpoint, now: runtime.now) else { return }
     timer.reset()
-    // The log is the history for point-in-time recovery, so it is only shortened when its space is needed.
-    let keepsLog = !isDue && lastCheckpoint.failure == nil
-    if !keepsLog { noteCheckpoint(of: state, at: position) }
-    checkpoints.begin(Checkpoint(state: state, position: position), keepsLog: keepsLog)
+    guard disk.allowsCheckpoints else { return }
+    let failure = lastCheckpoint.failure
+    if isDueBySize || failure?.code == .resourceExhausted {
+      bytesSinceCheckpoint = 0
+      checkpoints.allowRelease(upTo: position.index)
+    }
+    let isTimed = !isDue && failure == nil
+    if !isTimed { noteCheckpoint(of: state, at: position) }
+    checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
+  }
+
+  private func releaseInherited(from writer: LogWriter) -> ReleasedSegments? {
+    guard let (index, byteCount) = inherited, writer.byteCount >= byteCount else { return nil }
+    inherited = nil
+    checkpoints.allowRelease(upTo: index)
+    return release(from: writer)
+  }
+
+  private func release(from writer: LogWriter) -> ReleasedSegments? {
+    writer.release(upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount)
   }
 
   private func noteCheckpoint(of state: ClusterState, at position: LogPosition) {
-    bytesSinceCheckpoint = 0
     entriesSinceCheckpoint = 0
     if !state.membership.clusterVersion.isEmpty { lacksCheckpoint = false }
     if position.index >= misleadingIndex ?? .max { misleadingIndex = nil }
   }
 
   public func write(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void) {
+    checkpoints.allowRelease(upTo: checkpoint.position.index)
     checkpoints.begin(checkpoint, then: then)
   }
 
@@ -243,7 +274,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
           nextIndex: nextIndex)
         try? removeMarkers(except: marker)
       }
-      return try writer().release(upTo: min(marker.position.index, checkpoints.releasableIndex))
+      return release(from: try writer())
     } catch {
       // The next append reports the error.
       return nil
@@ -251,6 +282,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   private func removeMarkers(except kept: SnapshotMarker) throws(DiskError) {
+    if retention.keepsEverything { return }
     let snapshotDirectory = Self.snapshotDirectory(folder)
     for name in try disk.list(snapshotDirectory) where name.hasSuffix(SnapshotMarker.suffix) && name != kept.fileName {
       try disk.remove("\(snapshotDirectory)/\(name)")
@@ -264,7 +296,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       case .recovered(let recovered): recovered.close()
       case .open(let writer):
         let isDue = checkpoints.placedIndex < lastChangeIndex || wasMisleading && lastCheckpoint.failure != nil
-        if let checkpoint, isDue { checkpoints.write(checkpoint) }
+        if let checkpoint, isDue, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
         try? recordCheckpoint()?.remove()
         writer.close()
       }

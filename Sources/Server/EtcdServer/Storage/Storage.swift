@@ -42,6 +42,10 @@ public protocol Storage: AnyObject, Sendable {
   /// Whether the log could not be repaired or written because the disk is full.
   var isFull: Bool { get }
 
+  /// The error for writes, if the directory was deleted, moved or replaced. Appends still succeed then, but the next
+  /// start won't find them. May be called on any thread, and may wait for the disk.
+  func findLoss() -> EtcdError?
+
   /// Bytes written to the log since it was opened.
   var logByteCount: Int { get }
 

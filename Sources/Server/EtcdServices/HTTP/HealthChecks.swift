@@ -73,9 +73,12 @@ struct HealthChecks: Sendable {
     if let alarm = node.alarms.map(\.alarm.name).first(where: { !excluded.contains($0) }) {
       return finish(failure: "ALARM \(alarm)", answer)
     }
-    if let failure = node.storageFailure() { return finish(failure: failure.text, answer) }
-    if isSeeding() { return finish(failure: Self.seeding, answer) }
     let isSerializable = url.values("serializable").first == "true"
+    // Liveness probes are serializable. They must not kill a member whose keys are only in memory.
+    if let failure = node.storageFailure(), failure.needsRestart || !isSerializable {
+      return finish(failure: failure.text, answer)
+    }
+    if isSeeding() { return finish(failure: Self.seeding, answer) }
     if !isSerializable, node.raftStatus.leader == 0 { return finish(failure: "RAFT NO LEADER", answer) }
     read(serializable: isSerializable, answer) { error, answer in
       finish(failure: error.map { "RANGE ERROR:\($0)" }, answer)

@@ -57,7 +57,14 @@ extension FlagFormat<Duration> {
 }
 
 extension FlagFormat<Duration?> { static let interval = FlagFormat<Duration>.duration.optional }
-extension FlagFormat<Int?> { static let count = FlagFormat<Int>.unsigned().optional }
+
+extension FlagFormat<Int?> {
+  static let count = FlagFormat<Int>.unsigned().optional
+  /// For a flag whose absence doesn't mean the same as 0.
+  static let countIfGiven = Self(kind: .unsigned, write: { $0?.description ?? "" }) { text, _ in
+    Int(clamping: try GoValue.unsigned(text))
+  }
+}
 
 extension FlagFormat<Bool> {
   static let bool = Self(kind: .bool, write: { "\($0)" }) { text, _ in GoValue.bool(text) }

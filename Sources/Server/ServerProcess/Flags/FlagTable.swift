@@ -79,8 +79,8 @@ enum FlagTable {
       "max-snapshots", .unsigned, "5", "the maximum number of snapshot files to keep",
       .none(because: "etch keeps only the latest snapshot")),
     ServerFlag(
-      "max-wals", .unsigned, "5", "the maximum number of WAL files to keep",
-      .none(because: "etch deletes a WAL file once the database on disk contains its entries")),
+      "max-wals", \.node.retention.walCount, .countIfGiven,
+      "the number of WAL files to keep, or 0 for all; by default, only those that recovery needs"),
     ServerFlag(
       "quota-backend-bytes", \.node.quotaBackendBytes, .integer(),
       "the database size in bytes at which writes are rejected; 0 means 2 GiB, and a negative number means no limit"),

@@ -153,6 +153,7 @@ struct Launch: Sendable {
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }
     embedded.awaitsSeed = followUp != nil
+    embedded.isReadOnly = settings.staysReadOnly
     warnOfIneffectiveServerSettings(flags, environment)
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
     if !opensPrompt { connection.reportsProblems = true }

@@ -1,0 +1,95 @@
+import DiskIO
+import EtcdAPI
+import Synchronization
+import WAL
+
+/// Lets a node change only the data directory that it opened, and not one that has taken over its path.
+///
+/// The WAL is recognised by its last file, because a restore may refill the existing directories.
+final class GuardedDisk: Disk {
+  private let disk: any Disk
+  private let snapshotPath: String
+  /// Each is nil until it exists.
+  private let pins = Mutex<(tail: PinnedFile?, snapshots: PinnedFile?)>((nil, nil))
+
+  init(_ disk: any Disk, folder: String) {
+    self.disk = disk
+    snapshotPath = FolderStorage.snapshotDirectory(folder)
+    // Opening the data directory reports any error.
+    try? pinSnapshotDirectory()
+  }
+
+  /// The error for clients that write; nil if everything is in its place.
+  func findLoss() -> EtcdError? {
+    guard let displaced else { return nil }
+    return EtcdError(
+      .failedPrecondition, StorageFailure.lostDirectory, cause: describe(displaced),
+      remedy: "the keys are still in memory; save them before you stop the node", run: ["snapshot save rescued.db"])
+  }
+
+  /// If the WAL is gone, only a checkpoint can save its writes. But one must not end up beside another WAL.
+  var allowsCheckpoints: Bool {
+    let (tail, snapshots) = pins.withLock { $0 }
+    if snapshots?.isDisplaced == true { return false }
+    guard let tail, tail.isDisplaced else { return true }
+    return (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
+  }
+
+  func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
+    if access != .read { try check(.open, path) }
+    let file = try disk.open(path, access)
+    if access == .update, path.hasSuffix(".wal") {
+      let tail = try pin(path)
+      pins.withLock { $0.tail = tail }
+    }
+    return file
+  }
+
+  func createDirectory(_ path: String) throws(DiskError) {
+    try check(.createDirectory, path)
+    try disk.createDirectory(path)
+    if path == snapshotPath { try pinSnapshotDirectory() }
+  }
+
+  func rename(_ path: String, to newPath: String) throws(DiskError) {
+    try check(.rename, path)
+    try disk.rename(path, to: newPath)
+  }
+
+  func remove(_ path: String) throws(DiskError) {
+    try check(.remove, path)
+    try disk.remove(path)
+  }
+
+  func syncDirectory(_ path: String) throws(DiskError) {
+    try check(.sync, path)
+    try disk.syncDirectory(path)
+  }
+
+  func list(_ path: String) throws(DiskError) -> [String] { try disk.list(path) }
+  func exists(_ path: String) throws(DiskError) -> Bool { try disk.exists(path) }
+  func pin(_ path: String) throws(DiskError) -> PinnedFile? { try disk.pin(path) }
+
+  private func pinSnapshotDirectory() throws(DiskError) {
+    let snapshots = try pin(snapshotPath)
+    pins.withLock { $0.snapshots = $0.snapshots ?? snapshots }
+  }
+
+  private var displaced: PinnedFile? {
+    let (tail, snapshots) = pins.withLock { $0 }
+    if tail?.isDisplaced == true { return tail }
+    return snapshots?.isDisplaced == true ? snapshots : nil
+  }
+
+  private func check(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
+    guard let displaced else { return }
+    if [path, Self.folder(of: path)].contains(snapshotPath), allowsCheckpoints { return }
+    throw DiskError(operation, path, .other, systemText: describe(displaced))
+  }
+
+  private func describe(_ displaced: PinnedFile) -> String {
+    if (try? exists(displaced.path)) == true { return "\(displaced.path) was replaced" }
+    let parent = Self.folder(of: displaced.path)
+    return "\((try? exists(parent)) == true ? displaced.path : parent) was deleted or moved"
+  }
+}

@@ -1,0 +1,29 @@
+import Platform
+
+/// Tells whether a path still leads to the same file or directory. It stays open, so that no other gets its inode.
+public final class PinnedFile: Sendable {
+  public let path: String
+  private let descriptor: Int32
+  private let identity: (dev_t, ino_t)
+
+  init(_ path: String) throws(DiskError) {
+    var named = stat()
+    guard stat(path, &named) == 0, case let descriptor = retrying({ open(path, O_RDONLY | O_CLOEXEC) }), descriptor >= 0
+    else { throw DiskError(.open, path, errno: errno) }
+    self.path = path
+    self.descriptor = descriptor
+    identity = (named.st_dev, named.st_ino)
+  }
+
+  deinit { close(descriptor) }
+
+  /// False if the path can't be examined, for example without permission.
+  public var isDisplaced: Bool {
+    var named = stat()
+    guard stat(path, &named) == 0 else { return errno == ENOENT || errno == ENOTDIR }
+    if (named.st_dev, named.st_ino) == identity { return false }
+    // An overlay file system may renumber a file when it is first changed.
+    var opened = stat()
+    return fstat(descriptor, &opened) != 0 || (named.st_dev, named.st_ino) != (opened.st_dev, opened.st_ino)
+  }
+}

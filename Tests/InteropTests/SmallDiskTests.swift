@@ -1,0 +1,27 @@
+import TestSupport
+import Testing
+
+@Suite(.serialized, .timeLimit(.minutes(30)), .releaseTier, .needsUserNamespaces) struct SmallDiskTests {
+  @Test("A store of 3 MB takes 1 GB of writes on a disk of 200 MB", arguments: [1, 125])
+  func smallDisk(runs: Int) async throws {
+    let folder = TemporaryFolder()
+    let script = """
+      cd "$1"; mkdir disk; mount -t tmpfs -o size=200000000 tmpfs disk
+      head -c 1000000 /dev/zero | tr '\\0' x >value
+      revision=1
+      for run in $(seq \(runs)); do
+        for write in $(seq \(1000 / runs)); do
+          revision=$((revision + 1))
+          echo "put k$((revision % 3)) < value"
+          echo "compaction $revision"
+        done >writes.etch
+        "$0" --data-dir disk/d -f writes.etch >/dev/null
+      done
+      "$0" --from-snapshot disk/d/member/snap/db get k1 --keys-only -w json
+      """
+    let output = try await Program.run(
+      "unshare", ["--map-root-user", "--mount", "bash", "-ec", script, Program.etch, folder.path],
+      timeout: .seconds(1500))
+    #expect(output.status == 0 && output.text.contains(#""revision":1001"#), "\(output)")
+  }
+}

@@ -1,0 +1,69 @@
+import DiskIO
+import EtcdAPI
+import Foundation
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import EtcdServer
+
+/// Covers the moments before a server's next tick, which tests with real processes rarely hit.
+@Suite(.timeLimit(.minutes(5))) struct LostDirectoryTests {
+  private let folder = TemporaryFolder()
+  private let disk = PosixDisk()
+  private let runtime = SteppedRuntime()
+
+  private func boot(_ name: String) throws -> EtcdNode {
+    try FolderStorageTests.boot(on: disk, folder.file(name), runtime: runtime)
+  }
+
+  private func contents(of path: String) throws -> [String: Data?] {
+    let names = try FileManager.default.subpathsOfDirectory(atPath: path)
+    return Dictionary(uniqueKeysWithValues: names.map { ($0, FileManager.default.contents(atPath: "\(path)/\($0)")) })
+  }
+
+  @Test(
+    "New segments and checkpoints wait until the directory is back",
+    arguments: ["", "/member", "/member/wal", "/member/snap"])
+  func replaced(part: String) async throws {
+    try await boot("new").close()
+    let node = try boot("d")
+    let (own, other, aside) = (folder.file("d" + part), folder.file("new" + part), folder.file("aside"))
+    try disk.rename(own, to: aside)
+    try disk.rename(other, to: own)
+    let before = try contents(of: own)
+    for index in 0..<4 { _ = try await node.put(PutRequest("k\(index)", String(repeating: "x", count: 17_000))) }
+    await #expect(throws: EtcdError.self) { try await node.defragment(DefragmentRequest(), at: EtcdNode.endpoint) }
+    runtime.fireTimers()
+    let refusal = await #expect(throws: EtcdError.self) { try await node.put(PutRequest("refused", "")) }
+    #expect(refusal?.cause?.hasSuffix("was replaced") == true)
+    #expect(try contents(of: own) == before)
+
+    try disk.rename(own, to: other)
+    try disk.rename(aside, to: own)
+    runtime.fireTimers()
+    _ = try await node.put(PutRequest("last", ""))
+    await node.close()
+    #expect(try await FolderStorageTests.all(on: boot("d")).keys.sorted() == ["k0", "k1", "k2", "k3", "last"])
+  }
+
+  @Test("If only the WAL is deleted, the last checkpoint saves its writes")
+  func deletedWAL() async throws {
+    let node = try boot("d")
+    _ = try await node.put(PutRequest("k", "v"))
+    try FileManager.default.removeItem(atPath: folder.file("d/member/wal"))
+    await node.close()
+    #expect(try Checkpoint(disk.open(folder.file("d/member/snap/db"), .read)).state.store.revision == 2)
+  }
+
+  @Test("A sole member whose WAL fails ends, unless the cause is that its directory is gone", arguments: [false, true])
+  func failedWAL(isLost: Bool) throws {
+    let hasEnded = Mutex(false)
+    var environment = NodeEnvironment(runtime: runtime, disk: disk)
+    environment.ended = { _ in hasEnded.withLock { $0 = true } }
+    let node = try EtcdNode.boot(NodeConfiguration(.folder(folder.file("d"))), in: environment)
+    if isLost { try disk.rename(folder.file("d"), to: folder.file("aside")) }
+    node.follow(.failed(EtcdError(.unavailable, "cannot begin a segment")))
+    #expect(hasEnded.withLock { $0 } != isLost)
+  }
+}
