@@ -95,6 +95,15 @@ package final class InputFile: Sendable {
   /// True if the next bytes have been read ahead.
   package var hasPiece: Bool { state.withLock { !$0.pieces.isEmpty } }
 
+  /// Reads on after Ctrl-D at this terminal.
+  package func resume() {
+    state.withLock { state in
+      guard state.isAtEnd else { return }
+      state = State()
+      room.signal()
+    }
+  }
+
   /// Drops all that was typed at this terminal so far.
   package func dropTypedAhead() {
     tcflush(descriptor, TCIFLUSH)

@@ -132,6 +132,12 @@ package final class ScriptReader: LineInput {
     }
   }
 
+  /// Reads on after Ctrl-D at a terminal.
+  package func resume() {
+    dropUnfinished()
+    state.withLock { $0.isAtEnd = false }
+  }
+
   package func nextAnswer(to question: String) async throws -> [UInt8]? {
     dropTypedAhead()
     return try await nextLine(prompt: question)

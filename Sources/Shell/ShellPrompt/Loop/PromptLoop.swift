@@ -69,8 +69,8 @@ struct PromptLoop {
 
   /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
   private func isLeavingConfirmed() async -> Bool {
-    guard let loss = await session.lossOnLeaving() else { return true }
-    return switch await input.read(Prompt(question: "\(loss). Exit? [y/N] ")) {
+    guard let question = await session.questionOnLeaving() else { return true }
+    return switch await input.read(Prompt(question: question)) {
     case .endOfFile: true
     case .line(let text): Answer(text)?.isYes == true
     case .editor, .interrupted: false
@@ -178,4 +178,9 @@ private struct EntryInput: LineInput {
   var lineNumber: Int { entry.lineNumber }
 
   func remainingBytes() async throws -> [UInt8]? { try await typed.remainingBytes() }
+}
+
+extension Session {
+  /// Nil if leaving loses nothing.
+  func questionOnLeaving() async -> String? { await lossOnLeaving().map { "\($0). Exit? [y/N] " } }
 }

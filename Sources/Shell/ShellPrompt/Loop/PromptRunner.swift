@@ -143,17 +143,34 @@ package struct PromptRunner {
       var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
       runner.interpreter = PromptInterpreter(session: session).runWithoutEditor
       // While no command runs, Ctrl-C drops the line being typed. The terminal does that by itself.
-      _ = try await interrupts.handling {
+      try await interrupts.handling {
         reader.dropUnfinished()
         console.write("\n")
         showPrompt(nil)
       } _: { () async throws(ExitRequest) in
-        try await runner.run()
+        repeat {
+          _ = try await runner.run()
+          file.resume()
+          reader.resume()
+        } while await !isLeavingConfirmed(session, reader, interrupts)
       }
     } catch {
       status = error.status ?? status
     }
     await session.end()
     return status
+  }
+
+  /// A second Ctrl-D means yes, as does a terminal that has gone away. Ctrl-C means no.
+  private func isLeavingConfirmed(_ session: Session, _ reader: ScriptReader, _ interrupts: InterruptSource) async
+    -> Bool
+  {
+    guard let question = await session.questionOnLeaving() else { return true }
+    let answer = Task { try await reader.nextLine(prompt: "\n" + question) }
+    if let line = try? await interrupts.handling({ answer.cancel() }, { try await answer.value }) {
+      return Answer(String(decoding: line, as: UTF8.self))?.isYes == true
+    }
+    session.console.write("\n")
+    return !answer.isCancelled
   }
 }

@@ -334,7 +334,15 @@ struct PromptTests {
       dumb.type("\u{3}")
       try dumb.wait(for: "etch:memory> ")
     }
-    dumb.type("\u{4}")
+    for answer in ["n\n", "\u{3}"] {
+      dumb.type("\u{4}")
+      try dumb.wait(for: "Exit? [y/N] ")
+      dumb.type(answer)
+      try dumb.wait(for: "etch:memory> ")
+      dumb.type("get a --print-value-only\n")
+      try dumb.wait(for: "1\r\n")
+    }
+    dumb.type("\u{4}\u{4}")
     #expect(try dumb.waitForExit() == 0)
     #expect(!dumb.output.contains("\u{1b}"))
 
