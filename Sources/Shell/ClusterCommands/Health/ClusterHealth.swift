@@ -102,7 +102,8 @@ extension Observation {
       }
     // A healthy result names the address that gave it, spelled as the member advertises it.
     var address = addresses.first
-    if state == .healthy, !isEmbedded, let endpoint = probe(of: member)?.endpoint {
+    // A member that has just started may serve before it has published any.
+    if state == .healthy, !isEmbedded || address == nil, let endpoint = probe(of: member)?.endpoint {
       address = addresses.first { ClusterIdentity.address($0) == ClusterIdentity.address(endpoint) } ?? endpoint
     }
     return MemberCheck(member: member, state: state, address: address)

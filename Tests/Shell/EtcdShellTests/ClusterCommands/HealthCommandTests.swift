@@ -34,6 +34,17 @@ struct HealthCommandTests {
     #expect(output.text.contains(#"{"endpoint":"node-3","name":"node-3","state":"down""#), "\(output)")
   }
 
+  @Test("cluster-health never calls a new member unreachable in a healthy cluster")
+  func newMember() async throws {
+    let lines = ["member add node-b http://node-b:2380", "lab start node-b", "cluster-health"]
+    // The member publishes its address a moment after it begins to serve.
+    for _ in 0..<TestTier.count(everyday: 3, merge: 15) {
+      let output = try await Program.run(Program.etch, ["--nodes", "1"] + lines.flatMap { ["-c", $0] })
+      #expect(output.text.contains("cluster is"), "\(output)")
+      #expect(output.status != 0 || !output.text.contains("unreachable"), "\(output)")
+    }
+  }
+
   @Test("top fits 80 columns, and says that the quorum is lost")
   func top() async throws {
     let cluster = try await EmbeddedCluster.boot(.init(nodeCount: 3))
