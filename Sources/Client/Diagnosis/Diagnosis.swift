@@ -18,7 +18,7 @@ package struct Diagnosis: Sendable {
     Rules.deletedData, Rules.movedData, Rules.diskSpace, Rules.riskyFlags, Rules.differingFlags, Rules.streamLimits,
     Rules.writeBacklog, Rules.defragmentations,
     Rules.splitOffMember, Rules.emptyKubernetesCluster, Rules.removedLocalMember, Rules.unfinishedRestore,
-    Rules.missingConfiguredMembers, Rules.configuration, Rules.repeatedShutdowns,
+    Rules.missingConfiguredMembers, Rules.configuredMembersElsewhere, Rules.configuration, Rules.repeatedStops,
   ]
   /// Rules that run only after the cluster has been sampled for a while, as `health` does.
   private static let samplingRules: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [

@@ -21,8 +21,11 @@ extension Connection {
     let verifiesServers = localConfiguration?.ca != nil && !skipsVerification && serverName == nil
     let own = endpoints[0]
     guard verifiesServers || onlyChecksHealth else { return }
-    let result = await probe(own, console)
-    guard result == .down || (result == .unknown && onlyChecksHealth) else { return }
+    switch await probe(own, console) {
+    case .down: break
+    case .unknown where onlyChecksHealth: break
+    case .unknown, .responding: return
+    }
     if tunnel == nil, let directory = installation.dataDirectory {
       localConfiguration?.storedMembers = storedMembers("\(directory)/member/snap/db")
     }
@@ -38,11 +41,17 @@ extension Connection {
       localConfiguration?.fallbackEndpoints = endpoints
       return
     }
+    // In a longer session, these results would become outdated.
+    guard onlyChecksHealth else { return }
+    for case (let other, .down(let failure)) in zip(others, results) {
+      localConfiguration?.failedGuesses[other] = failure
+    }
   }
 
-  private enum ProbeResult: Equatable {
+  private enum ProbeResult {
     case responding(members: [Member])
-    case down, unknown
+    case down(EtcdError)
+    case unknown
   }
 
   /// Sends no password or token.
@@ -62,8 +71,8 @@ extension Connection {
       }
     } catch {
       switch error.connectionProblem {
-      case .refused, .network, .handshakeTimeout, .unresponsive: result = .down
-      case nil where error.code == .deadlineExceeded: result = .down
+      case .refused, .network, .handshakeTimeout, .unresponsive: result = .down(error)
+      case nil where error.code == .deadlineExceeded: result = .down(error)
       case nil where error.isRefusedAccess: break
       default: result = .unknown
       }

@@ -139,11 +139,15 @@ extension Connection {
     else { return nil }
     var host = LocalHost(configuration.installation, clientURLs: configuration.urls)
     host.isBypassed = !usesConfiguredEndpoints
+    host.storesOneMember = configuration.storedMembers.count == 1
+    host.failedGuesses = configuration.failedGuesses
     let directory = tunnel == nil ? configuration.installation?.dataDirectory : nil
-    host.otherMemberURLs = {
+    let formerMembers: @Sendable () -> [Member] = {
       let files = directory.map { SystemCalls.paths(matching: "\($0)/\(Installation.oldDataPrefix)*/member/snap/db") }
-      return configuration.otherMemberURLs(including: (files ?? []).flatMap(storedMembers))
+      return (files ?? []).flatMap(storedMembers)
     }
+    host.otherMembers = { configuration.otherMembers(including: formerMembers()) }
+    host.otherMemberURLs = { configuration.otherMemberURLs(including: formerMembers()) }
     if let tunnel {
       let sudo = configuration.usesSudo ? ["sudo", "-n"] : []
       host.runOverSSH = { words in

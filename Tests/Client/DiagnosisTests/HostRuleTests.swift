@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import Diagnosis
+@testable import EtcdClient
 
 @Suite("The member on the machine of --local")
 struct HostRuleTests {
@@ -235,6 +236,98 @@ struct HostRuleTests {
     let found = await HostInspection(of: owned, isStopped: true) { [outputs] in outputs[$0[0]] ?? "" }
     #expect(found.showsDamagedData == isMissing)
     #expect(found.problems.contains("/data/member/wal does not belong to the user etcd") != isMissing)
+  }
+
+  private func server(_ members: [Member], hasLeader: Bool = true) -> ServerSummary {
+    let header = ResponseHeader.with { ($0.clusterID, $0.memberID) = (77, members.first?.id ?? 1) }
+    return ServerSummary(endpoint: "other:2379", header: header, members: members, hasLeader: hasLeader)
+  }
+
+  @Test("A configured member in another cluster is a split, but a former member's machine may run anything else")
+  func configuredElsewhere() {
+    let configured = Scene.member("a")
+    var (renamed, moved) = (configured, configured)
+    renamed.name = "other"
+    moved.peerUrls = ["http://a:12380"]
+    let cases: [(ServerSummary, isSplit: Bool)] = [
+      (server([configured]), true), (server([configured, Scene.member("b")]), true), (server([renamed]), false),
+      (server([moved]), false), (server([configured], hasLeader: false), false), (server([]), false),
+    ]
+    for (server, isSplit) in cases {
+      var observation = diagnosis(loneMember).observation
+      observation.configuredMembers = [InitialMember(name: "a", peerURLs: configured.peerUrls)]
+      observation.servers = [server]
+      #expect(Diagnosis(observation).findings.map(\.code) == (isSplit ? [.splitOff] : []), "\(server)")
+    }
+  }
+
+  @Test("Another cluster silences other advice only if it may share a member with this one")
+  func strayEndpoint() {
+    let stranger = Member.with { ($0.id, $0.peerUrls) = (9, ["http://other:2380"]) }
+    for (members, isStray) in [([stranger], true), ([stranger, Scene.member("a")], false), ([], false)] {
+      var observation = Scene().with { $0.stop("c") }.observation
+      observation.servers = [server(members)]
+      observation.probes.append(Probe(endpoint: "other:2379", header: server(members).header))
+      let findings = Diagnosis(observation).findings
+      #expect(findings.contains { $0.code == .foreignCluster })
+      #expect(findings.contains { $0.code == .memberDown && $0.remedy != nil } == isStray)
+    }
+  }
+
+  @Test("Repeated failures get a note that quotes the latest")
+  func failedRuns() {
+    func line(_ id: Int, _ priority: Int, _ text: String) -> String {
+      #"{"INVOCATION_ID":"\#(id)","__REALTIME_TIMESTAMP":"1","PRIORITY":"\#(priority)","MESSAGE":"\#(text)"}"#
+    }
+    func log(kills: Int) -> [String] {
+      (1...kills).flatMap { [line($0, 6, "Started"), line($0, 5, "OOM kill \($0)"), line($0, 4, "Failed")] }
+        + [line(0, 4, "Found left-over process")]
+    }
+    let found = diagnosis(loneMember, log: log(kills: 6))
+    #expect(found.severity == .note && found.text.contains("6 times") && found.text.contains("OOM kill 6"))
+    #expect(diagnosis(loneMember, log: log(kills: 2)).findings == [])
+    #expect(MemberLog(log(kills: 6).joined(separator: "\n")).earlierFailures(since: .now).isEmpty)
+  }
+
+  @Test("A sole member is not referred to other members", arguments: [true, false])
+  func soleMember(isSole: Bool) {
+    let damage = [entry("fatal", "discovery failed", error: "walpb: crc mismatch")]
+    for (log, advice) in [(damage, "member replace"), ([], "check the others")] {
+      var observation = diagnosis(Scene().with { $0.stop("c") }, log: log).observation
+      observation.members = []
+      observation.probes = [Probe(endpoint: "c:2379", failure: observation.probes[2].failure)]
+      observation.probes[0].failure?.connectionProblem = .handshakeTimeout
+      observation.host?.storesOneMember = isSole
+      #expect(Diagnosis(observation).text.contains(advice) != isSole)
+    }
+  }
+
+  @Test(
+    "Only the errors of a port check are left out",
+    arguments: [
+      ("open /pki/server.key: permission denied", true), ("read /pki/server.key: is a directory", true),
+      ("remote error: tls: bad certificate", true), ("EOF", false), ("unexpected EOF", false),
+      ("read tcp a:1->b:2: read: connection reset by peer", false), ("write tcp a:1->b:2: write: broken pipe", false),
+      ("read tcp a:1->b:2: i/o timeout", false), ("set tcp a:1: use of closed network connection", false),
+      ("tls: client didn't provide a certificate", false),
+    ])
+  func portChecks(error: String, isQuoted: Bool) {
+    let log = Array(repeating: entry("warn", "rejected connection", error: error), count: 4)
+    #expect((MemberLog(log.joined(separator: "\n"), at: .distantPast).frequentWarning != nil) == isQuoted)
+  }
+
+  @Test("A field of an unexpected type, or a missing invocation ID, doesn't hide a line")
+  func unusualFields() {
+    let fatal = LogEntry(#"{"level":"fatal","ts":1.5,"error":{},"msg":"conflict","environment-variable":"ETCD_NAME"}"#)
+    #expect(fatal.details == ["environment-variable=ETCD_NAME"] && fatal.time?.timeIntervalSince1970 == 1.5)
+    let journal = [
+      #"{"UNIT":"etcd.service","CONFIG_FILE":"/etcd.service","PRIORITY":"4","MESSAGE":"Unknown key"}"#,
+      #"{"UNIT":"etcd.service","PRIORITY":"4","MESSAGE":"Dependency failed"}"#,
+    ]
+    var observation = diagnosis(Scene().with { $0.stop("c") }, log: journal).observation
+    observation.hostInspection?.lacksData = true
+    let found = Diagnosis(observation)
+    #expect(found.findings.first?.evidence == ["systemd logged: Dependency failed"] && !found.text.contains("replace"))
   }
 
   @Test("A failed first start is not lost data")

@@ -55,6 +55,7 @@ struct SpeedRuleTests {
     #expect(scene.findings == ["slow-answers b"] && scene.diagnosis.verdict == .degraded)
     #expect(scene.diagnosis.text.contains("requests to b are slow: a write takes 800 ms, and a read takes 600 ms"))
     #expect(scene.advice.contains("the measurements show no cause. WAL fsyncs are fast on b.") && scene.commands == [])
+    #expect(scene.advice.contains("Packet loss"))
     scene.grow("b", histogram(.fsync, [0.4, 0.4]))
     #expect(scene.findings == ["slow-disk b"])
   }

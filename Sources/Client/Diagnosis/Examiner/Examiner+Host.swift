@@ -6,6 +6,7 @@ extension Examiner {
 
   func inspectHost(in observation: inout Observation) async {
     guard let host, let installation = host.installation else { return }
+    if !observation.servers.isEmpty { observation.configuredMembers = host.otherMembers() }
     let probe = observation.localProbe
     let condition = probe.map(observation.condition) ?? .down
     // A long check also looks for the cause of a recent start.

@@ -1,3 +1,4 @@
+import EtcdAPI
 import Keyspace
 import TransportSecurity
 
@@ -6,8 +7,14 @@ package struct LocalHost: Sendable {
   /// Nil if the machine has only a client of the cluster.
   let installation: Installation?
   let clientURLs: [String]
-  /// The likely client URLs of the other members in the configuration, and in data that was moved aside.
+  /// The other members in the configuration, and in data that was moved aside.
+  package var otherMembers: @Sendable () -> [InitialMember] = { [] }
+  /// Their likely client URLs.
   package var otherMemberURLs: @Sendable () -> [String] = { [] }
+  /// Those URLs that failed to respond after the host's own member had. A healthy member may listen elsewhere.
+  package var failedGuesses: [String: EtcdError] = [:]
+  /// True if the host's member has failed to respond, and its database lists no other.
+  package var storesOneMember = false
   /// True if etch uses another member, because the host's own has failed to respond.
   package var isBypassed = false
   /// Runs a program, and returns its output and errors. Nil for the machine that etch runs on.
@@ -27,6 +34,14 @@ package struct LocalHost: Sendable {
 }
 
 extension Observation {
+  /// One for each row of a report. No verdict may rest on the guessed addresses among them.
+  package var shownProbes: [Probe] { probes + failedGuesses }
+
+  var failedGuesses: [Probe] {
+    guard let host, knowsOnlyOneMember, members.isEmpty else { return [] }
+    return host.failedGuesses.sorted { $0.key < $1.key }.map { Probe(endpoint: $0, isGiven: false, failure: $1) }
+  }
+
   var installation: Installation? { host?.installation }
 
   /// The probe of the member on the host; nil if there is none, or if the cluster doesn't list it.

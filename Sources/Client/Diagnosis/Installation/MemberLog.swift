@@ -1,9 +1,11 @@
 import Essentials
+import GoText
 
 /// The end of a member's log, which may cover several attempts to run it. Only the latest tells its present state.
 struct MemberLog: Sendable {
   static let linesMax = 2000
   private static let quotedLinesMax = 4
+  private static let excerptEndLength = 120
   /// The beginnings of the messages after which etcd exits, although it doesn't log them as fatal.
   private static let fatalPrefixes = [
     "panic: ", "fatal error: ", "unexpected fault address", "flag provided but not defined", "invalid value ",
@@ -91,6 +93,27 @@ struct MemberLog: Sendable {
 
   func shutdownCount(since start: Date) -> Int {
     entries.count { Self.isShutdown($0) && ($0.time ?? .distantPast) >= start }
+  }
+
+  /// The first sign of failure in each attempt before the latest, oldest first. An orderly stop is no failure.
+  func earlierFailures(since start: Date) -> [LogEntry] {
+    var failures: [LogEntry] = []
+    var attempt = Self.lastAttempt(in: entries[...])
+    while attempt.startIndex > 0 {
+      attempt = Self.lastAttempt(in: entries[..<attempt.startIndex])
+      guard !attempt.contains(where: Self.isShutdown), let failure = attempt.first(where: Self.isFailure) else {
+        continue
+      }
+      if let time = failure.time ?? attempt.compactMap(\.time).last, time >= start { failures.append(failure) }
+    }
+    return failures.reversed()
+  }
+
+  /// Keeps the end too, because Go's errors end with their cause.
+  static func excerpt(_ message: String) -> String {
+    let text = message.filter { $0.unicodeScalars.allSatisfy(\.isPrintable) }
+    if text.count <= 2 * excerptEndLength { return text }
+    return "\(text.prefix(excerptEndLength)) ... \(text.suffix(excerptEndLength))"
   }
 
   /// The last lines, without the repetitions with which a member retries its peers.

@@ -34,19 +34,22 @@ struct LogEntry: Sendable {
       case microseconds = "__REALTIME_TIMESTAMP"
       case ownAttemptID = "_SYSTEMD_INVOCATION_ID"
       case describedAttemptID = "INVOCATION_ID"
+      case describedUnit = "UNIT"
+      case unitFile = "CONFIG_FILE"
     }
 
-    let level: String?
-    let error: String?
-    let time: String?
-    let message: String?
-    let remoteAddress: String?
-    let dockerLine: String?
-    let journalLine: String?
-    let priority: String?
-    let microseconds: String?
-    let ownAttemptID: String?
-    let describedAttemptID: String?
+    private let values: KeyedDecodingContainer<CodingKeys>
+
+    init(from decoder: any Decoder) throws { values = try decoder.container(keyedBy: CodingKeys.self) }
+
+    /// Nil for a field of another type, which must not make the rest of the line unreadable.
+    subscript(key: CodingKeys) -> String? { try? values.decodeIfPresent(String.self, forKey: key) }
+
+    /// Before its logger is configured, etcd may write the time in seconds.
+    var time: Date? {
+      if let text = self[.time] { return try? Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(text) }
+      return (try? values.decode(Double.self, forKey: .time)).map(Date.init(timeIntervalSince1970:))
+    }
   }
 
   /// A field of any type, of which only text is kept.
@@ -65,7 +68,7 @@ struct LogEntry: Sendable {
     message = line
     if line.hasPrefix("{"), let fields = try? JSONDecoder().decode(Fields.self, from: Data(line.utf8)) {
       read(fields)
-      guard level == .fatal, fields.message != nil,
+      guard level == .fatal, fields[.message] != nil,
         let all = try? JSONDecoder().decode([String: Detail].self, from: Data(line.utf8))
       else { return }
       details = all.compactMapValues(\.text).filter { !Self.standardFields.contains($0.key) }.map { "\($0)=\($1)" }
@@ -86,24 +89,25 @@ struct LogEntry: Sendable {
   }
 
   private mutating func read(_ fields: Fields) {
-    if let line = fields.dockerLine {
+    if let line = fields[.dockerLine] {
       self = LogEntry(String(line.prefix { !$0.isNewline }))
-    } else if let line = fields.journalLine {
+    } else if let line = fields[.journalLine] {
       self = LogEntry(line)
-      attemptID = fields.describedAttemptID ?? fields.ownAttemptID
-      isFromSystemd = fields.describedAttemptID != nil
+      attemptID = fields[.describedAttemptID] ?? fields[.ownAttemptID]
+      // A unit that has not run since boot has no ID. Remarks on the syntax of its file are not about an attempt.
+      isFromSystemd = fields[.describedAttemptID] != nil || (fields[.describedUnit] != nil && fields[.unitFile] == nil)
       // Under systemd, etcd 3.4 leaves the time and the level to the journal.
-      guard time == nil, let priority = Int32(fields.priority ?? "") else { return }
-      time = Double(fields.microseconds ?? "").map { Date(timeIntervalSince1970: $0 / 1e6) }
+      guard time == nil, let priority = Int32(fields[.priority] ?? "") else { return }
+      time = Double(fields[.microseconds] ?? "").map { Date(timeIntervalSince1970: $0 / 1e6) }
       if priority <= LOG_WARNING { level = priority <= LOG_CRIT ? .fatal : .warning }
       // systemd reports an exit status, or the OOM killer, as a mere notice.
       if isFromSystemd, priority <= LOG_NOTICE { level = .warning }
-    } else if let text = fields.message {
-      time = try? Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(fields.time ?? "")
-      level = Self.levels[fields.level ?? ""] ?? .info
+    } else if let text = fields[.message] {
+      time = fields.time
+      level = Self.levels[fields[.level] ?? ""] ?? .info
       message = text
-      error = fields.error
-      remoteAddress = fields.remoteAddress
+      error = fields[.error]
+      remoteAddress = fields[.remoteAddress]
       isStructured = true
     }
   }

@@ -13,8 +13,10 @@ struct LoggedWarning: Sendable, Equatable {
   /// Port checks, such as etch's own or a load balancer's, send no certificate and close the connection.
   var isFromPortCheck: Bool {
     guard isRejectedConnection else { return false }
-    guard let error, error.contains("tls:") || error.contains("x509:") else { return true }
-    return error.contains("didn't provide a certificate")
+    guard let error else { return true }
+    if error.contains("tls:") || error.contains("x509:") { return error.contains("didn't provide a certificate") }
+    // Go names the network in each error of a connection, as in `read tcp A->B: i/o timeout`.
+    return ["EOF", "connection reset", " tcp ", " unix "].contains { error.contains($0) }
   }
 }
 

@@ -32,6 +32,8 @@ package struct Observation: Sendable {
   var silentURLs: [String] = []
   /// Every server that could be asked, if they don't all belong to this cluster. Otherwise empty.
   var servers: [ServerSummary] = []
+  /// See ``LocalHost/otherMembers``. Empty if ``servers`` is.
+  var configuredMembers: [InitialMember] = []
   var certificates: [Certificate] = []
   /// By member ID. Empty unless the processes were inspected.
   var processes: [UInt64: MemberProcess] = [:]

@@ -1,5 +1,4 @@
 import EtcdAPI
-import GoText
 
 // Why the member on the machine of `--local` doesn't serve, and what to do about it.
 extension Observation {
@@ -36,6 +35,8 @@ extension Observation {
 
   private static let remedyForFailure = "correct this problem, and keep the member's data directory"
 
+  private var isSoleMember: Bool { host?.storesOneMember == true && members.count <= 1 }
+
   private func advise(on probe: Probe, after inspection: HostInspection, in finding: inout Finding) {
     let log = inspection.log
     // A member that is new, or was left out of a restore, already has the remedy that fits it.
@@ -68,6 +69,7 @@ extension Observation {
         """
       suggestReplacement(of: probe, in: &finding)
     } else if probe.mayRespondLater, !inspection.hasExited {
+      if isSoleMember { return finding.remedy = "check the member's log, and that its process is not frozen" }
       let withoutQuorum = """
         a member answers only once it is connected to a majority, so check the others. If they are lost, see \
         `help incidents quorum loss`
@@ -83,6 +85,10 @@ extension Observation {
 
   /// Ends the remedy's last sentence.
   private func suggestReplacement(of probe: Probe, in finding: inout Finding) {
+    if isSoleMember {
+      finding.remedy? += " see `help recovery`"
+      return
+    }
     finding.commands = probe.member.map(replacementCommands) ?? []
     finding.remedy? += " replace the member"
     guard finding.commands.isEmpty else { return }
@@ -94,15 +100,8 @@ extension Observation {
 }
 
 extension HostInspection {
-  private static let excerptEndLength = 120
-
   fileprivate func evidence(about subject: String) -> [String] {
-    // Go's errors end with their cause.
-    func excerpt(_ message: String) -> String {
-      let text = message.filter { $0.unicodeScalars.allSatisfy(\.isPrintable) }
-      if text.count <= 2 * Self.excerptEndLength { return text }
-      return "\(text.prefix(Self.excerptEndLength)) ... \(text.suffix(Self.excerptEndLength))"
-    }
+    let excerpt = MemberLog.excerpt
     var quotes = log.systemdMessages.map { "systemd logged: \(excerpt($0))" }
     if let entry = log.fatalEntry {
       quotes = ["\(subject) exited with: \(excerpt(entry.text))"] + entry.details.map { "  \(excerpt($0))" }

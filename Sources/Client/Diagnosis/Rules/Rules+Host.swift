@@ -51,6 +51,22 @@ extension Rules {
     return [Finding(.configuration, .note, of: member, text, remedy: remedy)]
   }
 
+  /// A machine that was removed on purpose is silent, or runs a member with another name or peer URL.
+  static func configuredMembersElsewhere(_ observation: Observation) -> [Finding] {
+    let outsiders = observation.servers.filter { $0.hasLeader && observation.isDisjoint(from: $0) }.compactMap(\.member)
+    let names = outsiders.filter { member in
+      observation.configuredMembers.contains {
+        $0.name == member.name && $0.peerURLs.contains(where: member.peerUrls.contains)
+      }
+    }.map(\.name)
+    guard !names.isEmpty, let probe = observation.localProbe,
+      splitOffMember(observation).isEmpty, missingConfiguredMembers(observation).isEmpty
+    else { return [] }
+    let text =
+      "\(probe.name) was set up in one cluster with \(proseList(names.sorted())), but they serve separate clusters"
+    return [Finding(.splitOff, .degraded, of: probe, text, remedy: remedyForLoneMembers)]
+  }
+
   static func configuration(_ observation: Observation) -> [Finding] {
     guard let installation = observation.installation else { return [] }
     var findings = installation.duplicateManifests.map { path in
@@ -74,20 +90,27 @@ extension Rules {
     return findings
   }
 
-  /// A member that is stopped again and again looks healthy in between.
-  static func repeatedShutdowns(_ observation: Observation) -> [Finding] {
+  /// A member that stops again and again looks healthy in between.
+  static func repeatedStops(_ observation: Observation) -> [Finding] {
     guard let probe = observation.localProbe, let log = observation.hostInspection?.log else { return [] }
-    let count = log.shutdownCount(since: observation.time - Limits.recentStart)
+    let start = observation.time - Limits.recentStart
+    let failures = log.earlierFailures(since: start)
+    let count = log.shutdownCount(since: start) + failures.count
     // The kubelet keeps the log of only one earlier run.
     let isPod = observation.installation?.isKeptRunning == true
     // A restore or a change of settings also stops a member, so only `health` mentions so few.
     let isNotable = Double(count) >= Limits.repeatedEvents || (isPod && count > 0 && observation.window != nil)
     guard isNotable, observation.condition(of: probe).isResponding else { return [] }
     let times = count == 1 ? "once" : "\(count) times"
+    let frequency = "at least \(times) in the last \(durationText(Limits.recentStart))"
+    let text =
+      failures.last.map {
+        "\(probe.name) has stopped \(frequency); its latest failure was: \(MemberLog.excerpt($0.text))"
+      }
+      ?? "a signal has stopped \(probe.name) \(frequency)"
     return [
       Finding(
-        .memberRestarted, .note, of: probe,
-        "a signal has stopped \(probe.name) at least \(times) in the last \(durationText(Limits.recentStart))",
+        .memberRestarted, .note, of: probe, text,
         remedy: "if that was not intended, check the journal of \(isPod ? "the kubelet" : "the system")")
     ]
   }

@@ -76,8 +76,10 @@ extension Observation {
     let lines = sides.count > 1 ? sides.flatMap(\.lines) : []
     var findings = findings
     if findings.contains(where: { [.foreignCluster, .twoLeaders].contains($0.code) }) {
+      let isSplit = findings.contains { [.twoLeaders, .splitOff].contains($0.code) } || !hasOnlyStrayEndpoints
       for index in findings.indices {
         if ![.foreignCluster, .twoLeaders, .splitOff].contains(findings[index].code) {
+          guard isSplit else { continue }
           // All other advice assumes that the side which was asked is the one to keep.
           findings[index].remedy = nil
           findings[index].commands = []
@@ -94,6 +96,21 @@ extension Observation {
       findings.append(note)
     }
     return findings
+  }
+
+  /// True if the other clusters are known to share no member's address with this one.
+  private var hasOnlyStrayEndpoints: Bool {
+    let outsiders = servers.filter { !includes($0) }
+    return outsiders.allSatisfy(isDisjoint)
+      && probes(.foreign).allSatisfy { probe in
+        probe.member == nil && outsiders.contains { $0.endpoint == probe.endpoint }
+      }
+  }
+
+  /// False if either cluster's members are unknown.
+  func isDisjoint(from server: ServerSummary) -> Bool {
+    !members.isEmpty && !server.members.isEmpty
+      && Set(members.flatMap(\.peerUrls)).isDisjoint(with: server.members.flatMap(\.peerUrls))
   }
 
   /// True if the server is one of the members, under another address.

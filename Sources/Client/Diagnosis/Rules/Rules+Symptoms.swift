@@ -142,6 +142,9 @@ extension Rules {
     }
     if !unmeasured.isEmpty { sentences.append("No metrics could be read from \(proseList(unmeasured))") }
     if window.isClientBusy { sentences.append("This machine is overloaded, which may inflate the measurements") }
+    if observation.members.count > 1 {
+      sentences.append("Packet loss between the members is not measured, so check for it")
+    }
     sentences.append("Address any other findings, and check the members' logs")
     return sentences.joined(separator: ". ")
   }

@@ -36,8 +36,15 @@ enum Rules {
       omissions.append(Omission(.alarms, "no member returned the alarm list"))
     }
     if observation.knowsOnlyOneMember, observation.members.isEmpty || !observation.isAnyMemberResponding {
-      omissions.append(
-        Omission(.peers, "run `status` on another member's machine, or pass its address with --endpoints"))
+      var reason = "run `status` on another member's machine, or pass its address with --endpoints"
+      let failures = Set(observation.failedGuesses.map { failureReason($0, observation) }).sorted()
+      if !failures.isEmpty {
+        reason = """
+          no response at their likely addresses (\(failures.joined(separator: "; "))); for a verdict, pass all client \
+          URLs with --endpoints
+          """
+      }
+      omissions.append(Omission(.peers, reason))
     }
     return omissions
   }

@@ -83,7 +83,7 @@ extension Diagnosis {
       "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version", "name", "revision", "in use",
     ]
     if isForProgram { columns += ["state", "learner", "read ms", "write ms"] }
-    let rows = observation.probes.map { probe in
+    let rows = observation.shownProbes.map { probe in
       let fields = fields(of: probe, isForProgram: isForProgram)
       return columns.map { fields[$0, default: .nothing] }
     }
@@ -93,7 +93,7 @@ extension Diagnosis {
   /// The table of members for a terminal: the name first, and the endpoint without its scheme.
   private var membersForPerson: Records {
     let columns = ["name", "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version"]
-    let rows = observation.probes.map { probe in
+    let rows = observation.shownProbes.map { probe in
       var fields = fields(of: probe, isForProgram: false)
       if let name = probe.member.flatMap(observation.knownName) { fields["name"] = .text(name) }
       let condition = observation.condition(of: probe)
@@ -106,7 +106,7 @@ extension Diagnosis {
       }
       return columns.map { fields[$0, default: .nothing] }
     }
-    let areAllNamed = observation.probes.allSatisfy { $0.member != nil }
+    let areAllNamed = observation.shownProbes.allSatisfy { $0.member != nil }
     let layout = TableLayout(
       [
         "name": .memberName, "endpoint": .address(areAllNamed ? .normal : .essential), "leader": .essential,

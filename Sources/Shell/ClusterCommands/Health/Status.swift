@@ -36,7 +36,7 @@ extension Diagnosis {
   fileprivate var membersWithFindings: Records {
     var records = members(isForProgram: true)
     records.names += ["verdict", "findings", "not checked"]
-    for (index, probe) in observation.probes.enumerated() {
+    for (index, probe) in observation.shownProbes.enumerated() {
       // An entry without a member applies to the whole cluster, so it appears in every row.
       let ownFindings = findings.filter { $0.member == nil || $0.concerns(probe) }
       let ownOmissions = omissions.filter { $0.member == nil || $0.member == probe.name }

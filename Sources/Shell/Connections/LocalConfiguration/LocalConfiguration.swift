@@ -37,19 +37,26 @@ package struct LocalConfiguration: Sendable, Equatable {
   var storedMembers: [Member] = []
   /// The other member that etch has chosen because the host's own is down.
   var fallbackEndpoints: [String]?
+  /// See ``LocalHost/failedGuesses``.
+  var failedGuesses: [String: EtcdError] = [:]
   package private(set) var ca: File?
   package private(set) var certificate: File?
   package private(set) var key: File?
   /// The client certificate that the configuration names first, if another is used because it has expired.
   private(set) var expiredCertificate: File?
 
-  /// Guessed from the other members' peer URLs and this member's client URL, so each has to be verified.
-  func otherMemberURLs(including known: [Member] = []) -> [String] {
-    guard let installation, let own = try? EtcdURL(urls.last ?? ""), let port = own.port else { return [] }
+  func otherMembers(including known: [Member]) -> [InitialMember] {
+    guard let installation else { return [] }
     let members =
       (storedMembers + known).map { InitialMember(name: $0.name, peerURLs: $0.peerUrls) } + installation.initialMembers
+    return members.filter { !installation.describes(name: $0.name, peerURLs: $0.peerURLs) }
+  }
+
+  /// Guessed from the other members' peer URLs and this member's client URL, so each has to be verified.
+  func otherMemberURLs(including known: [Member] = []) -> [String] {
+    guard let own = try? EtcdURL(urls.last ?? ""), let port = own.port else { return [] }
     var others: [String] = []
-    for member in members where !installation.describes(name: member.name, peerURLs: member.peerURLs) {
+    for member in otherMembers(including: known) {
       guard let peer = try? EtcdURL(member.peerURLs.first ?? ""), peer.port != nil, peer.host != own.host,
         peer.host != "localhost",
         let colon = peer.address.lastIndex(of: ":")
