@@ -13,6 +13,8 @@ enum Scenario: String {
   case recovery = "Kubeadm/recovery.py"
   case slips = "Kubeadm/slips.py"
   case returningMachines = "Kubeadm/returning.py"
+  case manualSteps = "Kubeadm/manual_steps.py"
+  case loneMembers = "Kubeadm/lone_members.py"
   case newMachine = "Kubeadm/new_machine.py"
   case limitedReach = "Kubeadm/limited_reach.py"
   case startFailures = "Kubeadm/start_failures.py"

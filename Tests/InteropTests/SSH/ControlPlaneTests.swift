@@ -40,6 +40,14 @@ struct ControlPlaneTests {
     try await Scenario.returningMachines.run([layout])
   }
 
+  @Test(
+    "The manual's steps for quorum loss and split brain lose no key", .needsDebianUnit,
+    arguments: ["running", "restarted"])
+  func manualSteps(survivor: String) async throws { try await Scenario.manualSteps.run([survivor]) }
+
+  @Test("--local reports a total outage, separate clusters and a damaged sole member", .needsDebianUnit)
+  func loneMembers() async throws { try await Scenario.loneMembers.run() }
+
   @Test("The steps for joining work on a newly installed machine", .needsDebianUnit)
   func newMachine() async throws { try await Scenario.newMachine.run() }
 

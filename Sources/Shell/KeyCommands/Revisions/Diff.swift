@@ -63,7 +63,9 @@ extension Command {
       error.status = ExitStatus.error
       throw error
     }
-    if !isDifferent { invocation.noteEmpty("no differences found") }
+    // Such a preview leaves out the keys that only the cluster has.
+    let isOneSided = invocation.words.isEmpty && !invocation[KeyFileFlags.prunes]
+    if !isDifferent { invocation.noteEmpty(isOneSided ? "an import would change nothing" : "no differences found") }
     if isDifferent, invocation[setsStatus] {
       throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "there are differences")
     }

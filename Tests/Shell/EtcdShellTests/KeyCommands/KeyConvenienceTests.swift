@@ -35,6 +35,9 @@ struct KeyConvenienceTests {
     ]
     for (line, expected) in cases { #expect(try await prompt.type(line) == expected, "\(line)") }
     #expect(try await prompt.type("log /b/").contains("/b/y@6 PUT"))
+    let folder = TemporaryFolder()
+    _ = try await prompt.type("export /b/ \(folder.file("b.ndjson"))")
+    #expect(try await prompt.type("diff --with \(folder.file("b.ndjson"))") == "an import would change nothing\n")
   }
 
   @Test(
