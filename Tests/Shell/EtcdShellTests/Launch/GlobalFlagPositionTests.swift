@@ -26,6 +26,7 @@ struct GlobalFlagPositionTests {
       var settings = launch.settings
       settings.format = parsed.flags.given(GlobalFlags.format) ?? settings.format
       settings.isHex = parsed.flags.given(GlobalFlags.hex) ?? settings.isHex
+      settings.showsSecrets = parsed.flags.given(GlobalFlags.showSecrets) ?? settings.showsSecrets
       var connection = launch.connection
       connection.commandTimeout = parsed.flags.given(GlobalFlags.commandTimeout) ?? connection.commandTimeout
       return "\(parsed.command.name) \(launch.node) \(launch.embedded) \(settings) \(connection)"
