@@ -2,11 +2,11 @@ import TestSupport
 import Testing
 
 @Suite(.serialized, .timeLimit(.minutes(30)), .releaseTier, .needsUserNamespaces) struct SmallDiskTests {
-  @Test("A store of 3 MB takes 1 GB of writes on a disk of 200 MB", arguments: [1, 125])
-  func smallDisk(runs: Int) async throws {
+  @Test("A store of 3 MB takes 1 GB of writes on a small disk", arguments: [(1, 200), (125, 200), (200, 80)])
+  func smallDisk(runs: Int, megabytes: Int) async throws {
     let folder = TemporaryFolder()
     let script = """
-      cd "$1"; mkdir disk; mount -t tmpfs -o size=200000000 tmpfs disk
+      cd "$1"; mkdir disk; mount -t tmpfs -o size=\(megabytes)000000 tmpfs disk
       head -c 1000000 /dev/zero | tr '\\0' x >value
       revision=1
       for run in $(seq \(runs)); do

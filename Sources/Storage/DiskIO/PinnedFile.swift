@@ -17,6 +17,13 @@ public final class PinnedFile: Sendable {
 
   deinit { close(descriptor) }
 
+  /// The space that is left on its file system; nil if that is unlimited or unknown.
+  public var freeBytes: Double? {
+    var system = statvfs()
+    guard fstatvfs(descriptor, &system) == 0, system.f_blocks > 0 else { return nil }
+    return Double(system.f_bavail) * Double(system.f_frsize)
+  }
+
   /// False if the path can't be examined, for example without permission.
   public var isDisplaced: Bool {
     var named = stat()

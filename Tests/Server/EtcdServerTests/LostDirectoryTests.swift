@@ -56,6 +56,16 @@ import Testing
     #expect(try Checkpoint(disk.open(folder.file("d/member/snap/db"), .read)).state.store.revision == 2)
   }
 
+  @Test("A checkpoint that is restored before its WAL is not overwritten")
+  func partialRestore() async throws {
+    let node = try boot("d")
+    _ = try await node.put(PutRequest("k", "v"))
+    try FileManager.default.removeItem(atPath: folder.file("d/member/wal"))
+    try disk.rename(folder.write("backup", to: "db"), to: folder.file("d/member/snap/db"))
+    await node.close()
+    #expect(try folder.read("d/member/snap/db") == "backup")
+  }
+
   @Test("A sole member whose WAL fails ends, unless the cause is that its directory is gone", arguments: [false, true])
   func failedWAL(isLost: Bool) throws {
     let hasEnded = Mutex(false)

@@ -64,7 +64,9 @@ extension Rules {
     else { return [] }
     let text =
       "\(probe.name) was set up in one cluster with \(proseList(names.sorted())), but they serve separate clusters"
-    return [Finding(.splitOff, .degraded, of: probe, text, remedy: remedyForLoneMembers)]
+    let remedy =
+      "if that is intended, remove the other members from --initial-cluster. Otherwise: \(remedyForLoneMembers)"
+    return [Finding(.splitOff, .degraded, of: probe, text, remedy: remedy)]
   }
 
   static func configuration(_ observation: Observation) -> [Finding] {

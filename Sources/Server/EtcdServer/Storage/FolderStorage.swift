@@ -127,7 +127,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
       log = .open(writer)
-      inherited = (checkpoints.placedIndex, writer.distanceToMultiple(of: checkpointLogSize))
+      inherited = (checkpoints.placedIndex, hasRoomForHistory ? writer.distanceToMultiple(of: checkpointLogSize) : 0)
       return writer
     }
   }
@@ -207,6 +207,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     timer.reset()
     guard disk.allowsCheckpoints else { return }
     let failure = lastCheckpoint.failure
+    if failure?.code == .resourceExhausted { inherited?.byteCount = 0 }
     if isDueBySize || failure?.code == .resourceExhausted {
       bytesSinceCheckpoint = 0
       checkpoints.allowRelease(upTo: position.index)
@@ -215,6 +216,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     if !isTimed { noteCheckpoint(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
   }
+
+  /// History must leave room for the next segment, a checkpoint and a backup.
+  private var hasRoomForHistory: Bool { disk.hasRoomBesideWAL(for: LogWriter.segmentSize + 2 * lastCheckpoint.size) }
 
   private func releaseInherited(from writer: LogWriter) -> ReleasedSegments? {
     guard let (index, byteCount) = inherited, writer.byteCount >= byteCount else { return nil }
@@ -297,7 +301,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       case .open(let writer):
         let isDue = checkpoints.placedIndex < lastChangeIndex || wasMisleading && lastCheckpoint.failure != nil
         if let checkpoint, isDue, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
-        try? recordCheckpoint()?.remove()
+        if !hasRoomForHistory { checkpoints.allowRelease(upTo: checkpoints.placedIndex) }
+        try? (recordCheckpoint() ?? release(from: writer))?.remove()
         writer.close()
       }
       lock?.close()

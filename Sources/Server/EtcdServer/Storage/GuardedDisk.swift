@@ -9,12 +9,16 @@ import WAL
 final class GuardedDisk: Disk {
   private let disk: any Disk
   private let snapshotPath: String
+  private let checkpointPath: String
+  private let checkpoint: Mutex<PinnedFile?>
   /// Each is nil until it exists.
   private let pins = Mutex<(tail: PinnedFile?, snapshots: PinnedFile?)>((nil, nil))
 
   init(_ disk: any Disk, folder: String) {
     self.disk = disk
     snapshotPath = FolderStorage.snapshotDirectory(folder)
+    checkpointPath = FolderStorage.checkpointPath(folder)
+    checkpoint = Mutex(try? disk.pin(checkpointPath))
     // Opening the data directory reports any error.
     try? pinSnapshotDirectory()
   }
@@ -27,12 +31,18 @@ final class GuardedDisk: Disk {
       remedy: "the keys are still in memory; save them before you stop the node", run: ["snapshot save rescued.db"])
   }
 
-  /// If the WAL is gone, only a checkpoint can save its writes. But one must not end up beside another WAL.
+  /// If the WAL is gone, only a checkpoint can save its writes. But one must neither end up beside another WAL,
+  /// nor replace the checkpoint of a restore that is under way.
   var allowsCheckpoints: Bool {
     let (tail, snapshots) = pins.withLock { $0 }
     if snapshots?.isDisplaced == true { return false }
     guard let tail, tail.isDisplaced else { return true }
-    return (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
+    let isOwn = checkpoint.withLock { $0 }.map { !$0.isDisplaced } ?? ((try? exists(checkpointPath)) == false)
+    return isOwn && (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
+  }
+
+  func hasRoomBesideWAL(for byteCount: Int) -> Bool {
+    pins.withLock { $0.tail }?.freeBytes ?? .infinity >= Double(byteCount)
   }
 
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
@@ -54,6 +64,10 @@ final class GuardedDisk: Disk {
   func rename(_ path: String, to newPath: String) throws(DiskError) {
     try check(.rename, path)
     try disk.rename(path, to: newPath)
+    guard newPath == checkpointPath else { return }
+    // Closing the previous file frees its space, which is too slow to do under the lock.
+    let placed = try? pin(newPath)
+    _ = checkpoint.withLock { exchange(&$0, with: placed) }
   }
 
   func remove(_ path: String) throws(DiskError) {
