@@ -49,6 +49,7 @@ struct SecretPreviewTests {
     "A document with a secret variable shows its other changes, unless the secret has become syntax",
     arguments: [
       ("a: old\nn: 1", "a: x$PW\nn: 2", "new", "-a: ***|+a: ***|-n: 1|+n: 2"),
+      ("c: run old\nn: 1", "c: run\nn: 1\na: $PW", "new", "-c: ***|+c: run|+a: ***"),
       ("a: old\nn: 1", "b: $PW\nn: 1", "new", "+b: ***|-a: ***"),
       ("n: 1\nl: [p, old]", "n: 1\nl: [v, p, $PW]", "new", "-l[0]: ***|+l[0]: v|-l[1]: ***|+l[1]: p|+l[2]: ***"),
       ("a: old\nn: 1", "a: $PW\nn: '$PW'", "new #1", "-***|-***|+***|+***"),
@@ -107,7 +108,7 @@ struct SecretPreviewTests {
   }
 
   @Test(
-    "Other values, names and requested results stay exact",
+    "Only secrets are masked: other values, names and requested results stay exact",
     arguments: [
       ("put /k $DB_PASSWORD\nput /user plumtree7", "--dry-run", "+plumtree7"),
       ("get /$DB_PASSWORD", "", "(/plumtree7)"),
@@ -115,6 +116,8 @@ struct SecretPreviewTests {
       ("set /k $REPO", "-v REPO=ssh://git@h/r.git", "ssh://git"), ("set /k $LOCK_KEY", "-v LOCK_KEY=/lock", "/lock"),
       ("assert --fails assert \"value(/$DB_PASSWORD) = 5\"\nput /$DB_PASSWORD 6", "--dry-run", "+6"),
       ("put /k AmazonS3ReadOnlyAccess", "--dry-run", "+Amazon"),
+      ("set /k $SECRET_KEY", "-v SECRET_KEY=ab/cd", "***"), ("set /k $U", "-v 'U=user=a password=p@ss'", "***"),
+      ("put /c {\"a\":\"$PW\",\"b\":\"$DB_PASSWORD\"}\nassert value(/c) != $PW", "--dry-run -v PW=xyz", "+***"),
       ("put /k $TOKEN_TTL", "--dry-run -v TOKEN_TTL=60", "+60"),
       ("put /k $BUILD", "--dry-run -v BUILD=9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "+9f3a"),
       ("put /c $CONFIG", #"--dry-run -v 'CONFIG={"pool":1,"pw":"x"}'"#, "+pool: 1"),

@@ -47,11 +47,13 @@ import Testing
     #expect(try await FolderStorageTests.all(on: boot("d")).keys.sorted() == ["k0", "k1", "k2", "k3", "last"])
   }
 
-  @Test("If only the WAL is deleted, the last checkpoint saves its writes")
-  func deletedWAL() async throws {
+  @Test("If the WAL is deleted, the last checkpoint saves its writes", arguments: [false, true])
+  func deletedWAL(withCheckpoint: Bool) async throws {
+    try await boot("d").close()
     let node = try boot("d")
     _ = try await node.put(PutRequest("k", "v"))
     try FileManager.default.removeItem(atPath: folder.file("d/member/wal"))
+    if withCheckpoint { try disk.remove(folder.file("d/member/snap/db")) }
     await node.close()
     #expect(try Checkpoint(disk.open(folder.file("d/member/snap/db"), .read)).state.store.revision == 2)
   }

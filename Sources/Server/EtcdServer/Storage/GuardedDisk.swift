@@ -37,8 +37,8 @@ final class GuardedDisk: Disk {
     let (tail, snapshots) = pins.withLock { $0 }
     if snapshots?.isDisplaced == true { return false }
     guard let tail, tail.isDisplaced else { return true }
-    let isOwn = checkpoint.withLock { $0 }.map { !$0.isDisplaced } ?? ((try? exists(checkpointPath)) == false)
-    return isOwn && (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
+    let isOwnOrMissing = checkpoint.withLock { $0 }?.isDisplaced == false || (try? exists(checkpointPath)) == false
+    return isOwnOrMissing && (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
   }
 
   func hasRoomBesideWAL(for byteCount: Int) -> Bool {

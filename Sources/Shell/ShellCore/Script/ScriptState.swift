@@ -60,7 +60,8 @@ package final class ScriptState: Sendable {
 
   /// Hides all values of the key from now on, including the one that a write replaces.
   package func markSecret(_ key: some Sequence<UInt8>, containing secrets: [[UInt8]] = []) {
-    state.withLock { $0.secretKeys[Array(key)] = secrets }
+    // After different secrets, it is unknown which of them the value has.
+    state.withLock { $0.secretKeys.merge([Array(key): secrets]) { $0 == $1 ? $0 : [] } }
   }
 
   package var reviewer: (any ScriptReviewer)? {

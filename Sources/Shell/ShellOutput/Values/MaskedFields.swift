@@ -110,9 +110,10 @@ package struct MaskedFields {
   private func masked(_ change: FieldChange) -> FieldChange {
     let isHidden = [change.old, change.new].compactMap { $0?.bytes }.contains(where: isSecret)
     func shown(_ field: Document) -> Document { isHidden && field.bytes != [] ? .plain(Secrets.mask) : masked(field) }
-    // Nothing shows where the old value had its variables, if its fields have been renamed or its items have moved.
+    // Nothing shows where the old value had its secrets. Only a number or a switch that stays in its place is safe.
+    let wasText = change.old?.bytes == nil || change.old?.meaning == .text
     let isAtPosition = change.path.contains { if case .item(let name) = $0 { Int(name) != nil } else { false } }
-    let mayHaveMoved = !inserted.isEmpty && (isAtPosition || change.new == nil || change.old?.bytes == nil)
+    let mayHaveMoved = !inserted.isEmpty && (isAtPosition || change.new == nil || wasText)
     let path = change.path.map { step -> FieldChange.Step in
       if case .item(let name) = step, isSecret(Array(name.utf8)) { .item(Secrets.mask) } else { step }
     }

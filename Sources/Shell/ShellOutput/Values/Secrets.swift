@@ -69,8 +69,9 @@ package enum Secrets {
     guard found >= .content else { return false }
     let text = String(decoding: value, as: UTF8.self)
     // `ssh://git@host` has no password, and `LOCK_KEY=/lock` names a key.
-    if found == .content { return !text.contains("@") || text.contains(/@tcp\(|\/\/[^\/@]*:.+@/) }
-    let isKeyName = String(decoding: name, as: UTF8.self).lowercased().hasSuffix("key")
+    if found == .content { return text.wholeMatch(of: /(?:\w+:\/\/|mailto:)[a-z.-]+@[\w.:\/-]+/) == nil }
+    let variable = String(decoding: name, as: UTF8.self).lowercased()
+    let isKeyName = variable.hasSuffix("key") && !isSecretName(variable.replacing("_key", with: "-key").utf8)
     return !isKeyName || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
   }
 
