@@ -69,7 +69,10 @@ package enum Secrets {
     guard found >= .content else { return false }
     let text = String(decoding: value, as: UTF8.self)
     // `ssh://git@host` has no password, and `LOCK_KEY=/lock` names a key.
-    if found == .content { return text.wholeMatch(of: /(?:\w+:\/\/|mailto:)[a-z.-]+@[\w.:\/-]+/) == nil }
+    if found == .content {
+      let withoutUser = text.trimmingPrefix(/(?:[\w+]+:\/\/|mailto:)[a-z\d._-]{1,19}@/)
+      return evidence(for: Data(withoutUser.utf8), named: name) >= .token
+    }
     let variable = String(decoding: name, as: UTF8.self).lowercased()
     let isKeyName = variable.hasSuffix("key") && !isSecretName(variable.replacing("_key", with: "-key").utf8)
     return !isKeyName || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
