@@ -128,7 +128,7 @@ extension Invocation {
       }
     } else if words.count > 1 {
       request.value = words[1].data
-      markSecret(words[0].bytes, ifIn: words[1])
+      if words[1].hasSecretVariable { session.script.markSecret(request.key, containing: words[1].secretValues) }
     } else if let input = try await session.input.remainingBytes() {
       // Input that never came, as from a program that failed, must not replace the value by an empty one.
       guard !input.isEmpty else {
