@@ -137,10 +137,16 @@ def against_previous(stage, options, _, counts):
             counts["was wrong, and is now refused or noted"] += 1
         elif old.status != 0 and stage.verdict(new, bash) in ("noted", "invalid in Bash"):
             counts["was refused, and now runs"] += 1
+        elif stage.verdict(old, bash) == stage.verdict(new, bash) == "refused" and refused_line(old) < refused_line(new):
+            counts["is refused for a later line"] += 1
         elif new.status == old.status == bash.status and stage.verdict(new, bash) == "refused":
             counts["failed halfway, and now before its first line"] += 1
         else:
             yield f"differs with {flags}\nBash: {bash}\nold: {old}\nnew: {new}"
+
+
+def refused_line(result):
+    return max(map(int, re.findall(r"^\S+script\.sh:(\d+):", result.errors, re.MULTILINE)), default=0)
 
 
 def visible(result):
