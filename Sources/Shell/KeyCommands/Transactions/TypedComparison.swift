@@ -61,7 +61,8 @@ struct TypedComparison {
     }
     if let quoted = try? readQuoted(literal), quoted.rest.isEmpty {
       if quoted.bytes.isEmpty {
-        (value, doubt) = ([], nil)
+        value = []
+        doubt = nil
       } else {
         doubt = "the quotes are part of the value that is compared"
       }
