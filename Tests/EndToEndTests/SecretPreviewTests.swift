@@ -120,6 +120,7 @@ struct SecretPreviewTests {
       ("put /c {\"a\":\"$PW\",\"b\":\"$DB_PASSWORD\"}\nassert value(/c) != $PW", "--dry-run -v PW=xyz", "+***"),
       ("set /k $R", "-v 'R=git+ssh://ec2-user@h/r?a=b'", "ec2-user"),
       ("import - --into / --format yaml <<E\na: $DB_PASSWORD\nb: p\nE", "--dry-run", "+p\n"),
+      ("import - --into / --format yaml <<E\na: $PW\nE", #"--dry-run -v PW=$'abc\r'"#, "+***"),
       ("put /k $TOKEN_TTL", "--dry-run -v TOKEN_TTL=60", "+60"),
       ("put /k $BUILD", "--dry-run -v BUILD=9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "+9f3a"),
       ("put /c $CONFIG", #"--dry-run -v 'CONFIG={"pool":1,"pw":"x"}'"#, "+pool: 1"),

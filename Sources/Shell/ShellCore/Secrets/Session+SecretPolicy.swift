@@ -32,7 +32,7 @@ extension Invocation {
   /// The same for a value that is only a part of the words. YAML may have cut the secret short.
   package func markSecret(_ key: Data, if value: Data, isFrom words: ArraySlice<Word>) {
     let secrets = words.flatMap(\.secretValues).filter {
-      value.contains($0) || $0.starts(with: value + " ".utf8)
+      value.contains($0) || $0.starts(with: value) && " \t\r\n,".utf8.contains($0.dropFirst(value.count).first ?? 0)
     }
     if !secrets.isEmpty { session.script.markSecret(key, containing: secrets) }
   }
