@@ -43,6 +43,8 @@ package struct Flag: Sendable {
     case seconds
     /// The words after it are a command that this one runs.
     case command
+    /// Takes the place of the command's first argument, as in `grep -e PATTERN`.
+    case firstArgument
   }
 
   package enum Kind: Sendable, Equatable {
@@ -127,6 +129,8 @@ package final class TypedFlag<Value: Sendable>: CommandFlag {
   fileprivate func with(_ role: Flag.Role) -> TypedFlag { changed { $0.role = role } }
 
   package func adding(_ effects: Effects) -> TypedFlag { changed { $0.effects.formUnion(effects) } }
+
+  package var asFirstArgument: TypedFlag { with(.firstArgument) }
 
   package var withLiteralKeys: TypedFlag { changed { $0.makesKeysLiteral = true } }
 

@@ -22,18 +22,31 @@ package struct FlagReader {
     let word = words[position]
     position += 1
     try forEachFlag(in: word) { flag, inlineValue throws(ShellError) in
-      if let inlineValue {
-        try values.set(flag, to: Array(inlineValue), word: word)
-      } else if flag.kind == .bool {
-        values.switchOn(flag, word: word)
-      } else if let value = flag.valueIfOmitted {
-        try values.set(flag, to: Array(value.utf8), word: word)
-      } else {
-        guard position < words.endIndex else { throw missingValue(of: flag, in: word) }
-        try values.set(flag, to: words[position].bytes, word: words[position])
-        position += 1
+      do throws(ShellError) {
+        if let inlineValue {
+          try values.set(flag, to: Array(inlineValue), word: word)
+        } else if flag.kind == .bool {
+          values.switchOn(flag, word: word)
+        } else if let value = flag.valueIfOmitted {
+          try values.set(flag, to: Array(value.utf8), word: word)
+        } else {
+          guard position < words.endIndex else { throw missingValue(of: flag, in: word) }
+          try values.set(flag, to: words[position].bytes, word: words[position])
+          position += 1
+        }
+      } catch var error {
+        if flag.name == GlobalFlags.format.flag.name, let other = remedy(forGlobal: flag, in: word) {
+          error.remedy = "-w takes an output format (\(flag.placeholder)); \(other)"
+        }
+        throw error
       }
     }
+  }
+
+  /// The advice for a global shorthand that means something else to the Unix program of this name, as in `ls -lh`.
+  package func remedy(forGlobal flag: Flag, in word: Word) -> String? {
+    guard !isLongFlag(word), let letter = flag.shorthand else { return nil }
+    return remedy(forSpelling: "-\(letter)")
   }
 
   /// The last flag in a word, and its value if that is in the same word. Nil unless all of the word's flags are known.
@@ -125,7 +138,9 @@ package struct FlagReader {
       switch spelling.replacement {
       case .advice(let advice): return advice
       case .ignored: return "omit \(name), which etch does not need here"
-      case .firstArgument: return "omit \(name), and pass its value as the first argument"
+      case .firstArgument(let added):
+        let step = added.isEmpty ? "omit \(name)" : "replace \(name) with \(added)"
+        return "\(step), and pass its value as the first argument"
       case .flags(let text), .resembles(let text):
         let first = text.prefix { $0 != " " }
         guard let meant = lastFlag(in: Word(String(first)))?.flag else { continue }

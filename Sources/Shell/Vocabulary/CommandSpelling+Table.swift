@@ -198,7 +198,6 @@ extension CommandSpelling {
     Self("find <directory> -type d", "tree <directory>"),
     Self("find <directory> -maxdepth <n>", "tree <directory> -L <n>"),
     Self("ls -d <pattern>", "find <pattern>"),
-    Self("grep -c|-rc", "grep", pipe: "wc -l"),
     Self("hkeys", "ls"),
     Self("search|locate|fd", "find"),
     Self("rg|ag|ack|egrep", "grep"),
@@ -264,7 +263,8 @@ extension CommandSpelling {
 
   private static let withoutEquivalent: [Self] = [
     Self("flushall|flushdb|truncate|drop", advice: "to delete all keys with a prefix, use `del --prefix PREFIX`"),
-    Self("incr|decr|incrby|decrby|append|sed|patch", advice: "use `edit KEY`, or `put KEY VALUE --if-rev REVISION`"),
+    Self("sed", advice: "at the prompt, use `get KEY | sed … | put KEY`, or `edit KEY`"),
+    Self("incr|decr|incrby|decrby|append|patch", advice: "use `edit KEY`, or `put KEY VALUE --if-rev REVISION`"),
     Self(
       "hget|hset|lpush|rpush|lrange|sadd|smembers|zadd",
       advice: "etcd values are strings; use `get KEY` and `put KEY VALUE`"),
@@ -279,7 +279,6 @@ extension CommandSpelling {
     Self("set +e", advice: "to continue a script after an error, use `:set keep-going on`"),
     Self("set -x|-v", advice: "to see the requests that a command would send, use `explain COMMAND`"),
     Self("set|put <key> <value> px <n>", advice: "a TTL is in whole seconds; use `put KEY VALUE --ttl SECONDS`"),
-    Self("grep -w", advice: "to match whole words, put \\b before and after the pattern"),
     Self("client|clients", advice: "etcd does not list its clients; use `top` to see the load on each member"),
     Self("select", advice: "read keys with `get --prefix PREFIX`, or search their values with `grep PATTERN`"),
     Self("insert", advice: "write a key with `put KEY VALUE`"),

@@ -9,11 +9,15 @@ extension FlagSpelling {
     Self("-a -C -F -f -h", of: "tree", .ignored),
     Self("--level= --max-depth=", of: "tree", .flags("-L")),
     Self("-s -h -k -m -b -d=0 -d=1 --max-depth=0 --max-depth=1 --summarize --human-readable", of: "du", .ignored),
+    Self(
+      "-d --depth", of: "du",
+      .advice("du shows one level; for more, use a pattern at the prompt, as in `du /registry/*/*`")),
     Self("-name= --name=", of: "find", .firstArgument()),
     Self("-iname=", of: "find", .firstArgument(adding: "-i")),
     Self("-type=f -print", of: "find", .ignored),
-    Self("-n -H -E -I -a -s --line-number", of: "grep", .ignored),
-    Self("-e= --regexp=", of: "grep", .firstArgument()),
+    Self("-H -I -a -s", of: "grep", .ignored),
+    Self("-w", of: "grep", .flags("--word-regexp")),
+    Self("-h", of: "grep", .flags("--no-filename")),
     Self("--files-with-matches", of: "grep", .flags("-l")),
     Self("-o=wide", of: "get", .flags("-w table")),
     Self("-o=name -k --keys --key-only", of: "get", .flags("--keys-only")),
@@ -33,7 +37,7 @@ extension FlagSpelling {
     Self("-a", of: "cp", .flags("-r")),
     Self("--expire= --ex=", of: "put, set", .flags("--ttl")),
     Self("-p --parents", of: "mkdir", .ignored),
-    Self("-a -h -l -s -v --all --short --verbose --cluster --client", of: "status, version, watches", .ignored),
+    Self("-a -l -s -v --all --short --verbose --cluster --client", of: "status, version, watches", .ignored),
     Self("-v --verbose --cluster", of: "health", .ignored),
     Self(
       "-o=wide --output=wide -w=wide -o=extended --no-pager --color --color=auto --color=always --no-headers", .ignored),
@@ -54,18 +58,19 @@ extension FlagSpelling {
   ]
 
   private static let withoutEquivalent: [Self] = [
+    Self("-x", of: "grep", .advice("to match whole lines, put ^ before the pattern and $ after it")),
     Self(
-      "-v -o -x -F -A -B -C", of: "grep",
-      .advice("pipe the values to the system's grep: `get --prefix PREFIX | grep …`, with -w yaml for Kubernetes")),
+      "--include", of: "grep, get, ls, tree, find, keys, du, diff, export, del, rm",
+      .advice("at the prompt, select the keys with a pattern, such as /app/*.json or /app/*/*.json")),
+    Self("-size", of: "find", .advice("use `bigkeys PREFIX` to see the largest keys")),
+    Self("-mmin -mtime", of: "find", .advice("at the prompt, use `diff --prefix PREFIX 5m` to see recent changes")),
     Self(
       "-delete", of: "find",
       .advice("use `rm` with a pattern for each depth, as in `rm /tmp/lock* /tmp/*/lock*`; it asks before it deletes")),
     Self("-exec", of: "find", .advice("pass a pattern to the command, as in `get /app/*/port` or `rm /tmp/lock*`")),
     Self("-path", of: "find", .advice("use `keys PATTERN`, in which * also matches slashes")),
     Self("-d", of: "tree", .advice("use `du DIRECTORY` to see directories, or limit the depth with `tree -L DEPTH`")),
-    Self("-a -ah", of: "du", .advice("use `ls -l -r DIRECTORY` to see the size of every key")),
-    Self(
-      "--depth", of: "du", .advice("at the prompt, use a pattern with a * for each level, as in `du /registry/*/*`")),
+    Self("-a -ah", of: "du", .advice("use `bigkeys PREFIX` to see the largest keys")),
     Self("--since", of: "hotkeys", .advice("use `--revisions N` to count the changes in the last N revisions")),
     Self("--list -l --show", of: "undo", .advice("use `undo --dry-run` to preview the next undo, or `history`")),
     Self(

@@ -58,7 +58,8 @@ extension Launch {
       position = start
       // In `lock NAME etcd --data-dir DIR`, the user has forgotten the `--` before the program.
       let followsProgram = command?.group == .locks && (try? table.parse(kept))?.effects.contains(.runsPrograms) == true
-      if names(word, one: taken), !(followsProgram && names(word, one: GlobalFlags.launch)) {
+      let isUnixFlag = command?.group == .navigation && lacksDomain(words[start...])
+      if names(word, one: taken), !isUnixFlag, !(followsProgram && names(word, one: GlobalFlags.launch)) {
         try FlagReader(flags: taken, commandName: nil).read(words[...], &position, into: &flags)
       } else {
         // The command's own parser reports unknown and invalid flags.
@@ -67,6 +68,13 @@ extension Launch {
       }
     }
     words = kept + words[position...]
+  }
+
+  /// True for the -d in `tree -d /app` and `du -d 2`, which can't stand for --discovery-srv.
+  private static func lacksDomain(_ words: ArraySlice<Word>) -> Bool {
+    guard let flag = words.first?.text, flag.hasPrefix("-d") else { return false }
+    let value = flag == "-d" ? words.dropFirst().first?.text ?? "" : String(flag.dropFirst(2))
+    return value.hasPrefix("-") || value.contains("/") || !value.contains(where: \.isLetter)
   }
 
   private static func names(_ word: Word, one flags: [Flag]) -> Bool {

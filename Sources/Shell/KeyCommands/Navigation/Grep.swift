@@ -1,23 +1,25 @@
 import Essentials
+import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
-import StoredValues
 
 extension Command {
   static let ignoresCase = Flag.bool("ignore-case", short: "i", "treat upper and lower case as the same")
-  private static let keysOnly = Flag.bool("keys-only", short: "l", "print only the keys whose values match")
 
   package static let grep = Command(
     "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
     parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .reads, optional: true)],
-    flags: [ignoresCase, keysOnly, Scope.prefix],
+    flags: GrepFlags.all,
     details: """
-      Prints key:line for every line that matches the pattern. The search reads every value under the directory.
-      Kubernetes objects are searched both as YAML and in their stored form. A script gets the stored lines if they
-      match; -w yaml always prints lines of YAML.
+      Prints key:line for every line that matches the pattern. The search reads the named key and every value under it.
+      The flags are those of GNU grep, with keys in the place of files.
+
+      At a terminal, long JSON is searched as `get` shows it, and then as it is stored. Kubernetes objects are searched
+      both as YAML and in their stored form. A script gets the stored lines if they match and are text; -w yaml always
+      prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched.
 
       The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
       `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
@@ -25,60 +27,73 @@ extension Command {
 
       Rare syntax, such as back references and lookahead, can be very slow, and may keep one core busy even after Ctrl-C.
       """,
-    examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
+    examples: [
+      "put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app", "grep -o '[0-9]+' /app",
+    ], effects: .readsKeys,
     output: .records
   ) { invocation in
-    var search = try ValueSearch(invocation.words[0], ignoresCase: invocation[ignoresCase])
-    var listing = Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
+    var printer = GrepPrinter(invocation)
+    let search = try ValueSearch(for: invocation, printing: printer.form)
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
-    var nextPage = try await pages.next(valueBytes: KeyScan.printedBytes)
-    if pages.count == 0, invocation.words.count == 2, !invocation[Scope.prefix], !invocation.isPattern(at: 1),
-      !invocation.words[1].bytes.isEmpty
-    {
-      // The argument may name a single key, as it would name a file.
-      pages = invocation.scan(KeyRange(key: invocation.words[1].data))
-      nextPage = try await pages.next(valueBytes: KeyScan.printedBytes)
-    }
+    var page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
+    if let named = try await invocation.namedKey(hasChildren: !page.isEmpty) { page.insert(named, at: 0) }
+    let hasKeys = !page.isEmpty
+    var hasMatch = false
     var encryptedCount = 0
-    search.decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
-    search.prefersStored = invocation[keysOnly] || (invocation.format != .yaml && !invocation.audience.hasPerson)
-    while let page = nextPage {
-      let matches = try await search.lines(in: page.map(\.value))
-      for (kv, lines) in zip(page, matches) {
-        // The name of the encryption key is in plain text, and can match.
-        if lines.isEmpty, EncryptedValue(kv.value) != nil { encryptedCount += 1 }
-        for line in lines {
-          if invocation[keysOnly] {
-            listing.add(kv.key)
-            break
-          }
-          listing.add([.key(kv.key), .key(line)]) { write(line, of: kv.key, for: $0) }
-        }
+    var hiddenCount = 0
+    while !page.isEmpty {
+      for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
+        if result.isUnknown { encryptedCount += 1 } else { printer.add(result.lines, of: kv.key) }
+        if result.hasHiddenMatch { hiddenCount += 1 }
+        if !result.lines.isEmpty { hasMatch = true }
       }
-      nextPage = try await pages.next(valueBytes: KeyScan.printedBytes)
+      // An exclusion of later keys would be reported as unused.
+      if printer.form == .nothing, hasMatch, !invocation.isGiven(Scope.exclusions) { return }
+      page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
     }
-    try await listing.end()
-    if pages.count == 0 {
+    if printer.form != .nothing { try await printer.listing.end() }
+    if !hasKeys {
       if invocation.isPattern(at: 1) { throw ShellError.noMatch(for: invocation.words[1]) }
       invocation.noteEmpty("there are no keys to search", under: invocation.prefix(at: 1))
       await invocation.warnOfWildcard(in: invocation.directory(at: 1))
-    } else if listing.isEmpty {
-      invocation.noteEmpty("no values match \(invocation.words[0].shown)", under: invocation.directory(at: 1))
-      if invocation.session.console.isErrorTerminal, RegexTokens(invocation.words[0].text).all.contains(#"\|"#) {
-        invocation.note(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
-      }
+    } else if printer.form != .nothing {
+      invocation.explainResult(of: printer, hasMatch: hasMatch)
     }
-    if encryptedCount > 0 {
-      invocation.console.writeErrorLine(
-        "could not search \(keyCount(encryptedCount)) encrypted by Kubernetes")
+    if encryptedCount > 0 { invocation.note("could not search \(keyCount(encryptedCount)) encrypted by Kubernetes") }
+    if hiddenCount > 0 {
+      invocation.note("\(keyCount(hiddenCount)) matched only as stored, but these flags search the YAML of an object")
+    }
+    if printer.form == .nothing, !hasMatch {
+      throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "no values match")
     }
   }
 }
 
-private func write(_ line: Data, of key: Data, for invocation: Invocation) {
-  guard invocation.audience == .person, !invocation.isHex else {
-    return invocation.console.writeLine(invocation.written(key) + [UInt8(ascii: ":")] + invocation.written(line))
+extension Invocation {
+  /// The argument may name a key, as it would name a file.
+  fileprivate func namedKey(hasChildren: Bool) async throws -> KeyValue? {
+    guard words.count == 2, !isPattern(at: 1), words[1].data != prefix(at: 1) else { return nil }
+    do throws(EtcdError) {
+      let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).0
+      return kv.flatMap { filter.contains($0.key) ? $0 : nil }
+    } catch {
+      // A permission for /app/ doesn't include /app.
+      let isDirectory = hasChildren || self[Scope.directory]
+      guard error.code == .permissionDenied, isDirectory || audience.hasPerson else { throw error }
+      return nil
+    }
   }
-  let name = invocation.terminalStyle.paint(Quoting.name(invocation.nameHere(key), isKey: true), TerminalStyle.key)
-  invocation.console.writeRaw("\(name):\(Quoting.pastable(line))\n")
+
+  fileprivate func explainResult(of printer: GrepPrinter, hasMatch: Bool) {
+    let isInverted = self[GrepFlags.inverted]
+    if printer.listing.isEmpty {
+      let patterns = grepPatterns.map(\.shown).joined(separator: " or ")
+      let isNegated = isInverted || printer.form == .otherKeys
+      noteEmpty(isNegated ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
+    }
+    guard !hasMatch || isInverted, session.console.isErrorTerminal, !self[GrepFlags.fixed],
+      grepPatterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) })
+    else { return }
+    note(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
+  }
 }

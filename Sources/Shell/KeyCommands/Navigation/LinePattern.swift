@@ -1,4 +1,5 @@
 import Essentials
+import GoText
 import Platform
 import ShellLanguage
 import StoredValues
@@ -7,10 +8,10 @@ import StoredValues
 final class LinePattern {
   private enum Matcher {
     /// For a pattern without special characters. It also works with bytes that aren't text.
-    case bytes([UInt8])
+    case bytes([[UInt8]])
     case automaton(RegexAutomaton)
     /// Supports the whole syntax, but is slow, and takes exponential time for some patterns.
-    case backtracking(Regex<AnyRegexOutput>)
+    case backtracking([Regex<AnyRegexOutput>])
   }
 
   private static let specialCharacters = Set("\\^$.|?*+()[]{}".utf8)
@@ -20,28 +21,44 @@ final class LinePattern {
   /// Every matching line contains one of these texts.
   let requiredTexts: [[UInt8]]
 
-  init(_ word: Word, ignoresCase: Bool) throws(ShellError) {
-    guard ignoresCase || word.bytes.contains(where: Self.specialCharacters.contains) else {
-      matcher = .bytes(word.bytes)
-      requiredTexts = [word.bytes]
+  /// A line matches if any of the words does.
+  init(_ words: [Word], ignoresCase: Bool = false, isFixed: Bool = false, isWholeWord: Bool = false) throws(ShellError)
+  {
+    let isLiteral = isFixed || !words.contains { $0.bytes.contains(where: Self.specialCharacters.contains) }
+    if isLiteral, !ignoresCase, !isWholeWord {
+      requiredTexts = words.map(\.bytes)
+      matcher = .bytes(requiredTexts)
       return
     }
-    let tokens = RegexTokens(word.text)
-    guard tokens.bracketDepth <= Self.bracketDepthMax else {
-      throw Self.invalid(word, cause: "brackets are nested more than \(Self.bracketDepthMax) deep")
-    }
-    do {
-      let expression = try Regex(forLines: tokens.swiftPattern, ignoresCase: ignoresCase)
-      if let tree = try? RegexTree(tokens, ignoresCase: ignoresCase), let automaton = try? RegexAutomaton(tree) {
-        matcher = .automaton(automaton)
-        requiredTexts = tree.requiredTexts
-      } else {
-        matcher = .backtracking(expression)
-        requiredTexts = [[]]
+    var expressions: [Regex<AnyRegexOutput>] = []
+    var branches: [RegexTree] = []
+    for word in words {
+      let tokens = RegexTokens(isFixed ? Self.escaped(word.bytes) : word.text)
+      guard tokens.bracketDepth <= Self.bracketDepthMax else {
+        throw Self.invalid(word, cause: "brackets are nested more than \(Self.bracketDepthMax) deep")
       }
-    } catch {
-      throw Self.invalid(word, cause: "\(error)")
+      // `Regex` has no lookbehind.
+      let text = isWholeWord ? #"(?:\b(?=\w)|\B(?!\w))(?:\#(tokens.swiftPattern))(?!\w)"# : tokens.swiftPattern
+      do {
+        expressions.append(try Regex(forLines: text, ignoresCase: ignoresCase))
+      } catch {
+        throw Self.invalid(word, cause: "\(error)")
+      }
+      if let branch = try? RegexTree(tokens, ignoresCase: ignoresCase) { branches.append(branch) }
     }
+    var tree = RegexTree.alternatives(branches)
+    if isWholeWord { tree = .sequence([.anchor(.notAfterWord), tree, .anchor(.notBeforeWord)]) }
+    if branches.count == words.count, let automaton = try? RegexAutomaton(tree) {
+      matcher = .automaton(automaton)
+      requiredTexts = tree.requiredTexts
+    } else {
+      matcher = .backtracking(expressions)
+      requiredTexts = [[]]
+    }
+  }
+
+  private static func escaped(_ text: [UInt8]) -> String {
+    String(decoding: text.flatMap { specialCharacters.contains($0) ? [UInt8(ascii: "\\"), $0] : [$0] }, as: UTF8.self)
   }
 
   private static func invalid(_ word: Word, cause: String) -> ShellError {
@@ -57,23 +74,77 @@ final class LinePattern {
     text.withUnsafeBytes { bytes in
       if requiredTexts.count == 1, !bytes.contains(text: requiredTexts[0]) { return [] }
       var found = [Data]()
-      var start = 0
-      while start < bytes.count {
-        let head = bytes.baseAddress! + start
-        let count = memchr(head, 0x0a, bytes.count - start).map { UnsafeRawPointer($0) - head } ?? bytes.count - start
-        let line = UnsafeRawBufferPointer(start: head, count: count)
-        if matches(line) { found.append(count == bytes.count ? text : Data(line)) }
-        start += count + 1
+      bytes.forEachLine { line in
+        if matches(line) { found.append(line.count == bytes.count ? text : Data(line)) }
       }
       return found
     }
   }
 
-  private func matches(_ line: UnsafeRawBufferPointer) -> Bool {
+  func matches(_ line: UnsafeRawBufferPointer) -> Bool {
     switch matcher {
-    case .bytes(let text): line.contains(text: text)
+    case .bytes(let texts): texts.contains { line.contains(text: $0) }
     case .automaton(let automaton): automaton.matches(line)
-    case .backtracking(let expression): String(decoding: line, as: UTF8.self).contains(expression)
+    case .backtracking(let expressions): expressions.contains { String(decoding: line, as: UTF8.self).contains($0) }
     }
+  }
+
+  /// The parts of a line that `grep -o` prints: the leftmost longest match, and so on in the rest.
+  func matchingParts(of line: UnsafeRawBufferPointer) -> [Data] {
+    let ranges = matchRanges(in: line).sorted { ($0.lowerBound, -$0.count) < ($1.lowerBound, -$1.count) }
+    var parts: [Data] = []
+    var end = 0
+    for range in ranges where !range.isEmpty && range.lowerBound >= end {
+      parts.append(Data(line[range]))
+      end = range.upperBound
+    }
+    return parts
+  }
+
+  /// The ranges may overlap.
+  private func matchRanges(in line: UnsafeRawBufferPointer) -> [Range<Int>] {
+    switch matcher {
+    case .bytes(let texts):
+      return texts.flatMap { text in line.indices.filter { line[$0...].starts(with: text) }.map { $0..<$0 + text.count }
+      }
+    case .automaton(let automaton):
+      let (text, offsets) = line.decoded
+      return automaton.longestMatches(in: text).map { offsets[$0.lowerBound]..<offsets[$0.upperBound] }
+    case .backtracking(let expressions):
+      let (text, offsets) = line.decoded
+      func offset(_ index: String.Index) -> Int { offsets[text.distance(from: text.startIndex, to: index)] }
+      return expressions.flatMap { text.ranges(of: $0) }.map { offset($0.lowerBound)..<offset($0.upperBound) }
+    }
+  }
+}
+
+extension UnsafeRawBufferPointer {
+  /// A final newline ends the last line, and doesn't begin another.
+  func forEachLine(_ visit: (UnsafeRawBufferPointer) -> Void) {
+    var start = 0
+    while start < count {
+      let head = baseAddress! + start
+      let length = memchr(head, 0x0a, count - start).map { UnsafeRawPointer($0) - head } ?? count - start
+      visit(UnsafeRawBufferPointer(start: head, count: length))
+      start += length + 1
+    }
+  }
+
+  /// The text, and the offset of each character and of the end. An invalid byte is shorter than its replacement.
+  fileprivate var decoded: (text: String, offsets: [Int]) {
+    var text = ""
+    var scalarOffsets = [0]
+    for piece in UTF8Pieces(self) {
+      let scalar: Unicode.Scalar? = if case .scalar(let valid) = piece { valid } else { nil }
+      text.unicodeScalars.append(scalar ?? "\u{fffd}")
+      scalarOffsets.append(scalarOffsets.last! + (scalar?.utf8.count ?? 1))
+    }
+    var offsets = [0]
+    var scalarCount = 0
+    for character in text {
+      scalarCount += character.unicodeScalars.count
+      offsets.append(scalarOffsets[scalarCount])
+    }
+    return (text, offsets)
   }
 }

@@ -5,7 +5,7 @@ import ShellOutput
 /// Prints the results of `ls`, `find` and `grep`: as lines right away, or as records at the end in the other formats.
 struct Listing {
   private let invocation: Invocation
-  private let hasLines: Bool
+  let hasLines: Bool
   private let isLong: Bool
   private let order: ListingOrder?
   private var records: Records

@@ -8,11 +8,7 @@ final class RegexAutomaton {
     var left = RegexProgram.Neighbour.edge
   }
 
-  /// Characters that the pattern doesn't tell apart.
-  private struct CharacterClass: Equatable {
-    var accepted: [Bool] = []
-    var kind = RegexProgram.Neighbour.edge
-  }
+  private typealias CharacterClass = RegexProgram.CharacterClass
 
   /// The numbers of the special states. `uncached` stands for any state that the table has no room for.
   private static let uncached = 0, matched = 1, lineStart = 2
@@ -22,6 +18,7 @@ final class RegexAutomaton {
   private static let lineEnd = 0x0a
 
   private let program: RegexProgram
+  private let reversed: RegexProgram
   private let atoms: [Regex<AnyRegexOutput>]
   private let wordCharacter = /\w/
   private var classes = [CharacterClass?](repeating: nil, count: 0x80)
@@ -35,6 +32,7 @@ final class RegexAutomaton {
 
   init(_ tree: RegexTree) throws {
     program = try RegexProgram(tree)
+    reversed = try RegexProgram(tree, reversing: program)
     atoms = try program.atoms.sorted { $0.value < $1.value }
       .map { try Regex(forLines: $0.key.text, ignoresCase: $0.key.ignoresCase) }
     classes[Self.lineEnd] = CharacterClass()
@@ -60,6 +58,11 @@ final class RegexAutomaton {
     return state == Self.matched || move(from: state, column: Self.lineEnd) == Self.matched
   }
 
+  /// The longest match at each position that has one, counted in characters.
+  func longestMatches(in line: String) -> [Range<Int>] {
+    reversed.longestMatches(in: line.map { characterClass(at: column(of: $0)) })
+  }
+
   /// The fast path for ASCII. Stops before the last byte, a match, or a move that isn't cached.
   private func followTable(through line: UnsafeRawBufferPointer, from position: inout Int, in state: inout Int) {
     table.withUnsafeBufferPointer { table in
@@ -79,9 +82,13 @@ final class RegexAutomaton {
     return Int(table[cell])
   }
 
-  private func computeMove(from state: Int, column: Int) -> Int {
+  private func characterClass(at column: Int) -> CharacterClass {
     if classes[column] == nil { classes[column] = classify(Character(Unicode.Scalar(UInt8(column)))) }
-    let character = classes[column]!
+    return classes[column]!
+  }
+
+  private func computeMove(from state: Int, column: Int) -> Int {
+    let character = characterClass(at: column)
     if state != Self.uncached { current = states[state] }
     if program.advance(&current.active, from: current.left, over: character.kind, accepted: character.accepted) {
       return Self.matched

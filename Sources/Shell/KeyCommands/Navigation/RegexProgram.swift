@@ -5,6 +5,12 @@ final class RegexProgram {
   /// What lies on one side of a place in a line.
   enum Neighbour { case edge, word, other }
 
+  /// Characters that the pattern doesn't tell apart.
+  struct CharacterClass: Equatable {
+    var accepted: [Bool] = []
+    var kind = Neighbour.edge
+  }
+
   private enum Step {
     case match
     case atom(Int, next: Int)
@@ -13,7 +19,8 @@ final class RegexProgram {
   }
 
   /// The distinct atoms, with their numbers.
-  private(set) var atoms: [RegexTree.Atom: Int] = [:]
+  private(set) var atoms: [RegexTree.Atom: Int]
+  private let isReversed: Bool
   private var steps = [Step.match]
   private var start = 0
   /// Counted repetitions are copied, so nested ones multiply.
@@ -23,7 +30,10 @@ final class RegexProgram {
   private var visits = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
   private var queue = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
 
-  init(_ tree: RegexTree) throws {
+  /// - Parameter forward: makes a program that reads from right to left, and numbers its atoms as this one does.
+  init(_ tree: RegexTree, reversing forward: RegexProgram? = nil) throws {
+    isReversed = forward != nil
+    atoms = forward?.atoms ?? [:]
     start = try add(tree, next: 0)
     visits = .allocate(capacity: steps.count)
     visits.initialize(repeating: 0)
@@ -45,7 +55,7 @@ final class RegexProgram {
       atoms[atom] = number
       return add(.atom(number, next: next))
     case .anchor(let anchor): return add(.anchor(anchor, next: next))
-    case .sequence(let parts): return try parts.reversed().reduce(next) { try add($1, next: $0) }
+    case .sequence(let parts): return try (isReversed ? parts : parts.reversed()).reduce(next) { try add($1, next: $0) }
     case .alternatives(let branches):
       let starts = try branches.map { try add($0, next: next) }
       return starts.dropFirst().reduce(starts[0]) { add(.fork($0, $1)) }
@@ -104,6 +114,38 @@ final class RegexProgram {
     return false
   }
 
+  /// The longest match at each position that has one. A reversed program finds them all in one pass: each path remembers
+  /// where its match ends, and of two paths that meet, the longer one continues.
+  func longestMatches(in line: [CharacterClass]) -> [Range<Int>] {
+    precondition(isReversed)
+    var matches: [Range<Int>] = []
+    var advanced: [(step: Int, end: Int)] = []
+    var pending = advanced
+    for position in (0...line.count).reversed() {
+      let left = position > 0 ? line[position - 1] : CharacterClass()
+      let right = position < line.count ? line[position].kind : .edge
+      visit += 1
+      // The longest path is on top.
+      pending.append((start, position))
+      pending += advanced.reversed()
+      advanced.removeAll(keepingCapacity: true)
+      while let (step, end) = pending.popLast() {
+        if visits[step] == visit { continue }
+        visits[step] = visit
+        switch steps[step] {
+        case .match: matches.append(position..<end)
+        case .atom(let number, let next): if position > 0, left.accepted[number] { advanced.append((next, end)) }
+        case .anchor(let anchor, let next):
+          if Self.holds(anchor, between: left.kind, and: right) { pending.append((next, end)) }
+        case .fork(let first, let second):
+          pending.append((first, end))
+          pending.append((second, end))
+        }
+      }
+    }
+    return matches
+  }
+
   private static func holds(_ anchor: RegexTree.Anchor, between left: Neighbour, and right: Neighbour) -> Bool {
     switch anchor {
     case .lineStart: left == .edge
@@ -112,6 +154,8 @@ final class RegexProgram {
     case .wordEnd: left == .word && right != .word
     case .wordBoundary: (left == .word) != (right == .word)
     case .notWordBoundary: (left == .word) == (right == .word)
+    case .notAfterWord: left != .word
+    case .notBeforeWord: right != .word
     }
   }
 }

@@ -8,7 +8,9 @@ indirect enum RegexTree {
     let ignoresCase: Bool
   }
 
-  enum Anchor { case lineStart, lineEnd, wordStart, wordEnd, wordBoundary, notWordBoundary }
+  enum Anchor {
+    case lineStart, lineEnd, wordStart, wordEnd, wordBoundary, notWordBoundary, notAfterWord, notBeforeWord
+  }
 
   struct Unsupported: Error {}
 

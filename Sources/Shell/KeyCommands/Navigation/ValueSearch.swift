@@ -1,43 +1,117 @@
 import Essentials
 import ShellLanguage
+import ShellOutput
 import StoredValues
 
-/// Finds the lines that `grep` prints for values, which may be Kubernetes objects.
+/// Finds the lines that `grep` prints for values. Kubernetes objects and long JSON are not shown as they are stored.
 struct ValueSearch {
+  struct Result {
+    var lines: [FoundLine] = []
+    /// True if encryption leaves the answer open.
+    var isUnknown = false
+    /// True if a selection has left out a match in an object's stored form.
+    var hasHiddenMatch = false
+  }
+
+  /// The texts of a long JSON value. The second is used if only it matches.
+  enum JSONOrder { case storedOnly, storedFirst, shownFirst }
+
+  /// What to print for a Kubernetes object without a selection.
+  enum ObjectLines { case shown, storedIfText, any }
+
   var decodes = true
-  /// True if an object's stored lines will do if any of them match: for a script, or for a list of keys.
-  var prefersStored = false
+  var jsonOrder = JSONOrder.storedOnly
+  var objectLines = ObjectLines.shown
+  /// If set, all lines of a value come from one text, which for an object is its YAML.
+  var selection: LineSelection?
   /// One for each thread.
   private var patterns: [LinePattern]
   private let traces: StoredTraces?
+  /// Stored JSON contains one of these if it matches when laid out, which changes only the space around punctuation.
+  private let jsonTraces: [[UInt8]]
 
-  init(_ word: Word, ignoresCase: Bool) throws(ShellError) {
-    let pattern = try LinePattern(word, ignoresCase: ignoresCase)
+  init(_ makePattern: () throws -> LinePattern) rethrows {
+    let pattern = try makePattern()
     patterns = [pattern]
     // Backtracking can't be interrupted, so it gets only one core.
-    while !pattern.backtracks, patterns.count < ParallelMap.threadCount {
-      patterns.append(try LinePattern(word, ignoresCase: ignoresCase))
-    }
+    while !pattern.backtracks, patterns.count < ParallelMap.threadCount { patterns.append(try makePattern()) }
     traces = StoredTraces(ofAny: pattern.requiredTexts)
+    jsonTraces = pattern.requiredTexts.map { text in
+      Array(text.split { " :,{}[]".utf8.contains($0) }.max { $0.count < $1.count } ?? [])
+    }
   }
 
-  /// The matching lines of each value. After a cancellation, the search must not be used again.
-  func lines(in values: [Data]) async throws -> [[Data]] {
+  /// After a cancellation, the search must not be used again.
+  func results(for values: [Data]) async throws -> [Result] {
     nonisolated(unsafe) let search = self
     return try await ParallelMap.run(values, threadCount: patterns.count) { value, thread in
-      search.lines(in: value, matching: search.patterns[thread])
+      search.result(for: value, matching: search.patterns[thread])
     }
   }
 
-  private func lines(in value: Data, matching pattern: LinePattern) -> [Data] {
+  private var isInverted: Bool { selection?.isInverted == true }
+
+  private func result(for value: Data, matching pattern: LinePattern) -> Result {
     let mayBeObject = decodes && KubernetesObject.mayBe(value)
-    if mayBeObject, traces?.appear(in: value) == false { return [] }
+    if mayBeObject, !isInverted, traces?.appear(in: value) == false { return Result() }
     var stored = pattern.lines(in: value)
+    // The name of the encryption key is in plain text, and can match.
+    if stored.isEmpty || isInverted, EncryptedValue(value) != nil { return Result(isUnknown: true) }
     // In protobuf, two newlines are just a tag and a length.
-    if mayBeObject { stored.removeAll(where: \.isEmpty) }
-    guard decodes, stored.isEmpty || !prefersStored, let yaml = KubernetesObject.yaml(of: value) else { return stored }
-    let found = pattern.lines(in: Data(yaml))
-    // kubectl leaves out the managed fields, and prints secrets in Base64.
-    return found.isEmpty && !stored.isEmpty ? [Data("(matches only as it is stored)".utf8)] : found
+    if mayBeObject, value.first != UInt8(ascii: "{") { stored.removeAll(where: \.isEmpty) }
+    guard decodes, !isAnswered(by: stored) else { return result(in: value, with: stored, of: pattern) }
+
+    if let yaml = KubernetesObject.yaml(of: value).map({ Data($0) }) {
+      let shown = pattern.lines(in: yaml)
+      var result = result(in: yaml, with: selection == nil ? merged(stored, shown, of: yaml) : shown, of: pattern)
+      result.hasHiddenMatch = selection != nil && shown.isEmpty && !stored.isEmpty
+      return result
+    }
+    if jsonOrder == .shownFirst || (jsonOrder == .storedFirst && stored.isEmpty), let json = laidOut(value) {
+      let shown = pattern.lines(in: json)
+      if !shown.isEmpty || (stored.isEmpty && jsonOrder == .shownFirst) {
+        return result(in: json, with: shown, of: pattern)
+      }
+    }
+    return result(in: value, with: stored, of: pattern)
+  }
+
+  private func result(in text: Data, with matches: [Data], of pattern: LinePattern) -> Result {
+    guard let selection, isInverted || !matches.isEmpty else {
+      return Result(lines: matches.map { FoundLine(text: $0) })
+    }
+    return Result(lines: selection.lines(in: text, matching: pattern))
+  }
+
+  private func isAnswered(by stored: [Data]) -> Bool {
+    guard selection == nil, !stored.isEmpty else { return false }
+    return objectLines == .any || (objectLines == .storedIfText && stored.allSatisfy(\.isText))
+  }
+
+  /// Nil if the value is no long JSON, or its lines aren't needed.
+  private func laidOut(_ value: Data) -> Data? {
+    let mayMatch = value.withUnsafeBytes { bytes in jsonTraces.contains { bytes.contains(text: $0) } }
+    return mayMatch || isInverted ? PrettyJSON.layOut(value).map { Data($0.utf8) } : nil
+  }
+
+  /// Chooses among an object's matching lines. kubectl leaves out the managed fields, and prints secrets in Base64.
+  private func merged(_ stored: [Data], _ shown: [Data], of yaml: Data) -> [Data] {
+    if stored.isEmpty { return shown }
+    if objectLines == .shown { return shown.isEmpty ? [Data("(matches only as it is stored)".utf8)] : shown }
+    let isSecret = yaml.withUnsafeBytes { $0.contains(text: Array("\nkind: Secret\n".utf8)) }
+    let kept = shown.isEmpty || isSecret ? stored : stored.filter(\.isText)
+    // The YAML has the lines of a ConfigMap's file too, but indented.
+    let known = Set(kept.map { Array($0.trimmed) })
+    return kept + shown.filter { !known.contains(Array($0.trimmed)) }
+  }
+}
+
+extension Data {
+  /// False for a line with the tags and lengths of protobuf or CBOR.
+  fileprivate var isText: Bool {
+    withUnsafeBytes { bytes in
+      !bytes.contains { $0 < 0x20 && $0 != UInt8(ascii: "\t") && $0 != UInt8(ascii: "\r") }
+        && String(validating: bytes, as: UTF8.self) != nil
+    }
   }
 }

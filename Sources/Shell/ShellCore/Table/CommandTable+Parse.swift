@@ -122,11 +122,21 @@ extension CommandTable {
       parsed.words += rest
     }
     if parsed.flags[GlobalFlags.help], let help = self["help"] {
+      try refuseUnixMeaning(ofHelpIn: parsed, rest)
       return Parsed(command: help, words: [Word(command.name, line: first.line, column: first.column)])
     }
     try parsed.checkWords(first)
     parsed.expandPaths()
     return parsed
+  }
+
+  /// `ls -h` asks for help, but `ls -lh` and `grep -h TEXT` don't.
+  private func refuseUnixMeaning(ofHelpIn parsed: Parsed, _ words: ArraySlice<Word>) throws(ShellError) {
+    let reader = FlagReader(flags: parsed.command.flags, commandName: parsed.command.name)
+    guard let word = parsed.flags.word(of: GlobalFlags.help), words.contains(word), words.map(\.text) != ["-h"],
+      let remedy = reader.remedy(forGlobal: GlobalFlags.help.flag, in: word)
+    else { return }
+    throw ShellError("-h stands for --help in etch", remedy: remedy, at: word)
   }
 
   /// True for `help --ssh`. A flag with a value, as in `help --write-out=json`, still applies to `help`.
@@ -207,7 +217,11 @@ extension CommandTable {
       return
     }
     position = start
-    let all = known + commands.flatMap(\.flags)
+    // The many letters of Unix commands must not hide the mistake in `-o json get KEY`.
+    let owners = commands.filter { command in
+      command.group != .navigation || words.contains { self[$0.text.lowercased()] === command }
+    }
+    let all = known + owners.flatMap(\.flags)
     try FlagReader(flags: all, commandName: nil).read(words, &position, into: &changed)
     others += words[start..<position]
   }
@@ -227,6 +241,7 @@ extension CommandTable.Parsed {
   {
     var position = rest.startIndex
     words.reserveCapacity(rest.count)
+    defer { if !flags.isEmpty { takeFirstArgumentFromFlag() } }
     while position < rest.endIndex {
       let word = rest[position]
       guard command.takesAsFlag(word) else {
@@ -252,6 +267,15 @@ extension CommandTable.Parsed {
       }
       if words.isEmpty, isBeforeCommand { return words += rest[position...] }
     }
+  }
+
+  /// Keeps the other arguments in their usual positions.
+  private mutating func takeFirstArgumentFromFlag() {
+    guard let flag = command.flags.first(where: { $0.role == .firstArgument }), let word = flags.word(of: flag) else {
+      return
+    }
+    words.insert(word, at: 0)
+    wordsBeforeDashes? += 1
   }
 
   /// Checks the number of words, and each word against its parameter's kind.

@@ -1,3 +1,4 @@
+import KeyCommands
 import ShellCore
 import ShellLanguage
 
@@ -35,7 +36,7 @@ enum ExtraArguments {
   }
 
   /// One command for each name in `cat a b`, `du -sh /a /b` or `grep TEXT /a /b`. Other statements are returned alone.
-  static func commandPerName(_ statement: Statement, _ settings: Settings) -> [Statement] {
+  static func commandPerName(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> [Statement] {
     let words = statement.words
     let name = words[0].text
     guard statement.tail == nil, !statement.isBackground, statement.separatingOperators == nil,
@@ -45,10 +46,15 @@ enum ExtraArguments {
     if ["get", "cat"].contains(name), translate(words) != nil {
       return words.dropFirst().map { Statement(words: [Word("get"), $0]) }
     }
-    guard ["tree", "du", "grep"].contains(name) else { return [statement] }
-    var arguments = words.dropFirst().drop(while: \.looksLikeFlag)
-    if name == "grep" { arguments = arguments.dropFirst() }
-    guard arguments.count > 1, arguments.allSatisfy({ $0.text.hasPrefix("/") }) else { return [statement] }
+    guard ["tree", "du", "grep"].contains(name), let command = table[name] else { return [statement] }
+    var parsed = CommandTable.Parsed(command: command)
+    try? parsed.readArguments(FlagTranslator.translate(words, table).words.dropFirst(), globals: table.commonFlags)
+    let names = parsed.words.dropFirst(command.maximumWords - 1)
+    let arguments = words.suffix(names.count)
+    // With -q, a list would fail at the first directory without a match.
+    guard names.count > 1, names == arguments, names.allSatisfy({ $0.text.hasPrefix("/") }),
+      !parsed.flags[GrepFlags.quiet]
+    else { return [statement] }
     return arguments.map { Statement(words: words[..<arguments.startIndex] + [$0]) }
   }
 

@@ -1,6 +1,7 @@
 import ShellCore
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 import Vocabulary
 
 /// Translates the flags of other tools in a command's words. Unknown flags are kept, so that the parser reports them.
@@ -14,6 +15,7 @@ struct FlagTranslator {
 
   /// Longer words are misspelled long flags or values, not combined shorthands.
   private static let combinedFlagLimit = 8
+  private static let formatFlag = "-w"
 
   static func translate(_ words: [Word], _ table: CommandTable) -> (words: [Word], reasons: [String]) {
     guard case .argument(let command, _) = table.role(of: [], after: words[...], Settings()), command.readsFlags else {
@@ -45,6 +47,7 @@ struct FlagTranslator {
     let name = String(word.text.prefix { $0 != "=" })
     let value = equals.map { word.part($0 + 1..<word.bytes.count) }
     if reader.flags.contains(where: { "--\($0.name)" == name }), value == nil { return takeOwnFlag(name, nil) }
+    if value == nil, takeWithoutFormat(name, before: remaining.first) { return true }
     if [name, "-" + name].contains(where: { takeSpelling($0, value) || takeOwnFlag($0, value) }) { return true }
     // GNU programs and git accept the unambiguous start of a long flag.
     let longNames = reader.flags.map { "--\($0.name)" }.filter { $0.hasPrefix(name) }
@@ -65,11 +68,20 @@ struct FlagTranslator {
     for index in word.bytes.indices.dropFirst() {
       let name = "-\(Unicode.Scalar(word.bytes[index]))"
       let rest = word.part(index + 1..<word.bytes.count)
+      if attempt.takeWithoutFormat(name, before: rest.bytes.isEmpty ? remaining.first : rest) { continue }
       if !rest.bytes.isEmpty, attempt.takeSpelling(name, rest) || attempt.takeOwnFlag(name, rest) { break }
       guard attempt.takeSpelling(name, nil) || attempt.takeOwnFlag(name, nil) else { return false }
     }
     self = attempt
     return true
+  }
+
+  /// Reads the -w in `grep -w port`, but not in `grep -w json port`.
+  private mutating func takeWithoutFormat(_ name: String, before next: Word?) -> Bool {
+    guard name == Self.formatFlag, OutputFormat(rawValue: next?.text.lowercased() ?? "") == nil,
+      let spelling = spellings.first(where: { $0.names.contains(name) })
+    else { return false }
+    return apply(spelling.replacement, for: name, values: [])
   }
 
   private mutating func takeOwnFlag(_ name: String, _ inlineValue: Word?) -> Bool {
@@ -83,8 +95,11 @@ struct FlagTranslator {
   }
 
   private mutating func takeSpelling(_ name: String, _ inlineValue: Word?) -> Bool {
+    if command.flags.contains(where: { $0.shorthand.map { "-\($0)" } == name }) { return false }
     for spelling in spellings {
-      if inlineValue == nil, spelling.names.contains(name) { return apply(spelling.replacement, for: name, values: []) }
+      if inlineValue == nil, name != Self.formatFlag, spelling.names.contains(name) {
+        return apply(spelling.replacement, for: name, values: [])
+      }
       guard let value = inlineValue ?? remaining.first else { continue }
       let takesAnyValue = spelling.names.contains("\(name)=")
       guard takesAnyValue || spelling.names.contains("\(name)=\(value.text)") else { continue }

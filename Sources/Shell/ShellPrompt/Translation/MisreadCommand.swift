@@ -8,6 +8,9 @@ enum MisreadCommand {
     guard let name = statement.words.first?.text.lowercased() else { return nil }
     let arguments = Array(statement.commandWords.dropFirst())
     if name == "echo" { return correction(ofEcho: arguments, in: statement) }
+    if name == "du", arguments.map(\.text) == ["-h"] {
+      return (.command, statement.replacingCommand(with: [Word(name)]), "this command does not take -h in etch")
+    }
     guard statement.tail == nil, let (words, reason) = translate(name, arguments) else { return nil }
     return (.command, statement.replacingCommand(with: words), reason)
   }

@@ -18,7 +18,9 @@ struct Translator: Sendable {
 
   /// The commands of a line, in order.
   func translate(_ line: Statement) -> [Translation] {
-    let commands = CommandList(line, table, settings).commands.flatMap { ExtraArguments.commandPerName($0, settings) }
+    let commands = CommandList(line, table, settings).commands.flatMap {
+      ExtraArguments.commandPerName($0, table, settings)
+    }
     guard commands.count > 1 else { return [translate(command: line)] }
     let list = commands.map(translate(command:))
     guard let mistake = list.first(where: { !understands($0) }) else { return list }
@@ -50,24 +52,20 @@ struct Translator: Sendable {
     }
     // Where the semicolon is a part of the syntax, as in `txn`, it causes no warning.
     let hasStraySemicolon = statement != translation.statement && !translation.line.warnings.isEmpty
-    if isExact(translation), !hasStraySemicolon { return translation }
+    if translation.isValid, !hasStraySemicolon { return translation }
     if statement != translation.statement {
       translation.line = parse(statement)
       translation.reasons.append("the trailing semicolon was removed; to keep it, put the argument in quotes")
-      if isExact(translation) { return translation }
+      if translation.isValid { return translation }
     }
     let candidates = candidates(for: translation)
-    if let best = candidates.first(where: { $0.meaning != .command || isExact($0) }) { return best }
+    if let best = candidates.first(where: { $0.meaning != .command || $0.isValid }) { return best }
     // The error of one of etch's own commands should be about that command.
     let isOwn = statement.words.first.flatMap { table[table.fullFirst($0.text)] }?.readsFlags == true
     return (isOwn ? candidates.last : candidates.first { $0.statement != statement }) ?? translation
   }
 
   func parse(_ statement: Statement) -> Line { Line(statement, table, settings, variables) }
-
-  private func isExact(_ translation: Translation) -> Bool {
-    translation.isValid && !UnixSpelling.asksForReadableSizes(translation.statement.commandWords)
-  }
 
   /// The possible meanings of the innermost command, best first.
   func candidates(for typed: Translation) -> [Translation] {

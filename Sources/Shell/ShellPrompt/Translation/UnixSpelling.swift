@@ -6,14 +6,6 @@ enum UnixSpelling {
     jobCommand(words) ?? expandingBraces(words) ?? sortedListing(words) ?? forcedRemoval(words) ?? assignment(words)
   }
 
-  /// In `ls -lh` and `du -h`, the h stands for "human-readable", although the parser would read it as --help.
-  static func asksForReadableSizes(_ words: [Word]) -> Bool {
-    guard let name = words.first?.text, name == "ls" || name == "du" else { return false }
-    let arguments = words.dropFirst().map(\.text).prefix { $0 != "--" }
-    if name == "ls", arguments == ["-h"] { return false }
-    return arguments.contains { $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.contains("h") }
-  }
-
   /// `kill -9 %1 %2` and `fg %1`. Without a number, `%%` selects the job that the command would use by default.
   private static func jobCommand(_ words: [Word]) -> Rewrite? {
     let name = words[0].text

@@ -15,7 +15,7 @@ struct GrepPatternTests {
   }
 
   private func matches(of pattern: String, in lines: [String], ignoresCase: Bool = false) throws -> [String] {
-    let pattern = try LinePattern(Word(pattern), ignoresCase: ignoresCase)
+    let pattern = try LinePattern([Word(pattern)], ignoresCase: ignoresCase)
     return pattern.lines(in: lines.map { $0 + "\n" }.joined().data).map { String(decoding: $0, as: UTF8.self) }
   }
 
@@ -40,7 +40,7 @@ struct GrepPatternTests {
     for pattern in patterns {
       let flags = pattern.hasPrefix("(?i)") ? "-Ei" : "-E"
       let expected = try await Program.run("grep", [flags, "-e", String(pattern.trimmingPrefix("(?i)")), file])
-      try #require(!LinePattern(Word(pattern), ignoresCase: false).backtracks, "\(pattern)")
+      try #require(!LinePattern([Word(pattern)]).backtracks, "\(pattern)")
       #expect(try matches(of: pattern, in: lines).map { $0 + "\n" }.joined() == expected.text, "\(pattern)")
     }
   }
@@ -95,6 +95,19 @@ struct GrepPatternTests {
   @Test("Nested repetitions need no backtracking")
   func nestedRepetitions() throws {
     #expect(try matches(of: #"^([a-z]+\.?)+$"#, in: [Self.host, "a.b", Self.host + "é"]) == ["a.b"])
+  }
+
+  @Test("-o keeps bytes that aren't text, also with rare syntax", arguments: ["", "(?!x)"])
+  func partsOfBinary(rareSyntax: String) throws {
+    let pattern = try LinePattern([Word(rareSyntax + "a.b")], isWholeWord: true)
+    let line = [0xff] + "e\u{301} a".utf8 + [0xfe] + "b aéb ca-b a-bc".utf8
+    #expect(line.withUnsafeBytes(pattern.matchingParts) == [Data([0x61, 0xfe, 0x62]), "aéb".data])
+  }
+
+  @Test("-o doesn't read the rest of the line again for each match")
+  func manyParts() throws {
+    let line = [UInt8](repeating: UInt8(ascii: "a"), count: 50_000)
+    #expect(line.withUnsafeBytes(try LinePattern([Word("a|(a+)+b")]).matchingParts).count == line.count)
   }
 
   @Test("Ctrl-C ends a search that backtracks forever, and the keys stay")

@@ -26,7 +26,7 @@ struct ObjectSearchTests {
   }
 
   /// An object in each encoding, with every kind of text that isn't stored as it is shown.
-  private mutating func objects() -> [Data] {
+  mutating func objects() -> [Data] {
     let count = ProtobufFields.Value.number(UInt64(number(0...2_000_000_000)))
     let manager = number(0...1) == 0 ? field(1, text()) : binary()
     let metadata = field(
@@ -58,7 +58,7 @@ struct ObjectSearchTests {
     "A rare word needs no decoding",
     arguments: ["traefik", "image: traefik", "containers.*traefik", #"^.*(traefik|haproxy)\d+"#])
   mutating func tracesAreUseful(pattern: String) throws {
-    let texts = try LinePattern(Word(pattern), ignoresCase: false).requiredTexts
+    let texts = try LinePattern([Word(pattern)]).requiredTexts
     #expect(StoredTraces(ofAny: texts)?.appear(in: objects()[0]) == false)
   }
 
@@ -71,8 +71,8 @@ struct ObjectSearchTests {
       let form = ["%", "%|%", "(%)?%", "%.*", "(%|%)+", "%z*", "^ *%", "(%){0,2}: ", "(%|)%"][number(0...8)]
       let pattern = form.replacing(/%/) { _ in words.randomElement(using: &random)! }
       let expected = try await Program.run("grep", ["-E", pattern], input: Array(yaml.utf8)).text
-      let found = try await ValueSearch(Word(pattern), ignoresCase: false).lines(in: values).joined()
-        .map { String(decoding: $0, as: UTF8.self) + "\n" }
+      let found = try await ValueSearch { try LinePattern([Word(pattern)]) }.results(for: values).flatMap(\.lines)
+        .map { String(decoding: $0.text, as: UTF8.self) + "\n" }
       #expect(found.filter { $0 != "(matches only as it is stored)\n" }.joined() == expected, "\(pattern)")
     }
   }

@@ -68,7 +68,7 @@ struct SpellingTests {
     arguments: [
       "get %", "del %", "cp % /new/", "mv % /new/", "diff % 2", "log %", "revert % 2", "await % 2 --count 3",
       "export %",
-      "ls %", "tree %", "find '*' %", "grep . %", "du %", "txn del %", "txn get %", "bigkeys %",
+      "ls %", "tree %", "find '*' %", "grep '[12]' %", "du %", "txn del %", "txn get %", "bigkeys %",
     ])
   func directories(line: String) async throws {
     let expected = try await Aftermath(line.replacing("%", with: "--prefix /app/"))

@@ -29,7 +29,15 @@ struct FamiliarSpellingTests {
       du -sh /a => du /a
       find / -type f -name '*x' => find '*x' /
       find /a -type f => ls -r /a
-      grep -rn x /a => grep -r x /a
+      grep -Rn x /a => grep -r -n x /a
+      grep -rw port /a => grep -r --word-regexp port /a
+      grep -wi json /a => grep --word-regexp -i json /a
+      grep -Rw json x => grep -r -w json x
+      grep -rhoE x /a | sort => grep -r --no-filename -o -E x /a | sort
+      grep -h -A2 -e -w /a => grep --no-filename -A 2 -e -w /a
+      grep --context=2 x => grep --context-lines 2 x
+      du -h | sort => du | sort
+      du -d 1 /a => du /a
       get /a -oyaml => get /a -w yaml
       get /a --output=json => get /a -w json
       member ls -o wide => member list
@@ -63,7 +71,6 @@ struct FamiliarSpellingTests {
       cp -n a b => cp --if-rev 0 a b
       mv -i a b => mv --if-rev 0 a b
       find /a => keys /a
-      grep -c x /a => grep x /a | wc -l
       jq ".a | '" /a => get /a | jq '.a | '\'''
       git diff HEAD~2 /a => diff /a -2
       kubectl get ing/web => get /registry/ingress/default/web
@@ -89,7 +96,7 @@ struct FamiliarSpellingTests {
     "history 5", "get pods", "set a b", "ls -h", "put a 'b;'", "put a -f", "nope", "less a b", "get a b",
     "del a b", "get a|b", "get 'a|wc'", "put a b|wc", "del '/t/*'", "del --prefix /t/*", "del -r /t/*", "put a=b c",
     "put a=b < file",
-    "echo a '>' b",
+    "echo a '>' b", "grep -h", "grep -rw json x", "grep -wyaml x", "grep -o json /a", "grep x --help",
   ])
   func leavesOtherLinesAlone(_ line: String) throws {
     #expect(!translator.translate(command: try statement(line)).isChanged)

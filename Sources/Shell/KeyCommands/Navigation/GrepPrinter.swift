@@ -1,0 +1,82 @@
+import Essentials
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+/// Prints the results of `grep`.
+struct GrepPrinter {
+  enum Form { case lines, counts, keys, otherKeys, nothing }
+
+  let form: Form
+  private(set) var listing: Listing
+  private let invocation: Invocation
+  private let showsKeys: Bool
+  private let showsNumbers: Bool
+  private let hasContext: Bool
+  private var hasGroup = false
+
+  init(_ invocation: Invocation) {
+    self.invocation = invocation
+    form = Self.form(for: invocation)
+    showsKeys = !invocation[GrepFlags.withoutKey]
+    showsNumbers = invocation[GrepFlags.lineNumber]
+    hasContext = GrepFlags.context.contains { invocation.isGiven($0) }
+    var names = ["key"]
+    if form == .counts { names.append("count") }
+    if form == .lines {
+      names.append("line")
+      if showsNumbers { names.append("number") }
+      if hasContext { names.append("context") }
+    }
+    listing = Listing(names, by: invocation, hasLinesInYAML: true)
+  }
+
+  /// The precedence is that of GNU grep.
+  private static func form(for invocation: Invocation) -> Form {
+    if invocation[GrepFlags.quiet] { return .nothing }
+    let lists = [GrepFlags.keysOnly, GrepFlags.otherKeys].filter { invocation[$0] }.map(\.flag)
+    if let last = invocation.flags.inOrder(lists).last {
+      return last.name == GrepFlags.keysOnly.flag.name ? .keys : .otherKeys
+    }
+    return invocation[GrepFlags.count] ? .counts : .lines
+  }
+
+  mutating func add(_ lines: [FoundLine], of key: Data) {
+    switch form {
+    case .nothing: break
+    case .keys: if !lines.isEmpty { listing.add(key) }
+    case .otherKeys: if lines.isEmpty { listing.add(key) }
+    case .counts: add([.key(key), .count(lines.count)], key: key, text: Data("\(lines.count)".utf8))
+    case .lines: for line in lines { add(line, of: key) }
+    }
+  }
+
+  private mutating func add(_ line: FoundLine, of key: Data) {
+    if line.kind == .groupStart {
+      if hasGroup, listing.hasLines { invocation.console.writeLine("--") }
+      hasGroup = true
+      return
+    }
+    var record: [Records.Field] = [.key(key), .key(line.text)]
+    if showsNumbers { record.append(.count(line.number)) }
+    if hasContext { record.append(.flag(line.kind == .context)) }
+    add(
+      record, key: key, number: showsNumbers ? line.number : nil, text: line.text,
+      sign: line.kind == .context ? "-" : ":")
+  }
+
+  private mutating func add(_ record: [Records.Field], key: Data, number: Int? = nil, text: Data, sign: String = ":") {
+    listing.add(record) { [showsKeys, form] invocation in
+      var middle = showsKeys ? sign : ""
+      if let number { middle += "\(number)\(sign)" }
+      guard invocation.audience == .person, !invocation.isHex else {
+        let name = showsKeys ? invocation.written(key) : Data()
+        let end = form == .counts ? text : invocation.written(text)
+        return invocation.console.writeLine(name + Array(middle.utf8) + end)
+      }
+      let name = invocation.terminalStyle.paint(Quoting.name(invocation.nameHere(key), isKey: true), TerminalStyle.key)
+      invocation.console.writeRaw("\(showsKeys ? name : "")\(middle)\(Quoting.pastable(text))\n")
+    }
+  }
+}

@@ -1,0 +1,46 @@
+import Essentials
+
+/// A line that `grep` prints, without its key.
+struct FoundLine {
+  enum Kind { case selected, context, groupStart }
+
+  var text = Data()
+  var kind = Kind.selected
+  /// Counted from 1, and known only to a ``LineSelection``.
+  var number = 0
+}
+
+/// Chooses the lines of one text as `grep -v`, `-o`, `-A` and `-B` do.
+struct LineSelection {
+  var isInverted = false
+  var isOnlyMatching = false
+  /// With a context, even of 0 lines, adjacent lines form groups.
+  var context: (before: Int, after: Int)?
+
+  func lines(in text: Data, matching pattern: LinePattern) -> [FoundLine] {
+    text.withUnsafeBytes { bytes in
+      var lines: [UnsafeRawBufferPointer] = []
+      bytes.forEachLine { lines.append($0) }
+      var found: [FoundLine] = []
+      var shownCount = 0
+      func show(_ index: Int, as kind: FoundLine.Kind) {
+        if context != nil, found.isEmpty || index > shownCount { found.append(FoundLine(kind: .groupStart)) }
+        let parts = isOnlyMatching ? pattern.matchingParts(of: lines[index]) : [Data(lines[index])]
+        found += parts.map { FoundLine(text: $0, kind: kind, number: index + 1) }
+        shownCount = index + 1
+      }
+      let (before, after) = context ?? (0, 0)
+      var lastSelected: Int?
+      for index in lines.indices {
+        if pattern.matches(lines[index]) != isInverted {
+          for earlier in max(shownCount, index - before)..<index { show(earlier, as: .context) }
+          show(index, as: .selected)
+          lastSelected = index
+        } else if let lastSelected, index - lastSelected <= after {
+          show(index, as: .context)
+        }
+      }
+      return found
+    }
+  }
+}

@@ -1,0 +1,127 @@
+import EtcdAPI
+import EtcdServer
+import Foundation
+import ProtobufWire
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import StoredValues
+
+@Suite("The flags of grep, and the texts that it searches", .timeLimit(.minutes(5)))
+struct GrepTests {
+  private var random = SeededGenerator(seed: TestSeed.make())
+
+  private mutating func pick(_ count: ClosedRange<Int>, of choices: String) -> [String] {
+    let choices = choices.components(separatedBy: " ")
+    return (0..<Int.random(in: count, using: &random)).map { _ in choices.randomElement(using: &random)! }
+  }
+
+  // Other systems have another grep.
+  #if os(Linux)
+    @Test("Any combination of flags gives what GNU grep gives for equal files", arguments: [false, true])
+    mutating func likeGNU(withObjects: Bool) async throws {
+      var values = [Data(), "\n".data]
+      for _ in 0..<5 { values.append(pick(1...50, of: "a ab A b ginx a.b 1 _ - : \t \n \n \n \n").joined().data) }
+      var source = ObjectSearchTests()
+      if withObjects { values += source.objects() + source.objects() }
+      let folder = TemporaryFolder()
+      var files: [String] = []
+      for value in values {
+        files.append(folder.file("\(100 + files.count)"))
+        try Data(KubernetesObject(value)?.yaml() ?? Array(value)).write(to: URL(filePath: files.last!))
+      }
+      let stage = try Stage(on: try await EtcdNode.boot(with: zip(files, values).map { KeyValue($0.data, $1) }))
+      let oneText = "-v -v -o -o -c -L -n -q -A1 -B2 -C1 -C0 --no-filename --invert-match --after-context=3"
+      for _ in 0..<TestTier.count(everyday: 100, merge: 500) {
+        var words =
+          pick(withObjects ? 1...3 : 0...3, of: oneText) + pick(0...2, of: "-i -r -l --word-regexp --word-regexp")
+        words += pick(1...1, of: "-E -E -F")
+        let patterns = pick(1...2, of: "a ab a.b a|ab|aba (a|b)+ ^a b$ ^$ [a-z]+: ginx shop/web traefik kind A1 1_?a*")
+        words += patterns.count == 1 ? patterns : patterns.flatMap { ["-e", $0] }
+        let expected = try await Program.run("grep", ["-a"] + words + files, environment: ["LC_ALL": "C.UTF-8"])
+        let found = await stage.run("grep \(words.map { "'\($0)'" }.joined(separator: " ")) \(folder.path)")
+        try #require(found.output == expected.text, "\(words)")
+        #expect(found.status == (words.contains("-q") && expected.status == 1 ? 4 : 0), "\(words)")
+      }
+      await stage.session.end()
+    }
+  #endif
+
+  private static let json = #"{"debug":true,"host":"db","comment":"\#(String(repeating: "x", count: 70))"}"#
+
+  private static func field(_ number: Int, _ parts: Data...) -> Data {
+    Data(ProtobufFields.Value.bytes(ArraySlice(parts.joined())).field(number))
+  }
+
+  private static func object(_ kind: String, _ fields: Data...) -> Data {
+    Data(KubernetesObject.mark) + field(1, field(1, "v1".data), field(2, kind.data)) + field(2, Data(fields.joined()))
+  }
+
+  private static let values: KeyValuePairs<String, Data> = [
+    "/json": json.data, "/k": "needle".data, "/k/sub": "other\n/path".data, "/kk": "needle".data,
+    "/r/encrypted": "k8s:enc:aescbc:v1:key1:x".data,
+    "/r/map": object("ConfigMap", field(2, field(1, "f".data), field(2, "port 1\nport 2\n".data))),
+    "/r/pod": object(
+      "Pod", field(1, field(17, field(7, field(1, #"{"f:nodeName":{}}"#.data)))), field(2, field(10, "node-2".data))),
+    "/r/secret": object("Secret", field(2, field(1, "login".data), field(2, "hunter2".data))),
+  ]
+
+  private func run(_ line: String, in mode: Session.Mode) async throws -> Stage.Outcome {
+    let node = try await EtcdNode.boot(with: Self.values.map { KeyValue($0.data, $1) })
+    let stage = try Stage(on: node, mode: mode, isTerminal: mode == .prompt)
+    let outcome = await stage.run(line)
+    await stage.session.end()
+    return outcome
+  }
+
+  @Test(arguments: [
+    (#"grep '"debug": true'"#, "/json:  \"debug\": true,\n"), (#"grep '"debug":true'"#, "/json:\(json)\n"),
+    ("grep -n host", "/json:3:  \"host\": \"db\",\n"), (#"grep -L '"debug":true' /json"#, ""),
+    ("grep -vc traefik /json", "/json:5\n"), ("grep -A 1 /path /k", "/k/sub:/path\n"),
+    ("grep -h -e needle -e other /k /kk", "needle\nother\nneedle\n"),
+    ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
+  ])
+  func atThePrompt(line: String, expected: String) async throws {
+    #expect(try await run(line, in: .prompt).output == expected)
+  }
+
+  @Test(arguments: [
+    ("grep host", "/json:\(json)\n"), (#"grep '"debug": true'"#, ""),
+    ("grep nodeName", "/r/pod:  nodeName: node-2\n"), ("grep 'port 2'", "/r/map:port 2\n"),
+    ("grep port", "/r/map:port 2\n/r/map:    port 1\n"), ("grep -l hunter2", "/r/secret\n"),
+    ("grep login", "/r/secret:\u{5}login\u{12}\u{7}hunter2\n/r/secret:  login: aHVudGVyMg==\n"),
+    ("grep needle /k", "/k:needle\n"), ("grep -r needle /k", "/k:needle\n"), ("grep needle /k/", ""),
+    ("grep --prefix needle /k", "/k:needle\n/kk:needle\n"), ("cd /k\ngrep -e other sub", "/k/sub:other\n"),
+    ("grep -L Secret /r", "/r/map\n/r/pod\n"), ("grep -v x /r/encrypted", ""), ("grep -o key1", "/r/encrypted:key1\n"),
+    (#"grep -lF $'needle\nother' /k"#, "/k\n/k/sub\n"),
+    ("grep -c --hex --no-filename needle /kk", "1\n"),
+    ("grep -c needle /kk -w ndjson", #"{"key":"/kk","count":1}"# + "\n"),
+    ("grep -nC1 needle /kk -w ndjson", #"{"key":"/kk","line":"needle","number":1,"context":false}"# + "\n"),
+  ])
+  func inAScript(line: String, expected: String) async throws {
+    let outcome = try await run(line, in: .script)
+    #expect(outcome.output == expected && outcome.status == 0, "\(outcome.output)\(outcome.errors)")
+  }
+
+  @Test(arguments: [
+    ("grep -L Pod /r", "could not search 1 key"), ("grep -n hunter2", "1 key matched only as stored"),
+    ("grep -EF x", "cannot be combined"), ("grep -A -1 x", "from 0 on"),
+  ])
+  func notesAndErrors(line: String, text: String) async throws {
+    #expect(try await run(line, in: .script).errors.contains(text))
+  }
+
+  @Test(
+    "A single command names what to use for a Unix flag",
+    arguments: [
+      ("grep -rh x /a", "--no-filename"), ("grep -rw port /a", "--word-regexp"), ("ls -lh /a", "omit -h"),
+      ("du -h /a", "omit -h"), ("tree -d /a", "tree -L"), ("du -d 2 /a", "one level"), ("-o json get a", "--write-out"),
+      ("du -a /a", "bigkeys"), ("find /a -iname X", "with -i,"), ("grep --include=*.json x", "/app/*.json"),
+      ("find /a -size +1k", "bigkeys"), ("sed -i s/a/b/ k", "| put KEY"),
+    ])
+  func unixFlags(line: String, text: String) async throws {
+    let output = try await Program.run(Program.etch, ["--nodes", "1"] + line.components(separatedBy: " "))
+    #expect(output.status != 0 && output.errorText.contains(text), "\(output.errorText)")
+  }
+}
