@@ -138,6 +138,7 @@ extension EditLoop {
     if let suggestedRest {
       let rest = Array(suggestedRest.unicodeScalars)
       el_winsertstr(line, wide(rest[..<Self.endOfWord(in: rest, from: 0)]))
+      typedLength = lineLength
       return refresh
     }
     return move { text, cursor in Self.endOfWord(in: text, from: cursor) - cursor }
@@ -156,6 +157,7 @@ extension EditLoop {
   private func insertPaste() -> UInt8 {
     insert(pasted: pasted)
     pasted = ""
+    typedLength = lineLength
     return refresh
   }
 

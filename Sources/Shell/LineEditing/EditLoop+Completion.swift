@@ -105,7 +105,7 @@ extension EditLoop {
     guard menu.word.isShorter(than: prefix), menu.word.abbreviates(prefix) else { return false }
     let word = menu.word.replaced(with: prefix)
     self.menu?.word = word
-    lineState = word.line
+    insert(completed: word, for: menu.word)
     return true
   }
 }

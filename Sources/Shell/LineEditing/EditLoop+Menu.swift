@@ -58,12 +58,19 @@ extension EditLoop {
     previewRequest.take()?.task.cancel()
     let size = menuSize(below: content())
     menu?.move(movement, in: size)
-    if let menu { lineState = menu.shownWord.line }
+    if let menu { insert(completed: menu.shownWord, for: menu.word) }
   }
 
   func accept(_ candidate: Completion.Candidate, for word: CompletedWord) {
-    lineState = word.replaced(with: candidate.insertion + (candidate.isWhole && word.endsLine ? " " : "")).line
+    let space = candidate.isWhole && word.endsLine ? " " : ""
+    insert(completed: word.replaced(with: candidate.insertion + space), for: word)
     closeMenu()
+  }
+
+  func insert(completed word: CompletedWord, for typed: CompletedWord) {
+    lineState = word.line
+    typedLength = lineLength
+    isAfterCompletedSlash = word.text.hasSuffix("/") && word.text != typed.text
   }
 
   /// Narrows or closes the menu if libedit has changed the line.

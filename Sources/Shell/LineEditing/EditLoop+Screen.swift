@@ -23,7 +23,7 @@ extension EditLoop {
       content.hint = Cell.cells(plain: nextSuggestion.unicodeScalars, style: configuration.dim)
     } else if isAtEnd && content.status == nil && !content.line.isEmpty && menu?.selection == nil {
       let text = String(String.UnicodeScalarView(content.line))
-      if text != offeredText,
+      if content.line.count == typedLength,
         let entry = history.entry(
           beginningWith: text, where: { configuration.isSuggested($0) && !configuration.isSecret($0) })
       {
@@ -70,9 +70,14 @@ extension EditLoop {
     return content
   }
 
+  var lineLength: Int {
+    let info = el_wline(line)!.pointee
+    return max(info.lastchar - info.buffer, 0)
+  }
+
   func lineAndCursor() -> (line: [Unicode.Scalar], cursor: Int) {
     let info = el_wline(line)!.pointee
-    let count = max(info.lastchar - info.buffer, 0)
+    let count = lineLength
     // Some of libedit's commands leave the cursor outside the line.
     return (scalars(info.buffer, count: count), max(min(info.cursor - info.buffer, count), 0))
   }

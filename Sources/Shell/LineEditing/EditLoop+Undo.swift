@@ -24,6 +24,7 @@ extension EditLoop {
 
   /// - Parameter cursor: the end if nil.
   func replaceLine(with new: [Unicode.Scalar], cursor: Int? = nil) {
+    typedLength = nil
     editline_truncate(line, 0)
     el_winsertstr(line, wide(new))
     if let cursor { el_cursor(line, Int32(cursor - new.count)) }

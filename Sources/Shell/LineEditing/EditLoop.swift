@@ -42,8 +42,11 @@ final class EditLoop {
   var pasted = ""
   /// The text that the current line begins with, until it is inserted.
   private var start: LineStart?
-  /// The text that the current line was offered with. No suggestion may extend it, since Enter runs only this text.
-  private(set) var offeredText: String?
+  /// The line's length after text was last typed into it. Only then may a suggestion extend the line: after recalling or
+  /// deleting, it would look like a part of the line.
+  var typedLength: Int?
+  /// True until the next key if Tab has inserted a final slash.
+  var isAfterCompletedSlash = false
   var undoStack = UndoStack()
   var historyWalk: HistoryWalk?
   var historySearch: HistorySearch?
@@ -258,7 +261,8 @@ final class EditLoop {
 
   /// Leaves the entered line on the screen, without hints and candidates.
   private func finish(mark: String) {
-    offeredText = nil
+    typedLength = nil
+    isAfterCompletedSlash = false
     var content = content()
     if content.line.last == "\n" { content.line.removeLast() }
     content.line += mark.unicodeScalars
@@ -302,9 +306,16 @@ final class EditLoop {
           ending = .interrupted
           return nil
         }
+        if exchange(&isAfterCompletedSlash, with: false), key == .scalar("/") {
+          closeMenu()
+          continue
+        }
         if isOffer, case .scalar(let scalar) = key, scalar.properties.isAlphabetic { replaceLine(with: []) }
         if !passToSearch(key), !passToMenu(key), let character = character(for: key) {
           keepForUndo(before: character)
+          if case .scalar(let scalar) = key, scalar.properties.generalCategory != .control, !decoder.isInSequence {
+            typedLength = lineLength + 1
+          }
           return character
         }
       }
@@ -355,7 +366,6 @@ final class EditLoop {
   private func insertStart() -> Bool {
     guard let start else { return false }
     self.start = nil
-    if start.isOffer { offeredText = start.text }
     insert(pasted: start.text)
     return start.isEntered
   }

@@ -286,6 +286,15 @@ struct EditorTests {
     try enter(terminal, "ge", reads: "ge")
   }
 
+  @Test("Nothing is suggested after recalling or deleting", arguments: ["\u{1b}[A", "set 30\u{7f}"])
+  func noSuggestion(keys: String) throws {
+    let terminal = try demo()
+    for line in ["set 30", "set 3"] { try enter(terminal, line, reads: line) }
+    terminal.type(keys)
+    try expect(terminal, shows: "demo> set 3", cursor: 11)
+    try enter(terminal, "\u{5}", reads: "set 3")
+  }
+
   @Test("The history can be browsed with the arrows and searched with Ctrl-R")
   func history() throws {
     let terminal = try demo()
@@ -418,7 +427,7 @@ struct EditorTests {
     try terminal.waitForScreen { $0.lines.suffix(8).contains("demo> put '日本語日") && $0.cursorColumn == 6 }
     #expect(terminal.screen.lines[terminal.screen.cursorRow] == "本語日本語' x")
     #expect(terminal.output.contains("\u{1b}[0;32m'"))
-    terminal.type("\u{1}\u{1b}f\u{b}")
+    terminal.type("\u{1}\u{b}put")
     try expect(terminal, shows: "demo> put '日本語日…", cursor: 9)
   }
 

@@ -83,16 +83,32 @@ final class Completer: Sendable {
     }
     // The requests that `txn` asks for are split as in etcdctl, which knows quotes but no backslashes.
     let takesEscapes = session.transactionPart == nil
+    let quote = OpenQuote(in: line, typed, cursor: cursor)
+    // In `'/ap▏'`, the user goes on typing before the closing quote.
+    let staysInQuote =
+      quote != nil && typed.closesQuote && !typed.isInsideWord && found.words.allSatisfy { $0.source == nil }
+    if staysInQuote { range = typed.start..<cursor }
+    func insertion(of word: Matches.Word) -> String {
+      if let quote, word.source == nil {
+        let closes = !staysInQuote && (word.isWhole || typed.closesQuote || !suffix.isEmpty)
+        let text = closes ? quote.closed(flag.utf8 + word.bytes) : quote.open(flag.utf8 + word.bytes)
+        if takesEscapes || staysInQuote || !text.contains("\\") { return text }
+      }
+      return flag + (takesEscapes ? word.insertion : Quoting.quoted(word.bytes))
+    }
     let candidates = zip(found.words, found.labels).map { word, label in
       Candidate(
-        insertion: flag + (takesEscapes ? word.insertion : Quoting.quoted(word.bytes)) + suffix, display: label,
-        description: word.description,
-        isWhole: word.isWhole, preview: word.preview)
+        insertion: insertion(of: word) + suffix, display: label, description: word.description, isWhole: word.isWhole,
+        preview: word.preview)
     }
     var completion = Completion(
       replacing: range, candidates: candidates, isPartial: found.isPartial, failure: found.failure, note: found.note)
     completion.isWorthWaitingFor = session.outage == nil
-    completion.shared = Self.sharedText(of: found).map { flag + $0 }
+    if let quote {
+      completion.shared = Self.sharedStart(of: found).map { quote.open(flag.utf8 + $0) } ?? ""
+    } else if found.words.allSatisfy({ $0.path != nil }) {
+      completion.shared = Self.sharedStart(of: found).map { flag + ($0.isEmpty ? "" : Quoting.name($0)) }
+    }
     if typed.isInsideWord || (!takesEscapes && completion.shared?.contains("\\") == true) { completion.shared = "" }
     return completion
   }
@@ -129,15 +145,15 @@ final class Completer: Sendable {
       })
   }
 
-  /// The text that Tab inserts for several paths. The common start of their insertions could end inside an escape.
-  private static func sharedText(of found: Matches) -> String? {
+  /// What Tab inserts for several words. The common start of their insertions could end inside an escape.
+  private static func sharedStart(of found: Matches) -> [UInt8]? {
     let isComplete = !found.hasMore && found.note == nil
-    guard found.words.allSatisfy({ $0.path != nil && $0.source == nil }), isComplete || found.certainStart != nil else {
+    guard found.words.allSatisfy({ $0.source == nil }), isComplete || found.certainStart != nil else {
       return nil
     }
     var start = found.certainStart ?? Array(commonPrefix(of: found.words.map { $0.bytes[...] }))
     while let last = start.last, last >= 0x80, String(validating: start, as: UTF8.self) == nil { start.removeLast() }
-    return start.isEmpty ? "" : Quoting.name(start)
+    return start
   }
 
   /// Nil unless there are several words, and their common start is text.

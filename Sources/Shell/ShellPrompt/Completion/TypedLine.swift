@@ -28,6 +28,8 @@ struct TypedLine: Sendable {
   var variable: [UInt8]?
   /// The quote that is open at the cursor.
   var quote: Character?
+  /// True if the rest of the word closes that quote.
+  private(set) var closesQuote = false
 
   var isInsideWord: Bool { !rest.isEmpty || !suffix.isEmpty }
 
@@ -73,6 +75,7 @@ struct TypedLine: Sendable {
     }
     // Within an escape sequence, the bytes before the cursor are not final.
     typed = zip(typed, word.bytes).prefix { $0 == $1 }.map(\.0)
+    closesQuote = quote != nil && openQuote == nil
     endsQuoted = !word.endsBare
     let nameEnd = word.bytes.indices.dropFirst(typed.count).first(where: word.endsName) ?? word.bytes.count
     rest = Array(word.bytes[typed.count..<nameEnd])
@@ -89,7 +92,7 @@ struct TypedLine: Sendable {
 
 extension Tokenizer {
   /// Reads more input, and returns false after an error.
-  fileprivate mutating func accepts(_ bytes: ArraySlice<UInt8>) -> Bool {
+  mutating func accepts(_ bytes: ArraySlice<UInt8>) -> Bool {
     var position = 0
     return bytes.withUnsafeBufferPointer { buffer in
       do {

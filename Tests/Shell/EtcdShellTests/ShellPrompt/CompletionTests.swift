@@ -36,7 +36,7 @@ struct CompletionTests {
     "Keys are completed one segment at a time",
     arguments: [
       ("get /a", ["/app/", "/apple"]), ("get /app/", ["/app/db", "/app/db/", #"/app/it\'s"#, "/app/port"]),
-      ("get /app/d", ["/app/db", "/app/db/"]), ("get /app/db/h", ["/app/db/host"]), ("get '/app/p", ["/app/port"]),
+      ("get /app/d", ["/app/db", "/app/db/"]), ("get /app/db/h", ["/app/db/host"]), ("get '/app/p", ["'/app/port'"]),
       ("get tw", [#"two\ words"#]), ("get nothing", []), ("get --prefix to", ["top"]), ("put to", ["top"]),
       ("get \u{1}", ["$'\\x01'"]), ("get a to", ["top"]),
     ])
@@ -85,7 +85,7 @@ struct CompletionTests {
     "A transaction on one line is completed",
     arguments: [
       ("txn if v", ["version(", "value("]), ("txn if mod(/app/d", ["mod(/app/db)", "mod(/app/db/"]),
-      ("txn if mod('/app/p", ["mod(/app/port)"]), ("txn if mod(/a) ", ["=", "!=", "<", ">"]),
+      ("txn if mod('/app/p", ["mod('/app/port')"]), ("txn if mod(/a) ", ["=", "!=", "<", ">"]),
       ("txn if mod(/a) = ", []), ("txn if mod(/a) = 3 a", ["and"]), ("txn if mod(/a)=3 ", ["and", "then"]),
       ("txn if mod(/a) = 3 and val", ["value("]), ("txn if mod(/a) = 3 then ", ["put", "get", "del"]),
       ("txn if mod(/a) = 3 then put /app/p", ["/app/port"]), ("txn put /a 1 ; del /app/p", ["/app/port"]),
@@ -174,7 +174,7 @@ struct CompletionTests {
     terminal.type("backu\t")
     try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> snapshot status ~/backup.db" }
     terminal.type("\u{15}source '~/back \t")
-    try terminal.waitForScreen { $0.lines[$0.cursorRow] == #"etch:memory> source ~/back\ up.db"# }
+    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> source '~/back up.db'" }
   }
 
   @Test("Members are completed by name and ID, and connect offers their addresses")

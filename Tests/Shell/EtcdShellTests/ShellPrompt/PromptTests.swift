@@ -49,6 +49,23 @@ struct PromptTests {
     try terminal.wait(for: "value\r\n")
   }
 
+  @Test("The keys that follow Tab out of habit create no stray key")
+  func typingAfterTab() throws {
+    let terminal = try Self.start()
+    try terminal.wait(for: "etch:memory")
+    try terminal.run("put /prod/port 1")
+    let cases: KeyValuePairs = [
+      "put /pr\t/a 1": "/prod/a", "put /pr\t//b 1": "/prod//b", "put /pr\tc/d 1": "/prod/c/d",
+      "put /prod//e 1": "/prod//e",
+      "put '/pr\tf g' 'team a'": #"/prod/f\ g"#, "put '/pr' 1\u{2}\u{2}\u{2}\th i": #"/prod/h\ i"#,
+    ]
+    for (keys, name) in cases {
+      terminal.type(keys + "\r")
+      try terminal.wait(for: "created \(name) =")
+      try terminal.wait(for: "etch:memory")
+    }
+  }
+
   @Test("Ctrl-C ends the running command, but not the session")
   func interrupt() throws {
     let terminal = try Self.start(environment: ["NO_COLOR": "1"])

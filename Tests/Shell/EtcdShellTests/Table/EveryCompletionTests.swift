@@ -108,6 +108,34 @@ struct EveryCompletionTests {
     }
   }
 
+  @Test("Typing goes on after Tab in the same quotes, and the line means what it does in a Unix shell")
+  func typingOn() async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    for segment in Self.segments {
+      let leaf = Self.segments.randomElement(using: &random)!
+      let stage = try await stage(["/k/\(segment)/\(leaf)", "/s/\(segment) 1", "/s/\(segment) 2"])
+      for style in Style.allCases {
+        let start = style.escaped(segment.prefix(Int.random(in: 0..<segment.count, using: &random)))
+        let directory = try #require(await completions(of: "put \(style.quote)/k/\(start)▏", on: stage).first)
+        let key = try #require(await completions(of: directory + "▏", on: stage).first)
+        let typed = "put \(style.quote)/s/\(start)"
+        let shared = await Completer(waitingFor: stage.session).complete(typed, cursor: typed.utf8.count).commonPrefix
+        let rest = style.escaped("v1 \(leaf)") + style.quote
+        for (line, name) in [
+          (directory + rest, "/k/\(segment)/v1 \(leaf)"), (key, "/k/\(segment)/\(leaf)"),
+          ("put \(shared)\(rest)", "/s/\(segment) v1 \(leaf)"),
+        ] {
+          let words = try Tokenizer.firstStatement(in: line + " 'team a'")?.words
+          #expect(words?.map(\.text) == ["put", name, "team a"] && words?[1].mayHaveVariables == false, "\(line)")
+          // Outside quotes, Bash has more special characters.
+          if style == .backslashes { continue }
+          #expect(try await Program.run("bash", ["-c", "printf %s, \(line)"]).text == "put,\(name),")
+        }
+      }
+      await stage.session.end()
+    }
+  }
+
   @Test(
     "Every name and revision on the screen selects its key when it is pasted",
     arguments: [
@@ -165,7 +193,12 @@ struct EveryCompletionTests {
       ("get /app/t▏im", ["get /app/timeout"]), ("get --pre▏/app", ["get --prefix /app"]), ("ge▏/app", ["get /app"]),
       ("get --pre▏app", ["get --prefix app"]), ("/app/ti▏xyz", []),
       ("get /app/st▏rt@2", ["get /app/staging/port@2"]), ("get /app/st▏/*", ["get /app/staging/*"]),
-      ("get /app/ti▏; ls", ["get /app/timeout; ls"]), ("put '/app/ti▏ 5", ["put /app/timeout 5"]),
+      ("get /app/ti▏; ls", ["get /app/timeout; ls"]), ("put '/app/ti▏ 5", ["put '/app/timeout' 5"]),
+      ("put '/app/st▏", ["put '/app/staging/"]), ("get '/app/st▏'/", ["get '/app/staging'/"]),
+      ("get '/app/st▏'/*", ["get '/app/staging'/*"]), ("put /app/\"st▏", ["put /app/\"staging/"]),
+      ("put $'/app/st▏", ["put $'/app/staging/"]), ("get --order='AS▏", ["get --order='ASCEND'"]),
+      ("txn if mod('/app/ti▏", ["txn if mod('/app/timeout')"]),
+      ("lease revoke '0▏", ["lease revoke '0000000000000abc'"]),
       ("get /app/ti▏xyz", []), ("get --pre▏fix /app", ["get --prefix /app"]),
       ("txn if mod(/app/ti▏) = 1", ["txn if mod(/app/timeout) = 1"]), ("get /app/*/p▏", ["get /app/*/port"]),
       ("ls -l /app/ti▏", ["ls -l /app/timeout"]), ("cd /app/ti▏", []), ("find /app/ti▏", ["find /app/timeout"]),
