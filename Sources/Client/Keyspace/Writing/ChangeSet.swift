@@ -59,6 +59,8 @@ package struct ChangeSet: Sendable {
     package private(set) var idleCount = 0
     package private(set) var withoutLease = Sample()
     package private(set) var leftOut = Sample()
+    /// The overwritten keys that had a lease, and now have none.
+    package private(set) var detached = Sample()
 
     package init() {}
 
@@ -75,7 +77,9 @@ package struct ChangeSet: Sendable {
       for change in step.changes {
         switch change.kind {
         case .create: created.add(change.key)
-        case .overwrite: overwritten.add(change.key)
+        case .overwrite:
+          overwritten.add(change.key)
+          if change.old?.lease != 0, change.new?.lease == 0 { detached.add(change.key) }
         case .delete: deleted.add(change.key)
         }
       }

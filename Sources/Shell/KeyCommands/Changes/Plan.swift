@@ -312,6 +312,8 @@ extension KeyChange.Kind {
 }
 
 extension ChangeSet.Sample {
+  var detachmentNote: String { "these keys are detached from their leases and will no longer expire: \(listed)" }
+
   fileprivate var rest: [String] { count > first.count ? ["… and \(count - first.count) more"] : [] }
 }
 

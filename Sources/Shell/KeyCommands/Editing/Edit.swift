@@ -151,7 +151,11 @@ private struct Editing {
     guard invocation.asks else {
       throw ShellError(message, cause: unsavedNote, remedy: Self.retryRemedy)
     }
-    guard let current else { return try await askAgain(Question("edit again and recreate the key?", facts: [message])) }
+    guard let current else {
+      var facts = [message]
+      if let old, old.lease != 0 { facts.append("if you recreate the key, it has no lease and will no longer expire") }
+      return try await askAgain(Question("edit again and recreate the key?", facts: facts))
+    }
     let facts = invocation.lines(of: KeyChange(key: key, old: old, new: current), after: message + ":")
     try await askAgain(Question("merge your changes with the key's current value and edit again?", facts: facts))
     do {

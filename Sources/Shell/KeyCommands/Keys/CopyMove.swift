@@ -7,7 +7,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  fileprivate static let replacedRevision = Flag.integer(
+  static let replacedRevision = Flag.integer(
     "if-rev", "overwrite a key only if it has not changed after this revision; use 0 to never overwrite")
   private static let places = [Parameter("key", .key), Parameter("new_key", .key, .receives)]
 
@@ -17,6 +17,9 @@ extension Command {
     details: """
       Copies the value to new_key, overwriting any existing value. If new_key ends with a slash, the key is copied
       into that directory. The copy is not attached to a lease.
+
+      With -r or --prefix, new_key replaces the old directory or prefix, even if it ends with a slash. To keep a
+      directory's name, repeat it: `cp -r /svc/billing /archive/billing`.
       """,
     examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"],
     effects: [.readsKeys, .writesKeys]
@@ -31,6 +34,9 @@ extension Command {
       Renames the key to new_key, overwriting any existing value. If new_key ends with a slash, the key is moved into
       that directory. Each key moves atomically and keeps its lease, but moving many keys can take several
       transactions.
+
+      With -r or --prefix, new_key replaces the old directory or prefix, even if it ends with a slash. To keep a
+      directory's name, repeat it: `mv -r /svc/billing /archive/billing`.
       """,
     examples: ["put /app/port 8080", "mv /app/port /app/http-port", "mv --prefix /app/ /web/"], effects: .writesKeys
   ) { invocation in
@@ -57,6 +63,7 @@ private struct Transfer {
       throw ShellError.badArguments("the source and the destination are the same key", at: invocation.words[1])
     }
     try refuseDotSegments()
+    try await invocation.refusePlaceholder(at: [past])
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
     let target =
       isPrefix || !invocation.session.isAttended ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
@@ -68,8 +75,11 @@ private struct Transfer {
       invocation: invocation, isWide: isPrefix || isIntoDirectory && target != nil || Registry.contains(new))
     let revision = try await plan.baseRevision()
     let destinations = isPrefix ? KeyRange(prefix: new) : KeyRange(key: new)
-    // Only the fields tell new keys from overwritten ones. A user may write keys without the right to read them.
-    let hasTargets = invocation.printsFields && !plan.isPreviewed ? try? await hasKeys(in: destinations) : false
+    // With --atomic, a read would become a condition of the transaction.
+    let isReported = invocation.printsFields || !invocation.session.settings.writes.isHeldBack
+    let isTargetKnown = !isPrefix && invocation.session.isAttended && !invocation.printsFields
+    let hasTargets =
+      isReported && !plan.isPreviewed && !isTargetKnown ? try await hasKeys(in: destinations) : target != nil
     let changes = ChangeSet { take in
       // Each key is guarded, so a later revision will do after a compaction.
       var scan = FilteredScan(
@@ -119,14 +129,28 @@ private struct Transfer {
     guard var outcome else { return }
     outcome.areOverwritesKnown = hasTargets != nil
     let moved = outcome.summary.stepCount
-    invocation.report("\(keyCount(moved)) \(done)", ["keys": .count(moved)] + outcome.fields)
-    if target != nil, !plan.isPreviewed {
-      invocation.console.writeErrorLine("\(Quoting.name(new)) was overwritten; `undo` restores its previous value")
+    let place = invocation.showsExtras && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
+    invocation.report("\(keyCount(moved)) \(done)\(place)", ["keys": .count(moved)] + outcome.fields)
+    if !plan.isPreviewed { noteOverwritten(outcome.summary[.overwrite]) }
+    if outcome.summary.detached.count > 0 { invocation.remark(outcome.summary.detached.detachmentNote) }
+  }
+
+  private func noteOverwritten(_ keys: ChangeSet.Sample) {
+    if keys.count == 1, invocation.session.isAttended {
+      invocation.note("\(Quoting.name(keys.first[0])) was overwritten; `undo` restores its previous value")
+    } else if keys.count > 0 {
+      invocation.remark("overwrote \(keyCount(keys.count)): \(keys.listed)")
     }
   }
 
-  private func hasKeys(in range: KeyRange) async throws(EtcdError) -> Bool {
-    try await invocation.etcd.range(RangeRequest(range) { $0.countOnly = true }).count > 0
+  /// Nil if the server refuses to say. A user may write keys without the right to read them.
+  private func hasKeys(in range: KeyRange) async throws(EtcdError) -> Bool? {
+    do throws(EtcdError) {
+      return try await invocation.etcd.range(RangeRequest(range) { $0.countOnly = true }).count > 0
+    } catch {
+      guard error.isRefusal else { throw error }
+      return nil
+    }
   }
 
   /// The key that would be replaced. Refuses a directory that was typed without its slash.

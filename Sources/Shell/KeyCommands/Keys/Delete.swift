@@ -18,6 +18,7 @@ extension Command {
       In an interactive session, etch shows the affected keys and asks for confirmation before it deletes a range. In
       a script, etch does not ask. Use `undo` to restore keys that you deleted in this session.
 
+      To delete all keys, use `del --prefix ''`.
       To delete every key from a up to, but not including, b, use `del --range a b`. Without --range, etch rejects the
       command, because `del a b` looks as if it deletes just two keys.
       """,
@@ -27,6 +28,7 @@ extension Command {
   ) { invocation in
     let request = try invocation.deleteRequest()
     let range = request.range
+    if range.isSingleKey { try await invocation.refusePlaceholder() }
     var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)
     // Scripts read the bare keys.
     if invocation.audience != .person { plan.show = { Differences(invocation).showKey(of: $0, after: "") } }

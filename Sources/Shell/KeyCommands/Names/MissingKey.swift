@@ -105,12 +105,29 @@ extension Invocation {
     var start: SuggestedCommand = "\(syntax: command.name) \(flag)"
     if let revision { start = "\(start) --rev \(revision)" }
     let text = "\(start.text) \(Quoting.arguments(words))"
+    if let limit = flags.given(Command.replacedRevision) { start = "\(start) --if-rev \(limit)" }
     if flags[DryRun.flag] { start = "\(start) --dry-run" }
     guard command.syntax == .programAfterDashes, let keyCount = wordsBeforeDashes else {
       return (suggestion(start, keys: words.map(\.data)), text)
     }
     let watch = suggestion(start, keys: words[..<keyCount].map(\.data))
     return ("\(watch) -- \(arguments: words[keyCount...].map(\.text))", text)
+  }
+
+  /// The line that applies this command to a directory. With -r, `cp` and `mv` need the directory's full new name.
+  func recursiveLine(for directory: Data) async -> SuggestedCommand {
+    let slash = DirectoryPath.separator
+    let asTyped = line(forPrefix: directory, as: "-r").command
+    guard command.parameters.last?.use == .receives, let destination = words.last?.data, destination.last == slash,
+      let name = directory.split(separator: slash).last, name != destination.split(separator: slash).last
+    else { return asTyped }
+    // As in Unix, `mv /app/ /web/` renames the directory unless /web/ exists.
+    if words[0].bytes.last == slash, !session.declaredDirectories.contains(destination),
+      (try? await etcd.isDirectoryEmpty(destination)) == true
+    {
+      return asTyped
+    }
+    return replacingArgument(at: 1, with: destination + name).line(forPrefix: directory, as: "-r").command
   }
 
   /// Tells a person who has named a directory where a key was meant.
@@ -172,6 +189,9 @@ extension Invocation {
           command.flags.contains(where: { $0.role == .scope })
         {
           offer = line(forPrefix: name, as: "-r")
+        }
+        if command.effects.writes, command.flags.contains(where: { $0.role == .scope }) {
+          offer.command = await recursiveLine(for: name)
         }
         return KeyHint(
           text: "\(quoted(directory)) is a directory with \(keyCount(count))", commands: [offer.command],

@@ -48,7 +48,10 @@ extension Command {
         at: invocation.words[0])
     }
     let now = try await invocation.etcd.currentRevision()
+    // The placeholder itself may have no previous value.
+    if typed == nil { try await invocation.refusePlaceholder() }
     let revision = if let typed { typed } else { try await invocation.revisionToRecover(key, at: now) }
+    try await invocation.refusePlaceholder(at: [now, revision])
     let plan = Plan(invocation: invocation, isWide: isPrefix) {
       Differences(invocation).show($0, between: (now, revision))
     }

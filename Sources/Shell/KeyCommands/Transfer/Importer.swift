@@ -145,8 +145,7 @@ struct Importer {
         }
         try checkComplete(keys)
         if puts.released.count > 0 {
-          try invocation.warn(
-            "these keys are detached from their leases and will no longer expire: \(puts.released.listed)")
+          try invocation.warn(puts.released.detachmentNote)
         }
       }
     }

@@ -149,10 +149,11 @@ struct ConsentTests {
     for dots in [".", "..", "../x", "/in/../x"] {
       #expect(try await prompt.type("mv /in/b \(dots)").contains("would become part of a key's name"))
     }
-    #expect(try await prompt.type("mv /in/b /done/") == "1 key moved\n")
+    #expect(try await prompt.type("mv /in/b /done/") == "1 key moved to /done/b\n")
     #expect(try await prompt.type("mv /in/a /done/").hasPrefix("~ /done/a\n- /in/a\noverwrite 1 key, delete 1?"))
     #expect(
-      try await prompt.type("cp /in/a /x") == "1 key copied\n/x was overwritten; `undo` restores its previous value\n")
+      try await prompt.type("cp /in/a /x")
+        == "1 key copied to /x\n/x was overwritten; `undo` restores its previous value\n")
     #expect(try await prompt.type("mv /in /out").hasSuffix("mv -r /in /out\n"))
   }
 

@@ -1,0 +1,40 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+
+extension Invocation {
+  /// Some programs store a placeholder key `/routes/` beside `/routes/1`. At the prompt, that name without quotes is the
+  /// directory, so a write must not silently apply to the placeholder alone.
+  ///
+  /// - Parameter revisions: those that the command reads; 0 is the newest.
+  func refusePlaceholder(inArgument index: Int = 0, at revisions: [Int64] = [0]) async throws {
+    let word = words[index]
+    guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isAttended, session.expandsPatterns,
+      !isPattern(at: index), !command.flags.contains(where: { $0.role == .scope && isGiven($0) })
+    else { return }
+    let requests = revisions.map { revision in
+      RangeRequest(KeyRange(prefix: word.data), at: revision) {
+        $0.keysOnly = true
+        $0.limit = 2
+      }
+    }
+    let keys: [Data]
+    do throws(EtcdError) {
+      keys = try await etcd.ranges(requests).flatMap(\.kvs).map(\.key)
+    } catch {
+      // The user may have access to this key only.
+      guard error.isRefusal else { throw error }
+      return
+    }
+    guard keys.contains(word.data), keys.contains(where: { $0 != word.data }) else { return }
+    // -r would apply to the other names too.
+    let commands = command.takesSeveralNames && words.count > 1 ? [] : [await recursiveLine(for: word.data)]
+    throw ShellError(
+      "\(quoted(word.bytes)) is a directory",
+      remedy:
+        "add -r for all keys in the directory, or quote the name for only the key \(Quoting.name(word.bytes, isKey: true))",
+      run: commands, status: ExitStatus.conditionFailed, at: word)
+  }
+}
