@@ -15,6 +15,12 @@ struct HelpSearch {
     let heading: String?
     let matchesAllWords: Bool
     fileprivate let score: Double
+
+    /// The section of the manual, if it has every word of the query.
+    var section: ManualPage? {
+      guard matchesAllWords, let heading else { return nil }
+      return ManualPage.named(name)?.section(matching: SearchText(heading))
+    }
   }
 
   /// A word of the query.

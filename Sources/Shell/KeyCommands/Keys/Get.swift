@@ -54,7 +54,7 @@ extension Command {
     // A table has sizes and leases. With `keysOnly`, no release sends the former, and etcd 3.7 not the latter.
     if isTable { request.keysOnly = false }
 
-    let reader = RangeReader(invocation: invocation)
+    var reader = RangeReader(invocation: invocation)
     let isOneKey = request.rangeEnd.isEmpty
     if invocation.session.settings.isPipelineStored, !isOneKey, invocation.format == .simple, !request.keysOnly,
       !invocation[GetFlags.valueOnly]
@@ -84,8 +84,8 @@ extension Command {
       return try invocation.show(
         KeyRows(kvs: response.kvs, showsValues: !invocation[GetFlags.keysOnly]).records(for: invocation))
     }
-    if isOneKey, let stored = response.kvs.first?.value, let value = invocation.pipedValue(stored),
-      invocation.format == .simple || (invocation.format == .json && invocation.pipeNamesFields(of: stored))
+    if reader.pipeObjects(response.kvs, isOneKey: isOneKey) { return }
+    if isOneKey, invocation.format == .simple, let kv = response.kvs.first, let value = invocation.pipedValue(kv.value)
     {
       return invocation.console.writeLine(value)
     }
@@ -191,13 +191,23 @@ extension Invocation {
 /// Reads the keys of a `get` outside a transaction.
 private struct RangeReader {
   let invocation: Invocation
+  /// Decided by the first keys, because the output can't change its form halfway.
+  var pipesObjects: Bool?
+
+  /// Prints the values for `-w json | jq .spec`. Returns false if the output is to be the response.
+  mutating func pipeObjects(_ kvs: [KeyValue], isOneKey: Bool = false) -> Bool {
+    if pipesObjects == nil { pipesObjects = invocation.pipeNamesFields(of: kvs, isOneKey: isOneKey) }
+    guard pipesObjects == true else { return false }
+    for kv in kvs { invocation.console.writeLine(invocation.pipedValue(kv.value) ?? kv.value) }
+    return true
+  }
 
   /// Reads a plain range in pages, so that no size meets the time limit. They are printed on the way, unless a table or
   /// a variable needs them all.
   ///
   /// - Parameter isStreamed: for any other read. A scan chooses a stream by itself.
   /// - Returns: the part of the response that is left to print.
-  func read(_ request: RangeRequest, isStreamed: Bool) async throws -> (RangeResponse, RangePart) {
+  mutating func read(_ request: RangeRequest, isStreamed: Bool) async throws -> (RangeResponse, RangePart) {
     let plain = RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
     guard !request.rangeEnd.isEmpty, request == plain, invocation.session.conventions.readsInPages else {
       guard invocation.filter.isEmpty else { return (try await readFiltered(request), .whole) }
@@ -217,7 +227,7 @@ private struct RangeReader {
       if invocation.format == .yaml, !request.keysOnly {
         let documents = try await ParallelMap.run(page) { kv, _ in YAMLForm.text(of: kv) }
         invocation.console.write { for document in documents { $0 += document } }
-      } else {
+      } else if !pipeObjects(page) {
         try await invocation.show(
           .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
           part: RangePart(isFirst: isFirst, isLast: false))

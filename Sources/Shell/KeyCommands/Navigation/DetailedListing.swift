@@ -126,13 +126,12 @@ struct DetailedListing {
       return entry.details + [timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing, name, entry.preview()]
     }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
-    if showsValues { columns.merge(["lease": .low, "ttl": .number, "value": .high]) { $1 } }
+    if showsValues { columns.merge(["lease": .low, "ttl": .number, "value": .preview]) { $1 } }
     if invocation.words.count == 1, !invocation.isPattern(at: 0) {
       let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
       columns[heading] = .key(in: Quoting.name(directory))
     }
     // The other formats have no values.
-    return long.laidOut(
-      showsValues ? TableLayout(columns, remedy: "use `get` or `lease of KEY`") : TableLayout(columns))
+    return long.laidOut(showsValues ? TableLayout(columns, remedy: nil) : TableLayout(columns))
   }
 }

@@ -46,9 +46,17 @@ extension Invocation {
   }
 
   /// True if `-w json | jq` asks for an object's fields, as with kubectl, and not for those of etcdctl's response.
-  package func pipeNamesFields(of value: Data) -> Bool {
-    guard pipeReader == .json, let pipeline = typedPipeline, !pipeline.contains("kvs") else { return false }
-    return KubernetesObject(value)?.document.members?.contains { pipeline.contains(".\($0.name)") } == true
+  package func pipeNamesFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
+    guard format == .json, pipeReader == .json, session.settings.decodesValues, let pipeline = typedPipeline,
+      !pipeline.contains("kvs")
+    else { return false }
+    // An Event has a count too, but that of a range is the number of keys.
+    let responseFields = isOneKey ? [] : ["header", "count", "more"]
+    return kvs.contains { kv in
+      KubernetesObject(kv.value)?.document.members?.contains {
+        pipeline.contains(".\($0.name)") && !responseFields.contains($0.name)
+      } == true
+    }
   }
 
   func adaptedToPipe(_ output: CommandOutput) -> CommandOutput {

@@ -183,8 +183,6 @@ extension Invocation {
 
 extension ShellError {
   package static func noMatch(for word: Word) -> ShellError {
-    let remedy =
-      word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "[")) ? "if this is a key's name, quote it" : nil
-    return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word)
+    ShellError("no keys match \(word.shown)", status: ExitStatus.conditionFailed, at: word)
   }
 }

@@ -7,13 +7,15 @@ import ShellLanguage
 ///     https://10.0.12.34:2379             10.0.12.34:2379
 enum Abbreviation: Sendable, Equatable {
   case text, hostName, address
+  /// The start of a value, which need not differ from the others.
+  case preview
   /// The user typed the directory, so it is the first part to go.
   case key(directory: String)
 
   /// Cells up to this width, such as numbers, IDs and IPv4 addresses, are never cut.
   var minimumWidth: Int {
     switch self {
-    case .text, .key: 24
+    case .text, .key, .preview: 24
     case .hostName: 16
     case .address: 21
     }
@@ -21,6 +23,7 @@ enum Abbreviation: Sendable, Equatable {
 
   /// Returns nil if the cells can't be told apart at this width.
   func shorten(_ cells: [String], to width: Int) -> [String]? {
+    if self == .preview { return cells.map { $0.truncated(to: width) } }
     if case .key(let directory) = self {
       return Self.text.shorten(cells.map { Self.key($0, without: directory) }, to: width)
     }

@@ -40,7 +40,7 @@ package struct FittedTable {
   private static let gap = 2
 
   private let rows: [[Records.Field]]
-  private let remedy: String
+  private let remedy: String?
   private let limit: Int
   private var columns: [Column] = []
   /// The most important column comes first.
@@ -138,11 +138,11 @@ package struct FittedTable {
 
   private var note: String? {
     if rows.isEmpty { return nil }
-    let advice = "\(remedy) to see everything"
-    if hidden.isEmpty { return isShortened ? "shortened to fit; \(advice)" : nil }
+    let advice = remedy.map { "; \($0) to see everything" } ?? ""
+    if hidden.isEmpty { return isShortened && remedy != nil ? "shortened to fit\(advice)" : nil }
     let headings = hidden.sorted { $0.position < $1.position }.map(\.heading).joined(separator: ", ")
-    let note = "not shown: \(headings); \(advice)"
-    return note.columnCount <= limit || hidden.count == 1 ? note : "not shown: \(hidden.count) columns; \(advice)"
+    let note = "not shown: \(headings)\(advice)"
+    return note.columnCount <= limit || hidden.count == 1 ? note : "not shown: \(hidden.count) columns\(advice)"
   }
 }
 

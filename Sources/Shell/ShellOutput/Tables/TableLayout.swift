@@ -20,6 +20,7 @@ package struct TableLayout: Sendable, Equatable {
     package static let high = Column(priority: .high)
     package static let essential = Column(priority: .essential)
     package static let number = Column(priority: .high, isRightAligned: true)
+    package static let preview = Column(priority: .high, abbreviation: .preview)
     package static let memberName = Column(priority: .essential, abbreviation: .hostName)
     package static func key(in directory: String) -> Column {
       Column(priority: .essential, abbreviation: .key(directory: directory))
@@ -30,13 +31,13 @@ package struct TableLayout: Sendable, Equatable {
   /// By heading. Of the columns that aren't listed, the first column and keys are essential, and the others normal.
   var columns: [String: Column]
   var sortColumn: String?
-  /// Tells the user how to see what didn't fit.
-  var remedy: String
+  /// Tells the user how to see what didn't fit. Nil for a table that is expected to shorten its cells.
+  var remedy: String?
   /// Keeps the columns of a table that is redrawn from moving when a value comes and goes.
   var keepsEmptyColumns: Bool
 
   package init(
-    _ columns: [String: Column] = [:], sortedBy sortColumn: String? = nil, remedy: String = "add -w yaml",
+    _ columns: [String: Column] = [:], sortedBy sortColumn: String? = nil, remedy: String? = "add -w yaml",
     keepsEmptyColumns: Bool = false
   ) {
     self.columns = columns

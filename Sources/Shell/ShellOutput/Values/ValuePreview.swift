@@ -6,6 +6,8 @@ import StoredValues
 /// Describes a value in one line, for a user who has not asked to see it.
 package enum ValuePreview {
   package static let hidden = "(hidden: may be a secret)"
+  /// The number of characters that are shown.
+  package static let length = 64
 
   /// - Parameter name: the full key, or the name of a variable.
   package static func text(of value: Data, named name: some Collection<UInt8>, under policy: SecretPolicy) -> String {
@@ -22,6 +24,8 @@ package enum ValuePreview {
       guard let masked = Secrets.maskingFields(in: value, named: name) else { return hidden }
       text = masked
     }
-    return Quoting.shown(Array(text.split(whereSeparator: \.isWhitespace).joined(separator: " ").utf8))
+    let line = text.split(whereSeparator: \.isWhitespace).joined(separator: " ").unicodeScalars
+    let start = line.prefix(length)
+    return Quoting.shown(Array(String(start).utf8)) + (start.endIndex < line.endIndex ? "…" : "")
   }
 }

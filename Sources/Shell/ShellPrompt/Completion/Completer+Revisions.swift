@@ -57,8 +57,21 @@ extension Completer {
     }
     // Checking every value of a long history for credentials would be slow.
     for case (let index, let value?) in values.enumerated() {
-      let text = ValuePreview.text(of: value, named: viewpoint.key(key), under: session.secretPolicy)
+      let previous = values.dropFirst(index + 1).first ?? nil
+      let text = description(of: value, after: previous, named: viewpoint.key(key))
       query.learn { $0.words[index].description = text }
     }
+  }
+
+  /// The versions of a long value mostly begin alike, so they are described by their changes, as in `log`.
+  private func description(of value: Data, after previous: Data?, named key: [UInt8]) -> String {
+    let policy = session.secretPolicy
+    // Tab compares a whole menu of versions.
+    let comparedSizeMax = 16 << 10
+    guard let previous, value.count > ValuePreview.length,
+      [previous, value].allSatisfy({ $0.count <= comparedSizeMax && !policy.hides($0, named: key) })
+    else { return ValuePreview.text(of: value, named: key, under: policy) }
+    let change = ValueChange(from: previous, to: value, isNew: false, style: TerminalStyle(color: false))
+    return change.lines(after: "").flatMap { $0.split(separator: " ") }.joined(separator: " ")
   }
 }

@@ -82,10 +82,10 @@ struct HelpLookupTests {
   @Test(arguments: [("timeout", "--command-timeout"), ("config", "--config-file"), ("config", "help contexts")])
   func word(query: String, answer: String) throws { #expect(try help(query).contains(answer)) }
 
-  @Test("A section is suggested only if its heading is about the query")
-  func sectionAdvice() throws {
-    #expect(try !help("backup").contains("help replay when"))
-    #expect(try help("systemd").contains("help serving running as a systemd service"))
+  @Test("A section is printed only if it is the best answer")
+  func bestSection() throws {
+    #expect(try help("backup").hasPrefix("Related commands"))
+    #expect(try help("systemd").contains("systemctl enable"))
   }
 
   @Test("Every page of a release still exists")
