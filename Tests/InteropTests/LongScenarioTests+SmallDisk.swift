@@ -1,8 +1,10 @@
 import TestSupport
 import Testing
 
-@Suite(.serialized, .timeLimit(.minutes(30)), .releaseTier, .needsUserNamespaces) struct SmallDiskTests {
-  @Test("A store of 3 MB takes 1 GB of writes on a small disk", arguments: [(1, 200), (125, 200), (200, 80)])
+extension LongScenarioTests {
+  @Test(
+    "A store of 3 MB takes 1 GB of writes on a small disk", .needsUserNamespaces,
+    arguments: [(1, 200), (125, 200), (200, 80)])
   func smallDisk(runs: Int, megabytes: Int) async throws {
     let folder = TemporaryFolder()
     let script = """
