@@ -98,8 +98,9 @@ struct FlagTests {
 
   @Test("Every default is a valid value of its flag")
   func defaults() {
-    for flag in FlagTable.all where flag.kind != .ignored {
-      #expect(flag.standard.isEmpty || flag.problem(with: flag.standard) == nil, "--\(flag.name)")
+    // No number stands for the default of --max-wals, which depends on the free space.
+    for flag in FlagTable.all where flag.kind != .ignored && flag.name != "max-wals" {
+      #expect(flag.problem(with: flag.standard) == nil, "--\(flag.name)")
     }
   }
 
