@@ -14,6 +14,8 @@ enum ParallelMap {
     _ elements: [Element], threadCount: Int = threadCount,
     _ transform: @escaping @Sendable (Element, _ thread: Int) -> Output
   ) async throws -> [Output] {
+    // Otherwise each large value is rendered into fresh pages from the system.
+    Heap.keepFreedBuffers()
     let count = min(threadCount, elements.count)
     let isAbandoned = Atomic(false)
     defer { isAbandoned.store(true, ordering: .relaxed) }

@@ -33,11 +33,15 @@ extension Document.Meaning {
     }
   }
 
+  /// A quick test that rules out what often begins with a digit: UIDs, IP addresses, quantities and Base64.
+  static func mayBeNumber(_ word: some Collection<UInt8>) -> Bool {
+    guard let first = word.first, first.isDigit || "+-.".utf8.contains(first) else { return false }
+    return word.count { $0 == UInt8(ascii: "-") } <= 2 && word.count { $0 == UInt8(ascii: ".") } <= 1
+      && word.allSatisfy { $0.hexValue != nil || "+-._xXoO".utf8.contains($0) }
+  }
+
   private static func number(_ word: String) -> Self? {
-    guard let first = word.utf8.first, first.isDigit || "+-.".utf8.contains(first) else { return nil }
-    // Quick tests for what often begins with a digit: UIDs, quantities and Base64.
-    if word.utf8.count(where: { $0 == UInt8(ascii: "-") }) > 2 { return nil }
-    guard word.utf8.allSatisfy({ $0.hexValue != nil || "+-._xXoO".utf8.contains($0) }) else { return nil }
+    guard mayBeNumber(word.utf8) else { return nil }
     let word = word.filter { $0 != "_" }
     let sign = word.prefix(word.hasPrefix("-") || word.hasPrefix("+") ? 1 : 0)
     let digits = word.dropFirst(sign.count).lowercased()

@@ -64,8 +64,8 @@ package struct Document: Sendable {
   package static let null = plain("null")
   package static func plain(_ word: String) -> Document { Document(.plain(word)) }
   package static func text(_ bytes: some Sequence<UInt8>) -> Document { Document(.text(Array(bytes))) }
-  /// The generic function isn't specialised for other modules, and copies a slice several times more slowly.
-  package static func text(_ bytes: ArraySlice<UInt8>) -> Document { Document(.text(Array(bytes))) }
+  /// The generic function isn't specialised for other modules, and is several times slower.
+  package static func text(_ bytes: [UInt8]) -> Document { Document(.text(bytes)) }
   package static func list(_ items: [Document]) -> Document { Document(.list(items)) }
   package static func map(_ members: [Member]) -> Document { Document(.map(members)) }
 

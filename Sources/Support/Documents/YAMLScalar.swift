@@ -1,25 +1,27 @@
-import Essentials
 import JSONSyntax
 
 /// A scalar, with the simplest style of YAML that can hold it.
 struct YAMLScalar {
   enum Style { case plain, singleQuoted, doubleQuoted, literal, binary }
 
-  /// In Base64 for the binary style, and otherwise UTF-8.
-  private(set) var bytes: [UInt8]
+  /// A pointer, because counting references to each scalar would take a good part of the writer's time.
+  let bytes: UnsafeBufferPointer<UInt8>
   private(set) var style = Style.plain
   private var hasBreak = false
 
   /// False if the scalar needs a `?` to be a key.
-  var isSimpleKey: Bool { !hasBreak && bytes.count + (style == .binary ? "!!binary".utf8.count : 0) <= 128 }
+  var isSimpleKey: Bool {
+    let base64Length = (bytes.count + 2) / 3 * 4
+    return !hasBreak && (style == .binary ? "!!binary".utf8.count + base64Length : bytes.count) <= 128
+  }
 
   /// A scalar that may be read as any type.
-  init(word: String) {
-    bytes = Array(word.utf8)
+  init(word: UnsafeBufferPointer<UInt8>) {
+    bytes = word
     chooseStyle(isText: false)
   }
 
-  init(text: [UInt8]) {
+  init(text: UnsafeBufferPointer<UInt8>) {
     bytes = text
     chooseStyle(isText: true)
     if style != .binary, looksLikeOtherType { style = .doubleQuoted }
@@ -30,7 +32,6 @@ struct YAMLScalar {
     // Most scalars are ASCII without spaces. This loop has no exit, so that the compiler can vectorise it.
     if bytes.reduce(0, { max($0, $1 &- 0x21) }) < 0x7f - 0x21 { return }
     guard let text = String(validating: bytes, as: UTF8.self) else {
-      bytes = Array(Data(bytes).base64EncodedData())
       style = .binary
       return
     }
@@ -74,10 +75,13 @@ struct YAMLScalar {
       let rest = bytes.dropFirst(first == "-" || first == "+" ? 1 : 0)
       let isDate = rest.prefix(4).allSatisfy(\.isDigit) && rest.dropFirst(4).first == UInt8(ascii: "-")
       let isBase60 = rest.allSatisfy { $0.isDigit || ":._".utf8.contains($0) } && rest.contains(UInt8(ascii: ":"))
-      if isDate || isBase60 || rest.starts(with: "0x".utf8) { return true }
+      if isDate || isBase60 || bytes.allSatisfy(\.isDigit) || rest.starts(with: "0x".utf8) { return true }
+      if bytes.count > "-.inf".utf8.count, !Document.Meaning.mayBeNumber(bytes) { return false }
     case "<", "=": return bytes.elementsEqual("<<".utf8) || bytes.elementsEqual("=".utf8)
-    // Only null and the truth values remain.
-    case "~", "n", "N", "t", "T", "f", "F", "y", "Y", "o", "O": if bytes.count > "false".utf8.count { return false }
+    // Only null and the truth values remain. Their second letters rule out `name` and `type`, which are frequent.
+    case "n", "N", "t", "T":
+      if bytes.count > "null".utf8.count || (bytes.count > 1 && !"oOuUrR".utf8.contains(bytes[1])) { return false }
+    case "~", "f", "F", "y", "Y", "o", "O": if bytes.count > "false".utf8.count { return false }
     default: return false
     }
     return Document.Meaning(of: String(decoding: bytes, as: UTF8.self)) != .text

@@ -1,3 +1,5 @@
+import Essentials
+
 extension Document {
   /// The document as YAML in kubectl's style, with a newline at its end. Long lines aren't folded, so that they can be
   /// searched and compared. Bytes that aren't UTF-8 are written as `!!binary`.
@@ -30,8 +32,8 @@ private struct YAMLWriter {
   /// - Parameter indent: that of the enclosing list or map.
   private mutating func write(_ document: Document, after lead: Lead, indent: Int) {
     switch document.content {
-    case .plain(let word): write(YAMLScalar(word: word), after: lead, indent: indent)
-    case .text(let bytes): write(YAMLScalar(text: bytes), after: lead, indent: indent)
+    case .plain(var word): word.withUTF8 { write(YAMLScalar(word: $0), after: lead, indent: indent) }
+    case .text(let bytes): bytes.withUnsafeBufferPointer { write(YAMLScalar(text: $0), after: lead, indent: indent) }
     case .list(let items):
       if items.isEmpty { output += (lead == .nothing ? "[]" : " []").utf8 }
       let indent = lead == .indicator ? indent + 2 : indent
@@ -47,13 +49,14 @@ private struct YAMLWriter {
       if sortsMembers { order.sort { members[$0].key.lexicographicallyPrecedes(members[$1].key) } }
       for (position, index) in order.enumerated() {
         startEntry(position, after: lead, indent: indent)
-        write(members[index], indent: indent)
+        let lead = members[index].key.withUnsafeBufferPointer { write(key: YAMLScalar(text: $0), indent: indent) }
+        write(members[index].value, after: lead, indent: indent)
       }
     }
   }
 
-  private mutating func write(_ member: Document.Member, indent: Int) {
-    let key = YAMLScalar(text: member.key)
+  /// - Returns: what now precedes the key's value.
+  private mutating func write(key: YAMLScalar, indent: Int) -> Lead {
     if key.isSimpleKey {
       write(key, after: .nothing, indent: indent)
     } else {
@@ -62,7 +65,7 @@ private struct YAMLWriter {
       startLine(indent: indent)
     }
     put(":")
-    write(member.value, after: key.isSimpleKey ? .key : .indicator, indent: indent)
+    return key.isSimpleKey ? .key : .indicator
   }
 
   private mutating func write(_ scalar: YAMLScalar, after lead: Lead, indent: Int) {
@@ -70,7 +73,7 @@ private struct YAMLWriter {
     if lead != .nothing { put(" ") }
     switch scalar.style {
     case .plain: output += scalar.bytes
-    case .binary: output += "!!binary ".utf8 + scalar.bytes
+    case .binary: output += "!!binary ".utf8 + Data(scalar.bytes).base64EncodedData()
     case .singleQuoted: writeSingleQuoted(scalar.bytes, indent: indent + 2)
     case .doubleQuoted: writeDoubleQuoted(scalar.bytes)
     case .literal:
@@ -85,7 +88,7 @@ private struct YAMLWriter {
     }
   }
 
-  private mutating func writeSingleQuoted(_ bytes: [UInt8], indent: Int) {
+  private mutating func writeSingleQuoted(_ bytes: UnsafeBufferPointer<UInt8>, indent: Int) {
     put("'")
     var followsBreak = false
     for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
@@ -100,7 +103,7 @@ private struct YAMLWriter {
     put("'")
   }
 
-  private mutating func writeDoubleQuoted(_ bytes: [UInt8]) {
+  private mutating func writeDoubleQuoted(_ bytes: UnsafeBufferPointer<UInt8>) {
     put("\"")
     for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
       if scalar.isYAMLPrintable, !scalar.isYAMLBreak, scalar != "\"", scalar != "\\" {

@@ -12,64 +12,43 @@ package struct ProtobufFields {
   /// In the order of the message.
   package var fields: [(number: Int, value: Value)] = []
 
-  private static let largestNumber: UInt64 = (1 << 29) - 1
-
   /// Nil if the bytes aren't a valid message.
   package init?(_ wire: ArraySlice<UInt8>) {
-    var rest = wire
     fields.reserveCapacity(min(16, wire.count / 2))
-    while !rest.isEmpty {
-      guard let tag = Self.number(&rest), (1...Self.largestNumber).contains(tag >> 3) else { return nil }
-      let value: Value
-      switch tag & 7 {
-      case 0:
-        guard let number = Self.number(&rest) else { return nil }
-        value = .number(number)
-      case 1:
-        guard let number = Self.fixed(8, &rest) else { return nil }
-        value = .fixed(number, size: 8)
-      case 2:
-        guard let count = Self.number(&rest), count <= UInt64(rest.count) else { return nil }
-        value = .bytes(rest.prefix(Int(count)))
-        rest = rest.dropFirst(Int(count))
-      case 5:
-        guard let number = Self.fixed(4, &rest) else { return nil }
-        value = .fixed(number, size: 4)
-      default: return nil
+    let isValid = wire.withUnsafeBufferPointer { buffer in
+      var rest = buffer[...]
+      while !rest.isEmpty {
+        guard let field = UnsafeProtobufField(from: &rest) else { return false }
+        let end = wire.endIndex - rest.count
+        fields.append((field.number, Value(field.value) { wire[(end - $0.count)..<end] }))
       }
-      fields.append((Int(tag >> 3), value))
+      return true
     }
+    if !isValid { return nil }
   }
 
   /// The last value of a field.
   package subscript(number: Int) -> Value? { fields.last { $0.number == number }?.value }
-
-  /// Reads a varint. Rejects one with needless bytes, which no encoder writes.
-  fileprivate static func number(_ rest: inout ArraySlice<UInt8>) -> UInt64? {
-    let written = rest
-    guard let value = rest.popVarint() else { return nil }
-    let last = rest.startIndex - 1
-    return last > written.startIndex && written[last] == 0 ? nil : value
-  }
-
-  private static func fixed(_ count: Int, _ rest: inout ArraySlice<UInt8>) -> UInt64? {
-    guard rest.count >= count else { return nil }
-    let value = rest.prefix(count).reversed().reduce(0) { $0 << 8 | UInt64($1) }
-    rest = rest.dropFirst(count)
-    return value
-  }
 }
 
 extension ProtobufFields.Value {
+  /// - Parameter keep: returns the same bytes in a form that outlives the pointer.
+  package init(_ value: UnsafeProtobufField.Value, keep: (UnsafeProtobufField.Bytes) -> ArraySlice<UInt8>) {
+    switch value {
+    case .number(let number): self = .number(number)
+    case .bytes(let bytes): self = .bytes(keep(bytes))
+    case .fixed(let bytes): self = .fixed(bytes.reversed().reduce(0) { $0 << 8 | UInt64($1) }, size: bytes.count)
+    }
+  }
+
   package var bytes: ArraySlice<UInt8>? { if case .bytes(let bytes) = self { bytes } else { nil } }
   package var number: UInt64? { if case .number(let number) = self { number } else { nil } }
-  package var isZero: Bool { number == 0 || bytes?.isEmpty == true }
 
   /// The numbers of a repeated field, which may be packed into one run of bytes.
   package var unpacked: [Self] {
     guard var rest = bytes else { return [self] }
     var numbers: [Self] = []
-    while let number = ProtobufFields.number(&rest) { numbers.append(.number(number)) }
+    while let number = rest.popShortestVarint() { numbers.append(.number(number)) }
     return numbers
   }
 

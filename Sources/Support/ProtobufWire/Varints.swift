@@ -34,3 +34,13 @@ extension Collection<UInt8> where SubSequence == Self {
     return nil
   }
 }
+
+extension BidirectionalCollection<UInt8> where SubSequence == Self {
+  /// Also rejects a varint with needless bytes, which no encoder writes.
+  mutating func popShortestVarint() -> UInt64? {
+    let written = self
+    guard let value = popVarint() else { return nil }
+    let last = written.index(before: startIndex)
+    return last > written.startIndex && written[last] == 0 ? nil : value
+  }
+}

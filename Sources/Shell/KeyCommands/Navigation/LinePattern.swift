@@ -74,6 +74,7 @@ final class LinePattern {
     text.withUnsafeBytes { bytes in
       if requiredTexts.count == 1, !bytes.contains(text: requiredTexts[0]) { return [] }
       var found = [Data]()
+      let matches = test
       bytes.forEachLine { line in
         if matches(line) { found.append(line.count == bytes.count ? text : Data(line)) }
       }
@@ -81,11 +82,13 @@ final class LinePattern {
     }
   }
 
-  func matches(_ line: UnsafeRawBufferPointer) -> Bool {
+  /// Tells whether a line matches. Choosing the matcher for each line would take as long as testing a short one.
+  var test: (UnsafeRawBufferPointer) -> Bool {
     switch matcher {
-    case .bytes(let texts): texts.contains { line.contains(text: $0) }
-    case .automaton(let automaton): automaton.matches(line)
-    case .backtracking(let expressions): expressions.contains { String(decoding: line, as: UTF8.self).contains($0) }
+    case .bytes(let texts): return { line in texts.contains { line.contains(text: $0) } }
+    case .automaton(let automaton): return automaton.matches
+    case .backtracking(let expressions):
+      return { line in expressions.contains { String(decoding: line, as: UTF8.self).contains($0) } }
     }
   }
 

@@ -30,9 +30,10 @@ struct LineSelection {
         shownCount = index + 1
       }
       let (before, after) = context ?? (0, 0)
+      let matches = pattern.test
       var lastSelected: Int?
       for index in lines.indices {
-        if pattern.matches(lines[index]) != isInverted {
+        if matches(lines[index]) != isInverted {
           for earlier in max(shownCount, index - before)..<index { show(earlier, as: .context) }
           show(index, as: .selected)
           lastSelected = index

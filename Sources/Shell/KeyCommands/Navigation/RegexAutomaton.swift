@@ -23,6 +23,7 @@ final class RegexAutomaton {
   private let wordCharacter = /\w/
   private var classes = [CharacterClass?](repeating: nil, count: 0x80)
   private var columns: [Character: Int] = [:]
+  private lazy var invalidByteColumn = column(of: "\u{fffd}")
   private var states = [State(), State(), State()]
   private var numbers: [State: Int] = [:]
   private var table = [UInt16](repeating: 0, count: 3 * width)
@@ -42,12 +43,15 @@ final class RegexAutomaton {
     var state = Self.lineStart
     var start = 0
     while start < line.count, state != Self.matched {
-      followTable(through: line, from: &start, in: &state)
+      (start, state) = followTable(through: line, from: start, in: state)
       // A character may have several scalars, but always ends between two ASCII bytes.
       var end = start + 1
       while end < line.count, line[end - 1] | line[end] >= 0x80 { end += 1 }
-      if end == start + 1, line[start] < 0x80 {
-        state = move(from: state, column: Int(line[start]))
+      // Without a lead byte before a continuation byte, as in protobuf's numbers, each byte is a character.
+      if !(start + 1..<end).contains(where: { line[$0 - 1] >= 0xc0 && UTF8.isContinuation(line[$0]) }) {
+        for byte in line[start..<end] where state != Self.matched {
+          state = move(from: state, column: byte < 0x80 ? Int(byte) : invalidByteColumn)
+        }
       } else {
         for character in String(decoding: line[start..<end], as: UTF8.self) where state != Self.matched {
           state = move(from: state, column: column(of: character))
@@ -64,13 +68,26 @@ final class RegexAutomaton {
   }
 
   /// The fast path for ASCII. Stops before the last byte, a match, or a move that isn't cached.
-  private func followTable(through line: UnsafeRawBufferPointer, from position: inout Int, in state: inout Int) {
+  private func followTable(through line: UnsafeRawBufferPointer, from start: Int, in first: Int) -> (Int, state: Int) {
     table.withUnsafeBufferPointer { table in
-      while position + 1 < line.count, line[position] | line[position + 1] < 0x80 {
-        let next = Int(table[state &* Self.width &+ Int(line[position])])
-        if next <= Self.matched { return }
-        state = next
-        position += 1
+      var position = start
+      var state = first
+      let last = line.count - 1
+      let bytes = line.baseAddress!
+      var isAtASCII: Bool {
+        position < last && bytes.loadUnaligned(fromByteOffset: position, as: UInt16.self) & 0x8080 == 0
+      }
+      func next(from state: Int) -> Int { Int(table[state &* Self.width &+ Int(line[position])]) }
+      while true {
+        // Most bytes lead to the same state as they would at the start of a line. Taking the state from there lets the
+        // processor work on several bytes at once, because no lookup has to wait for the one before.
+        while isAtASCII, case let usual = next(from: Self.lineStart), usual > Self.matched, usual == next(from: state) {
+          state = usual
+          position &+= 1
+        }
+        guard isAtASCII, next(from: state) > Self.matched else { return (position, state) }
+        state = next(from: state)
+        position &+= 1
       }
     }
   }
@@ -78,7 +95,11 @@ final class RegexAutomaton {
   private func move(from state: Int, column: Int) -> Int {
     guard column < Self.width, state != Self.uncached else { return computeMove(from: state, column: column) }
     let cell = state * Self.width + column
-    if table[cell] == Self.uncached { table[cell] = UInt16(computeMove(from: state, column: column)) }
+    if table[cell] == Self.uncached {
+      // The fast path needs this move too.
+      if state != Self.lineStart { _ = move(from: Self.lineStart, column: column) }
+      table[cell] = UInt16(computeMove(from: state, column: column))
+    }
     return Int(table[cell])
   }
 

@@ -36,7 +36,11 @@ package struct KubernetesObject {
   package init?(_ value: Data) { self.init(value, skipsManagers: false) }
 
   /// The same as `KubernetesObject(value)?.yaml()`, without decoding what that leaves out.
-  package static func yaml(of value: Data) -> [UInt8]? { Self(value, skipsManagers: true)?.yaml() }
+  package static func yaml(of value: Data) -> [UInt8]? {
+    guard let object = Self(value, skipsManagers: true) else { return nil }
+    if case .protobuf = object.encoding { return object.document.sortedYAML }
+    return object.yaml()
+  }
 
   private init?(_ value: Data, skipsManagers: Bool) {
     guard Self.mayBe(value) || value.withUnsafeBytes({ $0.contains(text: Self.versionField) }) else { return nil }
@@ -96,7 +100,14 @@ extension ProtobufDecoder {
     guard let type = envelope[1]?.bytes.flatMap(ProtobufFields.init), let version = type[1]?.bytes,
       let kind = type[2]?.bytes, let wire = envelope[2]?.bytes
     else { return nil }
-    let head = [Document.Member("apiVersion".utf8, .text(version)), Document.Member("kind".utf8, .text(kind))]
-    return message(wire, as: Document.map(head).messageType).map { .map(head + $0) }
+    let name = KubernetesSchema.type(
+      version: String(decoding: version, as: UTF8.self), kind: String(decoding: kind, as: UTF8.self))
+    guard var members = message(wire, as: name) else { return nil }
+    let head = [
+      Document.Member(Array("apiVersion".utf8), .text(Array(version))),
+      Document.Member(Array("kind".utf8), .text(Array(kind))),
+    ]
+    members.insert(contentsOf: head, at: 0)
+    return .map(members)
   }
 }

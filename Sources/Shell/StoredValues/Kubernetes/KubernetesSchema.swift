@@ -14,31 +14,37 @@ enum KubernetesSchema {
     case message(Int)
   }
 
-  /// A class, because the decoder would otherwise copy each property of each field that it passes.
-  final class Field: Sendable {
-    enum Shape: String { case single, list, map, inline }
+  /// What the decoder needs of every field that it passes. It has no references, so a copy is cheap.
+  struct Layout {
+    enum Shape { case single, list, map, inline }
 
     let number: Int
-    let name: String
-    let key: [UInt8]
-    let type: String
     let valueType: ValueType
     let shape: Shape
     let omitsZero: Bool
     let isNullIfMissing: Bool
+    let isManagedFields: Bool
+  }
+
+  struct Field {
+    private static let shapes: [String?: Layout.Shape] = ["list": .list, "map": .map, "inline": .inline]
+
+    let name: String
+    let key: [UInt8]
+    let type: String
+    let layout: Layout
 
     fileprivate init?(_ line: ArraySlice<UInt8>) {
       let words = line.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
       guard let number = Int(words[0]) else { return nil }
       let marks = words.dropFirst(3)
-      self.number = number
       name = words[1]
       key = Array(name.utf8)
       type = words[2]
-      valueType = KubernetesSchema.valueType(type)
-      shape = marks.first.flatMap(Shape.init) ?? .single
-      omitsZero = marks.contains("omitempty")
-      isNullIfMissing = marks.contains("null")
+      layout = Layout(
+        number: number, valueType: KubernetesSchema.valueType(type), shape: Self.shapes[marks.first] ?? .single,
+        omitsZero: marks.contains("omitempty"), isNullIfMissing: marks.contains("null"),
+        isManagedFields: name == "managedFields")
     }
   }
 

@@ -19,12 +19,14 @@ struct ProtobufDecoder {
     }
   }
 
-  private typealias StoredField = (number: Int, value: ProtobufFields.Value)
+  private typealias Bytes = UnsafeProtobufField.Bytes
 
   /// The bytes of such parts; nil if they aren't collected.
   private(set) var originals: [Original: [UInt8]]?
-  /// Makes the object's managed fields null. They are often half of its bytes.
+  /// Leaves out the object's managed fields. They are often half of its bytes.
   var skipsManagers = false
+  /// The fields of the messages that are being read, from the outermost on. One stack saves an allocation per message.
+  private var stored: [UnsafeProtobufField] = []
   private var depth = 0
   private static let depthMax = 64
 
@@ -32,46 +34,74 @@ struct ProtobufDecoder {
 
   /// Nil if the bytes aren't a message.
   mutating func message(_ wire: ArraySlice<UInt8>, as type: String) -> [Document.Member]? {
-    message(wire, as: KubernetesSchema.index(of: type))
+    stored.reserveCapacity(64)
+    return wire.withUnsafeBufferPointer { message($0, as: KubernetesSchema.index(of: type)) }
   }
 
-  private mutating func message(_ wire: ArraySlice<UInt8>, as type: Int) -> [Document.Member]? {
-    guard depth < Self.depthMax, var stored = ProtobufFields(wire)?.fields else { return nil }
+  /// Passes the positions of a message's fields in ``stored``. Nil if the bytes aren't a message.
+  private mutating func withFields<Result>(of wire: Bytes, _ body: (inout Self, Range<Int>) -> Result?) -> Result? {
+    let start = stored.count
+    defer { stored.removeLast(stored.count - start) }
+    var rest = wire[...]
+    while !rest.isEmpty {
+      guard let field = UnsafeProtobufField(from: &rest) else { return nil }
+      stored.append(field)
+    }
+    return body(&self, start..<stored.count)
+  }
+
+  private func lastValue(ofField number: Int, in positions: Range<Int>) -> UnsafeProtobufField.Value? {
+    positions.last { stored[$0].number == number }.map { stored[$0].value }
+  }
+
+  private mutating func message(_ wire: Bytes, as type: Int) -> [Document.Member]? {
+    guard depth < Self.depthMax else { return nil }
     depth += 1
     defer { depth -= 1 }
-    let isSorted = stored.indices.dropFirst().allSatisfy { stored[$0 - 1].number <= stored[$0].number }
-    if !isSorted { stored.sort { $0.number < $1.number } }
+    return withFields(of: wire) { $0.members(at: $1, as: type) }
+  }
+
+  private mutating func members(at positions: Range<Int>, as type: Int) -> [Document.Member] {
+    let isSorted = positions.dropFirst().allSatisfy { stored[$0 - 1].number <= stored[$0].number }
+    if !isSorted { stored[positions].sort { $0.number < $1.number } }
     var members: [Document.Member] = []
-    members.reserveCapacity(stored.count)
-    var unread: [StoredField] = []
-    var end = 0
-    for field in KubernetesSchema.messages[type] {
-      while end < stored.count, stored[end].number < field.number {
+    members.reserveCapacity(positions.count)
+    var unread: [UnsafeProtobufField] = []
+    var end = positions.lowerBound
+    let fields = KubernetesSchema.messages[type]
+    for index in fields.indices {
+      let layout = fields[index].layout
+      while end < positions.upperBound, stored[end].number < layout.number {
         unread.append(stored[end])
         end += 1
       }
       let start = end
-      while end < stored.count, stored[end].number == field.number { end += 1 }
+      while end < positions.upperBound, stored[end].number == layout.number { end += 1 }
       if start == end {
-        if field.isNullIfMissing { members.append(Document.Member(field.key, .null)) }
+        if layout.isNullIfMissing { members.append(Document.Member(fields[index].key, .null)) }
         continue
       }
-      guard let value = value(of: field, from: stored[start..<end]) else {
+      if skipsManagers, depth == 2, layout.isManagedFields, (start..<end).allSatisfy({ isMessage(stored[$0].value) }) {
+        continue
+      }
+      guard let value = value(at: start..<end, with: layout) else {
         unread += stored[start..<end]
         continue
       }
-      if field.shape == .inline {
+      if layout.shape == .inline {
         members += value.members ?? []
-      } else if !field.omitsZero || !(start..<end).allSatisfy({ stored[$0].value.isZero }) {
-        members.append(Document.Member(field.key, value))
+      } else if !layout.omitsZero || !(start..<end).allSatisfy({ stored[$0].value.isZero }) {
+        members.append(Document.Member(fields[index].key, value))
       }
     }
-    if !unread.isEmpty || end < stored.count { addUnknown(unread + stored[end...], of: type, to: &members) }
+    if end < positions.upperBound { unread += stored[end...] }
+    if !unread.isEmpty { addUnknown(unread, of: type, to: &members) }
     return members
   }
 
-  private mutating func addUnknown(_ fields: [StoredField], of type: Int, to members: inout [Document.Member]) {
-    for (number, values) in Dictionary(grouping: fields, by: \.number).mapValues({ $0.map(\.value) }) {
+  private mutating func addUnknown(_ fields: [UnsafeProtobufField], of type: Int, to members: inout [Document.Member]) {
+    for (number, group) in Dictionary(grouping: fields, by: \.number) {
+      let values = group.map { ProtobufFields.Value($0.value, keep: ArraySlice.init) }
       // An inline message has numbers of its own.
       var name = "\(number)"
       while members.contains(where: { $0.name == name }) { name += "'" }
@@ -81,51 +111,65 @@ struct ProtobufDecoder {
     }
   }
 
-  private mutating func value(of field: KubernetesSchema.Field, from values: ArraySlice<StoredField>) -> Document? {
-    switch field.shape {
-    case .single, .inline: return values.count == 1 ? value(values[values.startIndex].value, as: field.valueType) : nil
+  private mutating func value(at positions: Range<Int>, with layout: KubernetesSchema.Layout) -> Document? {
+    switch layout.shape {
+    case .single, .inline:
+      return positions.count == 1 ? value(stored[positions.lowerBound].value, as: layout.valueType) : nil
     case .list:
-      if skipsManagers, depth == 2, field.name == "managedFields" {
-        return values.allSatisfy { $0.value.bytes.flatMap(ProtobufFields.init) != nil } ? .null : nil
-      }
-      let items = values.compactMap { value($0.value, as: field.valueType) }
-      return items.count == values.count ? .list(items) : nil
+      let items = positions.compactMap { value(stored[$0].value, as: layout.valueType) }
+      return items.count == positions.count ? .list(items) : nil
     case .map:
-      let members = values.compactMap { entry -> Document.Member? in
-        guard let pair = entry.value.bytes.flatMap(ProtobufFields.init), let key = pair[1]?.bytes else { return nil }
-        return value(pair[2] ?? .bytes([]), as: field.valueType).map { Document.Member(Array(key), $0) }
-      }
-      return members.count == values.count ? .map(members) : nil
+      let members = positions.compactMap { mapEntry(stored[$0].value, as: layout.valueType) }
+      return members.count == positions.count ? .map(members) : nil
     }
   }
 
-  private mutating func value(_ value: ProtobufFields.Value, as type: KubernetesSchema.ValueType) -> Document? {
+  private mutating func isMessage(_ value: UnsafeProtobufField.Value) -> Bool {
+    guard let wire = value.bytes else { return false }
+    return withFields(of: wire) { _, _ in true } ?? false
+  }
+
+  private mutating func mapEntry(_ entry: UnsafeProtobufField.Value, as type: KubernetesSchema.ValueType) -> Document
+    .Member?
+  {
+    guard let wire = entry.bytes else { return nil }
+    return withFields(of: wire) { decoder, pair in
+      guard let key = decoder.lastValue(ofField: 1, in: pair)?.bytes else { return nil }
+      let value = decoder.lastValue(ofField: 2, in: pair) ?? .bytes(Bytes(start: nil, count: 0))
+      return decoder.value(value, as: type).map { Document.Member(Array(key), $0) }
+    }
+  }
+
+  private mutating func value(_ value: UnsafeProtobufField.Value, as type: KubernetesSchema.ValueType) -> Document? {
     switch (type, value) {
     case (.bool, .number(let number)): .plain(number == 0 ? "false" : "true")
-    case (.int32, .number(let number)): .plain("\(Int32(truncatingIfNeeded: number))")
-    case (.int64, .number(let number)): .plain("\(Int64(bitPattern: number))")
-    case (.string, .bytes(let bytes)): .text(bytes)
-    case (.bytes, .bytes(let bytes)): .text(Data(bytes).base64EncodedData())
-    case (.special(let form), .bytes(let wire)): special(wire, form)
+    case (.int32, .number(let number)): .plain(String(Int32(truncatingIfNeeded: number)))
+    case (.int64, .number(let number)): .plain(String(Int64(bitPattern: number)))
+    case (.string, .bytes(let bytes)): .text(Array(bytes))
+    case (.bytes, .bytes(let bytes)): .text(Array(Data(bytes).base64EncodedData()))
+    case (.special(let form), .bytes(let wire)): withFields(of: wire) { $0.special(form, at: $1, from: wire) }
     case (.message(let index), .bytes(let wire)): message(wire, as: index).map(Document.map)
     default: nil
     }
   }
 
-  private mutating func special(_ wire: ArraySlice<UInt8>, _ form: SpecialForm) -> Document? {
-    guard let message = ProtobufFields(wire) else { return nil }
-    func integer(_ number: Int) -> Int64 { Int64(bitPattern: message[number]?.number ?? 0) }
+  private mutating func special(_ form: SpecialForm, at positions: Range<Int>, from wire: Bytes) -> Document? {
+    func integer(_ field: Int) -> Int64 {
+      if case .number(let number) = lastValue(ofField: field, in: positions) { Int64(bitPattern: number) } else { 0 }
+    }
+    func bytes(_ field: Int) -> [UInt8] { lastValue(ofField: field, in: positions)?.bytes.map(Array.init) ?? [] }
     switch form {
     case .time, .microTime:
       if wire.isEmpty { return .null }
       let time = KubernetesTime(seconds: integer(1), nanoseconds: integer(2))
-      return time.text(withMicroseconds: form == .microTime).map { .text($0.utf8) }
-    case .quantity: return .text(message[1]?.bytes ?? [])
-    case .intOrString: return integer(1) == 0 ? .plain("\(integer(2))") : .text(message[3]?.bytes ?? [])
-    case .strings: return .list(message.fields.compactMap(\.value.bytes).map { .text($0) })
+      return time.text(withMicroseconds: form == .microTime).map { .text($0) }
+    case .quantity: return .text(bytes(1))
+    case .intOrString: return integer(1) == 0 ? .plain("\(integer(2))") : .text(bytes(3))
+    case .strings: return .list(stored[positions].compactMap(\.value.bytes).map { .text($0) })
     case .embedded:
-      guard let raw = message[1]?.bytes, !raw.isEmpty else { return .null }
-      let value = (try? Document(json: Array(raw))) ?? Document(cbor: raw) ?? .text(raw)
+      let raw = bytes(1)
+      if raw.isEmpty { return .null }
+      let value = (try? Document(json: raw)) ?? Document(cbor: raw[...]) ?? .text(raw)
       originals?[Original("", value)] = Array(wire)
       return value
     }
@@ -145,4 +189,9 @@ struct ProtobufDecoder {
         })
     }
   }
+}
+
+extension UnsafeProtobufField.Value {
+  fileprivate var bytes: UnsafeProtobufField.Bytes? { if case .bytes(let bytes) = self { bytes } else { nil } }
+  fileprivate var isZero: Bool { if case .number(0) = self { true } else { bytes?.isEmpty == true } }
 }

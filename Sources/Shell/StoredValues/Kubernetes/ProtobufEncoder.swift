@@ -27,12 +27,12 @@ struct ProtobufEncoder {
   private func take(_ type: String, from members: inout [Document.Member], _ path: String) throws(Flaw) -> [UInt8] {
     var wire: [UInt8] = []
     for field in KubernetesSchema.fields(of: type) {
-      if field.shape == .inline {
+      if field.layout.shape == .inline {
         let inner = try take(field.type, from: &members, path)
-        if !inner.isEmpty { wire += ProtobufFields.Value.bytes(inner[...]).field(field.number) }
+        if !inner.isEmpty { wire += ProtobufFields.Value.bytes(inner[...]).field(field.layout.number) }
       } else if let index = members.firstIndex(where: { $0.key.elementsEqual(field.name.utf8) }) {
         let values = try values(of: field, from: members.remove(at: index).value, Self.path(path, field.name))
-        wire += values.flatMap { $0.field(field.number) }
+        wire += values.flatMap { $0.field(field.layout.number) }
       }
     }
     members.removeAll { member in
@@ -48,7 +48,7 @@ struct ProtobufEncoder {
     of field: KubernetesSchema.Field, from document: Document, _ path: String
   ) throws(Flaw) -> [ProtobufFields.Value] {
     if document.meaning == .null { return [] }
-    switch field.shape {
+    switch field.layout.shape {
     case .single, .inline: return [try value(document, as: field.type, path)]
     case .list:
       guard let items = document.items else { throw wrong(document, path, "a list") }

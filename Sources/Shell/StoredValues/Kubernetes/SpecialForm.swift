@@ -1,4 +1,4 @@
-import Essentials
+import Platform
 
 /// The messages whose form in JSON doesn't follow from their fields.
 enum SpecialForm {
@@ -30,25 +30,52 @@ struct KubernetesTime {
   var nanoseconds: Int64
 
   /// Nil if the year has more or fewer than four digits.
-  func text(withMicroseconds: Bool) -> String? {
+  func text(withMicroseconds: Bool) -> [UInt8]? {
     guard Self.fourDigitYears.contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else {
       return nil
     }
-    let text = Date(timeIntervalSince1970: Double(seconds)).formatted(.iso8601)
-    return withMicroseconds ? "\(text.dropLast()).\(String(1_000_000 + nanoseconds / 1000).dropFirst())Z" : text
+    // Foundation's calendar is several times slower, and unlike Go's, is Julian before 1582.
+    var time = time_t(seconds)
+    var parts = tm()
+    gmtime_r(&time, &parts)
+    var text = Array((withMicroseconds ? "0000-00-00T00:00:00.000000Z" : "0000-00-00T00:00:00Z").utf8)
+    func write(_ number: Int32, at digits: Range<Int>) {
+      var rest = number
+      for position in digits.reversed() {
+        text[position] += UInt8(rest % 10)
+        rest /= 10
+      }
+    }
+    write(parts.tm_year + 1900, at: 0..<4)
+    write(parts.tm_mon + 1, at: 5..<7)
+    write(parts.tm_mday, at: 8..<10)
+    write(parts.tm_hour, at: 11..<13)
+    write(parts.tm_min, at: 14..<16)
+    write(parts.tm_sec, at: 17..<19)
+    if withMicroseconds { write(Int32(nanoseconds / 1000), at: 20..<26) }
+    return text
   }
 }
 
 extension KubernetesTime {
   init?(_ text: String) {
     guard let parts = text.wholeMatch(of: /([-0-9T:]{19})(?:\.([0-9]{1,9}))?(?:Z|([-+])([01][0-9]):([0-5][0-9]))/),
-      let date = try? Date("\(parts.1)Z", strategy: .iso8601),
-      // The parser also takes the 30th of February.
-      date.formatted(.iso8601) == "\(parts.1)Z"
+      case let numbers = parts.1.split(whereSeparator: { !$0.isNumber }).compactMap({ Int16($0) }).map(Int32.init),
+      numbers.count == 6
     else { return nil }
+    var date = tm()
+    date.tm_year = numbers[0] - 1900
+    date.tm_mon = numbers[1] - 1
+    date.tm_mday = numbers[2]
+    date.tm_hour = numbers[3]
+    date.tm_min = numbers[4]
+    date.tm_sec = numbers[5]
+    let local = KubernetesTime(seconds: Int64(timegm(&date)), nanoseconds: 0)
+    // `timegm` also takes the 30th of February.
+    guard local.text(withMicroseconds: false) == Array("\(parts.1)Z".utf8) else { return nil }
     let offset = (parts.4.flatMap { Int64($0) } ?? 0) * 3600 + (parts.5.flatMap { Int64($0) } ?? 0) * 60
     self.init(
-      seconds: Int64(date.timeIntervalSince1970) + (parts.3 == "-" ? offset : -offset),
+      seconds: local.seconds + (parts.3 == "-" ? offset : -offset),
       nanoseconds: Int64(((parts.2 ?? "") + "000000000").prefix(9)) ?? 0)
   }
 }

@@ -79,6 +79,8 @@ struct ObjectSearchTests {
 
   @Test("The schema is in the order that the decoder relies on")
   func schemaOrder() {
-    for fields in KubernetesSchema.messages { #expect(fields.map(\.number) == Set(fields.map(\.number)).sorted()) }
+    for fields in KubernetesSchema.messages {
+      #expect(fields.map(\.layout.number) == Set(fields.map(\.layout.number)).sorted())
+    }
   }
 }
