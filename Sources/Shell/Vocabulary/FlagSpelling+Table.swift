@@ -18,7 +18,6 @@ extension FlagSpelling {
     Self("-H -I -a -s", of: "grep", .ignored),
     Self("-w", of: "grep", .flags("--word-regexp")),
     Self("-h", of: "grep", .flags("--no-filename")),
-    Self("--files-with-matches", of: "grep", .flags("-l")),
     Self("-o=wide", of: "get", .flags("-w table")),
     Self("-o=name -k --keys --key-only", of: "get", .flags("--keys-only")),
     Self("-v --value --values --value-only --values-only --raw", of: "get", .flags("--print-value-only")),

@@ -73,7 +73,10 @@ extension Launch {
   /// True for the -d in `tree -d /app` and `du -d 2`, which can't stand for --discovery-srv.
   private static func lacksDomain(_ words: ArraySlice<Word>) -> Bool {
     guard let flag = words.first?.text, flag.hasPrefix("-d") else { return false }
-    let value = flag == "-d" ? words.dropFirst().first?.text ?? "" : String(flag.dropFirst(2))
+    let value = flag == "-d" ? words.dropFirst().first?.text : String(flag.dropFirst(2).trimmingPrefix("="))
+    guard let value else { return true }
+    // An empty variable turns discovery off.
+    if value.isEmpty { return false }
     return value.hasPrefix("-") || value.contains("/") || !value.contains(where: \.isLetter)
   }
 

@@ -74,12 +74,8 @@ private struct Transfer {
     let plan = Plan(
       invocation: invocation, isWide: isPrefix || isIntoDirectory && target != nil || Registry.contains(new))
     let revision = try await plan.baseRevision()
-    let destinations = isPrefix ? KeyRange(prefix: new) : KeyRange(key: new)
-    // With --atomic, a read would become a condition of the transaction.
-    let isReported = invocation.printsFields || !invocation.session.settings.writes.isHeldBack
-    let isTargetKnown = !isPrefix && invocation.session.isAttended && !invocation.printsFields
-    let hasTargets =
-      isReported && !plan.isPreviewed && !isTargetKnown ? try await hasKeys(in: destinations) : target != nil
+    let lookup = try await TargetLookup(
+      for: isPrefix ? KeyRange(prefix: new) : KeyRange(key: new), in: plan, foundAtPrompt: target)
     let changes = ChangeSet { take in
       // Each key is guarded, so a later revision will do after a compaction.
       var scan = FilteredScan(
@@ -88,14 +84,13 @@ private struct Transfer {
       ) {}
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
-        let readsTargets = plan.isPreviewed || hasTargets == true
-        let targets = readsTargets ? try await invocation.etcd.pairs(of: names, at: revision) : nil
+        let targets = try await lookup.targets(among: names, at: revision, by: invocation)
         let secretPolicy = invocation.secretPolicy
         for (kv, name) in zip(page, names) {
           if secretPolicy.isMarked(kv.key) { invocation.session.script.markSecret(name) }
           let source = KeyChange(key: kv.key, old: kv)
           let target = KeyChange(
-            key: name, old: targets?[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))
+            key: name, old: targets[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))
           var conditions = past == 0 ? [source.condition] : []
           if let replaced {
             if plan.isPreviewed, target.old?.modRevision ?? 0 > replaced {
@@ -127,7 +122,7 @@ private struct Transfer {
       if isMove, isPrefix { try await plan.refuseNewKeys(in: KeyRange(prefix: old), after: revision) }
     }
     guard var outcome else { return }
-    outcome.areOverwritesKnown = hasTargets != nil
+    if case .unknown = lookup { outcome.areOverwritesKnown = false }
     let moved = outcome.summary.stepCount
     let place = invocation.showsExtras && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
     invocation.report("\(keyCount(moved)) \(done)\(place)", ["keys": .count(moved)] + outcome.fields)
@@ -140,16 +135,6 @@ private struct Transfer {
       invocation.note("\(Quoting.name(keys.first[0])) was overwritten; `undo` restores its previous value")
     } else if keys.count > 0 {
       invocation.remark("overwrote \(keyCount(keys.count)): \(keys.listed)")
-    }
-  }
-
-  /// Nil if the server refuses to say. A user may write keys without the right to read them.
-  private func hasKeys(in range: KeyRange) async throws(EtcdError) -> Bool? {
-    do throws(EtcdError) {
-      return try await invocation.etcd.range(RangeRequest(range) { $0.countOnly = true }).count > 0
-    } catch {
-      guard error.isRefusal else { throw error }
-      return nil
     }
   }
 

@@ -66,7 +66,7 @@ extension Command {
     let (response, part) = try await reader.read(request, isStreamed: invocation[isStreamed])
     if response.count == 0, !invocation[GetFlags.missingOK] {
       try await invocation.retryAfterMiss()
-      if invocation.isPattern(at: 0) { throw ShellError.noMatch(for: invocation.words[0]) }
+      if invocation.isPattern(at: 0) { throw invocation.noMatch(for: invocation.words[0]) }
     }
     if showsCount {
       return invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }

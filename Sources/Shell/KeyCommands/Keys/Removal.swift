@@ -74,8 +74,8 @@ struct Removal {
     }
     if found.isEmpty {
       if let directory = skipped.first.first { throw Self.directoryError(directory, at: 0, word: word) }
-      guard mayBeNone else { throw ShellError.noMatch(for: word) }
-      invocation.note(invocation.session.describe(.noMatch(for: word)))
+      guard mayBeNone else { throw invocation.noMatch(for: word) }
+      invocation.note(invocation.session.describe(invocation.noMatch(for: word)))
     }
     if skipped.count > 0 {
       invocation.console.writeErrorLine("skipping directories, because -r was not specified: \(skipped.listed)")
@@ -92,7 +92,7 @@ struct Removal {
       found += try await keys(in: KeyRange(prefix: invocation.prefix(at: index)), at: index)
     }
     if !found.isEmpty { return found }
-    if invocation.isGiven(Scope.exclusions) { throw ShellError.noMatch(for: word) }
+    if invocation.isGiven(Scope.exclusions) { throw invocation.noMatch(for: word) }
     if try await !invocation.etcd.isDirectoryEmpty(name) { throw Self.directoryError(name, at: revision, word: word) }
     throw invocation.failure(V2Error.keyNotFound(name).error(at: revision, word: word), leaving: "nothing was deleted")
   }

@@ -23,7 +23,7 @@ extension Invocation {
   ///   - isDirectory: true if keys below this name were expected.
   func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
     if let index = words.indices.first(where: { isPattern(at: $0) && words[$0].data == key }) {
-      return .noMatch(for: words[index])
+      return noMatch(for: words[index])
     }
     let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
     // The search for a similar key costs further requests.

@@ -25,7 +25,8 @@ extension Command {
       `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
       brackets, escape `[` and `\\` with a backslash.
 
-      Rare syntax, such as back references and lookahead, can be very slow, and may keep one core busy even after Ctrl-C.
+      Rare syntax, such as back references, lookahead, or `.*?` with -o, can be very slow, and may keep one core busy
+      even after Ctrl-C.
       """,
     examples: [
       "put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app", "grep -o '[0-9]+' /app",
@@ -40,11 +41,11 @@ extension Command {
     let hasKeys = !page.isEmpty
     var hasMatch = false
     var encryptedCount = 0
-    var hiddenCount = 0
+    var hidden = ChangeSet.Sample()
     while !page.isEmpty {
       for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
         if result.isUnknown { encryptedCount += 1 } else { printer.add(result.lines, of: kv.key) }
-        if result.hasHiddenMatch { hiddenCount += 1 }
+        if result.hasHiddenMatch { hidden.add(kv.key) }
         if !result.lines.isEmpty { hasMatch = true }
       }
       // An exclusion of later keys would be reported as unused.
@@ -53,15 +54,16 @@ extension Command {
     }
     if printer.form != .nothing { try await printer.listing.end() }
     if !hasKeys {
-      if invocation.isPattern(at: 1) { throw ShellError.noMatch(for: invocation.words[1]) }
+      if invocation.isPattern(at: 1) { throw invocation.noMatch(for: invocation.words[1]) }
       invocation.noteEmpty("there are no keys to search", under: invocation.prefix(at: 1))
       await invocation.warnOfWildcard(in: invocation.directory(at: 1))
-    } else if printer.form != .nothing {
+    } else if printer.form != .nothing, hidden.count == 0 {
       invocation.explainResult(of: printer, hasMatch: hasMatch)
     }
     if encryptedCount > 0 { invocation.note("could not search \(keyCount(encryptedCount)) encrypted by Kubernetes") }
-    if hiddenCount > 0 {
-      invocation.note("\(keyCount(hiddenCount)) matched only as stored, but these flags search the YAML of an object")
+    if hidden.count > 0 {
+      invocation.note(
+        "\(keyCount(hidden.count)) matched only as stored, but these flags search the YAML: \(hidden.listed)")
     }
     if printer.form == .nothing, !hasMatch {
       throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "no values match")
@@ -73,6 +75,8 @@ extension Invocation {
   /// The argument may name a key, as it would name a file.
   fileprivate func namedKey(hasChildren: Bool) async throws -> KeyValue? {
     guard words.count == 2, !isPattern(at: 1), words[1].data != prefix(at: 1) else { return nil }
+    // `.` and `..` have been resolved, and name only a directory.
+    if viewpoint.directory.starts(with: prefix(at: 1)), hasChildren { return nil }
     do throws(EtcdError) {
       let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).0
       return kv.flatMap { filter.contains($0.key) ? $0 : nil }

@@ -14,11 +14,12 @@ package enum GrepFlags {
   static let wholeWords = Flag.bool("word-regexp", "match only whole words")
   static let inverted = Flag.bool("invert-match", short: "v", "select the lines that do not match")
   static let keysOnly = Flag.bool("keys-only", short: "l", "print only the keys whose values match")
+  static let matchingKeys = Flag.bool("files-with-matches", "the same as -l")
   static let otherKeys = Flag.bool("files-without-match", short: "L", "print only the keys whose values do not match")
   static let count = Flag.bool("count", short: "c", "print the number of selected lines for each key")
   package static let quiet = Flag.bool(
     "quiet", short: "q", "print nothing, and exit with status 4 if no line is selected")
-  static let onlyMatching = Flag.bool("only-matching", short: "o", "print only the longest matches, one on each line")
+  static let onlyMatching = Flag.bool("only-matching", short: "o", "print only the matching parts, one on each line")
   static let lineNumber = Flag.bool("line-number", short: "n", "print the number of each line")
   static let withoutKey = Flag.bool("no-filename", "do not print the key before each line")
   static let after = Flag.integer("after-context", short: "A", "also print this many lines after each selected line")
@@ -32,7 +33,8 @@ package enum GrepFlags {
 
   // With a -r of its own, grep sees whether the user has typed the directory's slash.
   static let all =
-    Flag.list(Command.ignoresCase, pattern, extended, fixed, wholeWords, keysOnly) + forOneText.map(\.flag) + context
+    Flag.list(Command.ignoresCase, pattern, extended, fixed, wholeWords, keysOnly, matchingKeys)
+    + forOneText.map(\.flag) + context
     + Flag.list(Scope.prefix, Scope.directory)
 }
 
@@ -56,7 +58,7 @@ extension ValueSearch {
     try self.init {
       try LinePattern(
         invocation.grepPatterns, ignoresCase: invocation[Command.ignoresCase], isFixed: invocation[GrepFlags.fixed],
-        isWholeWord: invocation[GrepFlags.wholeWords])
+        isWholeWord: invocation[GrepFlags.wholeWords], findsParts: invocation[GrepFlags.onlyMatching])
     }
     decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     if form == .keys {

@@ -35,9 +35,9 @@ struct GrepPrinter {
   /// The precedence is that of GNU grep.
   private static func form(for invocation: Invocation) -> Form {
     if invocation[GrepFlags.quiet] { return .nothing }
-    let lists = [GrepFlags.keysOnly, GrepFlags.otherKeys].filter { invocation[$0] }.map(\.flag)
+    let lists = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { invocation[$0] }.map(\.flag)
     if let last = invocation.flags.inOrder(lists).last {
-      return last.name == GrepFlags.keysOnly.flag.name ? .keys : .otherKeys
+      return last.name == GrepFlags.otherKeys.flag.name ? .otherKeys : .keys
     }
     return invocation[GrepFlags.count] ? .counts : .lines
   }

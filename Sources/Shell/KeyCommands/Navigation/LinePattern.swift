@@ -22,8 +22,12 @@ final class LinePattern {
   let requiredTexts: [[UInt8]]
 
   /// A line matches if any of the words does.
-  init(_ words: [Word], ignoresCase: Bool = false, isFixed: Bool = false, isWholeWord: Bool = false) throws(ShellError)
-  {
+  ///
+  /// - Parameter findsParts: true if it matters where a match ends.
+  init(
+    _ words: [Word], ignoresCase: Bool = false, isFixed: Bool = false, isWholeWord: Bool = false,
+    findsParts: Bool = false
+  ) throws(ShellError) {
     let isLiteral = isFixed || !words.contains { $0.bytes.contains(where: Self.specialCharacters.contains) }
     if isLiteral, !ignoresCase, !isWholeWord {
       requiredTexts = words.map(\.bytes)
@@ -44,6 +48,8 @@ final class LinePattern {
       } catch {
         throw Self.invalid(word, cause: "\(error)")
       }
+      // The automaton finds only longest matches.
+      if findsParts, tokens.hasLazyQuantifier { continue }
       if let branch = try? RegexTree(tokens, ignoresCase: ignoresCase) { branches.append(branch) }
     }
     var tree = RegexTree.alternatives(branches)

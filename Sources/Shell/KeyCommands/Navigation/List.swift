@@ -121,7 +121,7 @@ extension Invocation {
     if audience == .person, await !canRead(KeyRange(prefix: DirectoryPath.prefix(of: directory))) {
       throw EtcdError.permissionDenied
     }
-    if isGiven(Scope.exclusions) { throw ShellError.noMatch(for: Word(Array(directory))) }
+    if isGiven(Scope.exclusions) { throw noMatch(for: Word(Array(directory))) }
     throw await missingKey(directory, at: found.revision, isDirectory: true)
   }
 }

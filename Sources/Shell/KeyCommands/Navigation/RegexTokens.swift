@@ -30,6 +30,9 @@ struct RegexTokens {
     return text.prefixMatch(of: /(?s)\\(?:Q.*?(?:\\E|$)|[pP]\{[^}]*\}|x[0-9a-fA-F]{2}|c.)/)?.output ?? text.prefix(2)
   }
 
+  /// True for `.*?` and the like, which ask for the shortest match.
+  var hasLazyQuantifier: Bool { zip(all, all.dropFirst()).contains { ["*", "+", "?", "}"].contains($0) && $1 == "?" } }
+
   /// The pattern for `Regex`, which has no anchors for the start and the end of a word.
   var swiftPattern: String { all.map { [#"\<"#: #"(?:<|\b(?=\w))"#, #"\>"#: #"(?:>|\b(?!\w))"#][$0] ?? $0 }.joined() }
 }

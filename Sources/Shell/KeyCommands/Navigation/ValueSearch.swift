@@ -99,10 +99,13 @@ struct ValueSearch {
     if stored.isEmpty { return shown }
     if objectLines == .shown { return shown.isEmpty ? [Data("(matches only as it is stored)".utf8)] : shown }
     let isSecret = yaml.withUnsafeBytes { $0.contains(text: Array("\nkind: Secret\n".utf8)) }
-    let kept = shown.isEmpty || isSecret ? stored : stored.filter(\.isText)
-    // The YAML has the lines of a ConfigMap's file too, but indented.
-    let known = Set(kept.map { Array($0.trimmed) })
-    return kept + shown.filter { !known.contains(Array($0.trimmed)) }
+    if shown.isEmpty || isSecret { return stored + shown }
+    // The YAML has the lines of a ConfigMap's file too, but indented. Scripts get them unchanged, and in their order.
+    var plain = stored.filter(\.isText)[...]
+    let lines = shown.reversed().map { line in
+      plain.last?.trimmed.elementsEqual(line.trimmed) == true ? plain.removeLast() : line
+    }
+    return plain.isEmpty ? lines.reversed() : stored
   }
 }
 

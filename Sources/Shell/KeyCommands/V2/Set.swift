@@ -65,7 +65,10 @@ extension Command {
         "--with-index \(index): expected a number from 1 on",
         plainly: "--with-index must be at least 1, but is \(index)", at: invocation.word(of: withIndex))
     }
-    for index in invocation.words.indices { try await invocation.refusePlaceholder(inArgument: index) }
+    // A condition shows that one key is meant.
+    for index in invocation.words.indices where condition == nil {
+      try await invocation.refusePlaceholder(inArgument: index)
+    }
     if invocation.words.count > 1 || !invocation.filter.isEmpty {
       if condition == nil { return try await Removal(Plan(invocation: invocation)).run() }
       throw ShellError.badArguments("--with-value and --with-index apply to only one key", at: invocation.words.last)

@@ -52,10 +52,12 @@ extension Invocation {
     else { return false }
     // An Event has a count too, but that of a range is the number of keys.
     let responseFields = isOneKey ? [] : ["header", "count", "more"]
+    // `.status` is a field, but `pods.status` may be the name of a file.
+    let names = pipeline.matches(of: /(?:^|\W|\$\w+)\.(\w+)/).map { String($0.1) }.filter {
+      !responseFields.contains($0)
+    }
     return kvs.contains { kv in
-      KubernetesObject(kv.value)?.document.members?.contains {
-        pipeline.contains(".\($0.name)") && !responseFields.contains($0.name)
-      } == true
+      KubernetesObject(kv.value)?.document.members?.contains { names.contains($0.name) } == true
     }
   }
 

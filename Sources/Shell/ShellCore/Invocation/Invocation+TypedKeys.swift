@@ -136,7 +136,7 @@ extension Invocation {
     while matches.count < 2, let page = try await names.next() {
       matches.formUnion(page.compactMap { filter.match(in: $0.key).map(HashedKey.init) })
     }
-    guard let match = matches.first?.data else { throw ShellError.noMatch(for: word) }
+    guard let match = matches.first?.data else { throw noMatch(for: word) }
     guard matches.count == 1 else {
       throw ShellError.badArguments(
         "\(command.name) takes one name, but several match \(word.shown)", remedy: "use `ls` to list the matches",
@@ -179,10 +179,11 @@ extension Invocation {
         "\(words[0].shown) selects no key, because a script takes the final slash literally",
         remedy: "add --prefix for the keys in that directory, or quote the name", at: words[0], repetition: .once))
   }
-}
 
-extension ShellError {
-  package static func noMatch(for word: Word) -> ShellError {
-    ShellError("no keys match \(word.shown)", status: ExitStatus.conditionFailed, at: word)
+  package func noMatch(for word: Word) -> ShellError {
+    // The prompt has already said so if such a key exists.
+    let mayBeName = !session.isAttended && word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "["))
+    let remedy = mayBeName ? "if this is a key's name, quote it" : nil
+    return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word)
   }
 }

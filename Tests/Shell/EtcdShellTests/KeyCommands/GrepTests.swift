@@ -89,12 +89,14 @@ struct GrepTests {
   @Test(arguments: [
     ("grep host", "/json:\(json)\n"), (#"grep '"debug": true'"#, ""),
     ("grep nodeName", "/r/pod:  nodeName: node-2\n"), ("grep 'port 2'", "/r/map:port 2\n"),
-    ("grep port", "/r/map:port 2\n/r/map:    port 1\n"), ("grep -l hunter2", "/r/secret\n"),
+    ("grep port", "/r/map:    port 1\n/r/map:port 2\n"), ("grep -l hunter2", "/r/secret\n"),
     ("grep login", "/r/secret:\u{5}login\u{12}\u{7}hunter2\n/r/secret:  login: aHVudGVyMg==\n"),
     ("grep needle /k", "/k:needle\n"), ("grep -r needle /k", "/k:needle\n"), ("grep needle /k/", ""),
     ("grep --prefix needle /k", "/k:needle\n/kk:needle\n"), ("cd /k\ngrep -e other sub", "/k/sub:other\n"),
     ("grep -L Secret /r", "/r/map\n/r/pod\n"), ("grep -v x /r/encrypted", ""), ("grep -o key1", "/r/encrypted:key1\n"),
     (#"grep -lF $'needle\nother' /k"#, "/k\n/k/sub\n"),
+    (#"grep -o '"host":".*?"'"#, "/json:\"host\":\"db\"\n"), ("cd /k\ngrep needle .", ""),
+    ("grep --files-with-matches other", "/k/sub\n"),
     ("grep -c --hex --no-filename needle /kk", "1\n"),
     ("grep -c needle /kk -w ndjson", #"{"key":"/kk","count":1}"# + "\n"),
     ("grep -nC1 needle /kk -w ndjson", #"{"key":"/kk","line":"needle","number":1,"context":false}"# + "\n"),
@@ -105,8 +107,9 @@ struct GrepTests {
   }
 
   @Test(arguments: [
-    ("grep -L Pod /r", "could not search 1 key"), ("grep -n hunter2", "1 key matched only as stored"),
+    ("grep -L Pod /r", "could not search 1 key"), ("grep -n hunter2", "search the YAML: /r/secret"),
     ("grep -EF x", "cannot be combined"), ("grep -A -1 x", "from 0 on"),
+    (":set patterns on\ngrep x /a[0]", "quote it"),
   ])
   func notesAndErrors(line: String, text: String) async throws {
     #expect(try await run(line, in: .script).errors.contains(text))

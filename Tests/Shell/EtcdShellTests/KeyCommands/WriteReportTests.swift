@@ -38,6 +38,7 @@ struct WriteReportTests {
   @Test(arguments: [
     "del '/r/'", "del /e/", "put /r/ 2", "etcdctl del /r/", "del -r /r/", "rm -r /r/", "del --prefix /r/",
     "del --range /r/ /s", "cp '/r/' /c", "cp /old/x /r/", "mv -r /r/ /web/", "revert -r /g/ 2",
+    "rm /r/ --with-value 1",
   ])
   func otherWrites(line: String) async throws {
     let (outcome, isChanged) = try await run(line)

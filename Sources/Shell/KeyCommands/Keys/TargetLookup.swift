@@ -1,0 +1,68 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+
+/// How `cp` and `mv` learn which keys they overwrite, with as few reads as the result needs.
+enum TargetLookup {
+  /// For a preview, or for the counts in JSON.
+  case exact
+  /// For a note, which needs only names and leases, and is left out if the user may not read them.
+  case brief
+  case known(KeyValue?)
+  case unknown
+
+  /// - Parameter foundAtPrompt: the prompt has already looked for a single target.
+  init(for range: KeyRange, in plan: Plan, foundAtPrompt: KeyValue?) async throws {
+    let invocation = plan.invocation
+    let isForNote = !invocation.printsFields
+    if plan.isPreviewed {
+      self = .exact
+    } else if isForNote, range.isSingleKey, invocation.session.isAttended {
+      self = .known(foundAtPrompt)
+    } else if isForNote, invocation.session.settings.writes.isHeldBack {
+      // With --atomic, a read would become a condition of the transaction.
+      self = .unknown
+    } else if isForNote, range.isSingleKey {
+      self = .brief
+    } else {
+      let request = RangeRequest(range) { $0.countOnly = true }
+      switch try await Self.unlessRefused({ try await invocation.etcd.range(request).count }) {
+      case nil: self = .unknown
+      case 0: self = .known(nil)
+      default: self = isForNote ? .brief : .exact
+      }
+    }
+  }
+
+  /// - Parameter names: in ascending order.
+  func targets(among names: [Data], at revision: Int64, by invocation: Invocation) async throws -> KeyMap<KeyValue> {
+    switch self {
+    case .exact: try await invocation.etcd.pairs(of: names, at: revision)
+    case .brief: try await Self.unlessRefused { try await Self.namesAndLeases(of: names, by: invocation) } ?? [:]
+    case .known(let target?): Self.byKey([target])
+    case .known(nil), .unknown: [:]
+    }
+  }
+
+  private static func namesAndLeases(of names: [Data], by invocation: Invocation) async throws -> KeyMap<KeyValue> {
+    // etcd 3.7 leaves out the leases with `keysOnly`.
+    if names.count > 1, await invocation.serverRelease < .etcd37 {
+      let request = RangeRequest(KeyRange(key: names[0], end: names[names.count - 1] + [0])) {
+        $0.keysOnly = true
+        // Any number of other keys may lie between these.
+        $0.limit = Int64(2 * names.count)
+      }
+      let response = try await invocation.etcd.range(request)
+      if !response.more { return byKey(response.kvs) }
+    }
+    return try await invocation.etcd.pairs(of: names)
+  }
+
+  private static func byKey(_ kvs: [KeyValue]) -> KeyMap<KeyValue> { kvs.reduce(into: [:]) { $0[$1.key] = $1 } }
+
+  /// A user may write keys without the right to read them.
+  private static func unlessRefused<Value>(_ read: () async throws -> Value) async throws -> Value? {
+    do { return try await read() } catch let error as EtcdError where error.isRefusal { return nil }
+  }
+}
