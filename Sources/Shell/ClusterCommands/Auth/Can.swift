@@ -43,7 +43,7 @@ extension Command {
           $0.keyPermission = permissions
         })
     }
-    await invocation.warnIfAuthenticationIsDisabled()
+    await invocation.informIfAuthenticationIsDisabled()
     let answer = question.answer(for: user, with: names, roles)
     invocation.report(answer.text, ["permitted": .flag(answer.isYes)])
     if !answer.isYes { throw ExitAfterReport(status: ExitStatus.error) }

@@ -40,13 +40,13 @@ extension Command {
     }
     try await session.connect(by: connection, changesOnlyUser: true)
     invocation.console.writeErrorLine("logged in as \(user)")
-    await invocation.warnIfAuthenticationIsDisabled()
+    await invocation.informIfAuthenticationIsDisabled()
   }
 }
 
 extension Invocation {
   /// Reports that authentication is off. etcd 3.4 cannot report its status.
-  func warnIfAuthenticationIsDisabled() async {
+  func informIfAuthenticationIsDisabled() async {
     guard let status = try? await session.etcd.authStatus(AuthStatusRequest()), !status.enabled else { return }
     console.writeErrorLine(Connection.authenticationIsDisabled)
   }

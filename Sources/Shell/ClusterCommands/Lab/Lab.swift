@@ -270,8 +270,8 @@ private struct LabControl {
   func startAll() async throws {
     let down = try namesToStart()
     for name in down { try await perform(.start(name), ["node": .text(name)], at: words[0]) }
-    if down.isEmpty { invocation.note("no node is stopped") }
-    for name in try names(.paused) { invocation.note("\(name) is paused", run: ["lab resume \(name)"]) }
+    if down.isEmpty { invocation.inform("no node is stopped") }
+    for name in try names(.paused) { invocation.inform("\(name) is paused", run: ["lab resume \(name)"]) }
   }
 
   func restoreHealth() async throws {

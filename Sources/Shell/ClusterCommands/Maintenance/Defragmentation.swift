@@ -43,7 +43,8 @@ extension Command {
     if invocation.session.conventions.needsDataDirectory { try invocation.require(offlineDirectory) }
     let directory = invocation[offlineDirectory]
     if !directory.isEmpty {
-      invocation.noteMoveToEtcdutl("Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.")
+      invocation.informOfMoveToEtcdutl(
+        "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.")
       do {
         let backend = try await OfflineBackend(directory: directory, until: invocation.lockDeadline)
         let (before, after) = try await invocation.accountingForSignals { try backend.rewrite() }

@@ -110,7 +110,9 @@ private struct SpaceFix {
     try await disarm(through: operation.etcd)
     try await checkWritesWork(after, through: operation.etcd)
     invocation.announce(invocation.sentence("the database had \(oldSize) and has \(newSize) now", plainly: sizeChange))
-    if let advice = before.compactionAdvice, !invocation.session.node.isEmbedded { invocation.note("note: \(advice)") }
+    if let advice = before.compactionAdvice, !invocation.session.node.isEmbedded {
+      invocation.inform("note: \(advice)")
+    }
     var last = try await lookOnceDisarmed()
     last.contents = before.contents
     let diagnosis = Diagnosis(last)

@@ -31,7 +31,7 @@ extension GuidedRestore {
       identity = try invocation.session.localNodes.restore(staged)
     }
     invocation.report(restore, as: identity)
-    invocation.note("to see the remaining steps, add --dry-run to this command")
+    invocation.inform("to see the remaining steps, add --dry-run to this command")
   }
 
   /// The ID in the WAL decides. Only if it is unknown, as after a change of address, the configuration does.

@@ -11,14 +11,14 @@ extension GuidedRestore {
     if installation?.distribution != nil { return }
     if hasBeenUsed {
       // The final check would pass without any restore.
-      return invocation.note(
+      return invocation.inform(
         """
         \(restore.name) has already been restored from this snapshot, and clients have written since. To finish that \
         restore, ask on the remaining members' machines. To discard the writes, ask for new steps:
         """, run: [commandToRestoreAgain])
     }
-    for note in dataNotes + memberNotes { invocation.note(note) }
-    invocation.note(
+    for note in dataNotes + memberNotes { invocation.inform(note) }
+    invocation.inform(
       isRestored ? "Remaining steps (skip those that you have done):" : "Nothing was changed. To restore the cluster:")
     var steps = isRestored && installedDirectory == nil ? stepsForNewDirectories : stepsInPlace
     if hasAlarm { steps.append(ManualStep(text: "Clear the snapshot's alarm, as described in the warning above.")) }

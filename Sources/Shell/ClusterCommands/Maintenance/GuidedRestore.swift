@@ -93,7 +93,7 @@ struct GuidedRestore {
   /// Issues the warnings that belong before the restore.
   func warn() throws(ShellError) {
     let session = invocation.session
-    if let distribution = installation?.distribution { invocation.note("note: \(distribution.restoreAdvice)") }
+    if let distribution = installation?.distribution { invocation.inform("note: \(distribution.restoreAdvice)") }
     if let all = members?.allVoters {
       let missing = all.filter { !restore.initialMembers.contains($0) }.flatMap(\.peerURLs).joined(separator: ", ")
       try session.warn(

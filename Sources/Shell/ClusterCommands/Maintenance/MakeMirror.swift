@@ -71,7 +71,9 @@ extension Command {
     let advice = adviceForRestart(of: mirror, invocation)
     // The error of an interrupted command isn't shown.
     guard let failure, !Task.isCancelled else {
-      if let advice { invocation.note((invocation.audience.hasPerson ? "\n" : "") + advice.text, run: advice.commands) }
+      if let advice {
+        invocation.inform((invocation.audience.hasPerson ? "\n" : "") + advice.text, run: advice.commands)
+      }
       return try Task.checkCancellation()
     }
     guard let advice else { throw failure }

@@ -13,10 +13,10 @@ struct ManualStep {
 extension Invocation {
   func show(_ steps: [ManualStep]) {
     for (index, step) in steps.enumerated() {
-      note("  \(index + 1).  \(step.text)")
+      inform("  \(index + 1).  \(step.text)")
       // Only sentences may be wrapped.
       for line in step.lines { console.writeError("      \(line)\n") }
-      for remark in step.remarks { note("    \(remark)") }
+      for remark in step.remarks { inform("    \(remark)") }
       for command in step.commands { console.writeError("      \(session.formatted(command))\n") }
     }
   }
@@ -29,6 +29,6 @@ extension Invocation {
   /// For every command that changes the members, before it does so.
   func noteIfDistributionManagesMembers() {
     guard let distribution = session.connection.localConfiguration?.installation?.distribution else { return }
-    note("note: \(distribution.membersAdvice)")
+    inform("note: \(distribution.membersAdvice)")
   }
 }

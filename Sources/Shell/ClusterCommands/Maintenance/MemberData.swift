@@ -89,7 +89,7 @@ struct MemberData {
 
   func waitUntilUnused(for invocation: Invocation) async throws {
     guard isInUse else { return }
-    invocation.note("waiting for the member to exit")
+    invocation.inform("waiting for the member to exit")
     let deadline = ContinuousClock.now + (installation?.isPodStopped == true ? Self.podExitTime : Self.exitTime)
     while isInUse {
       guard .now < deadline else {
@@ -126,7 +126,7 @@ struct MemberData {
     }
     defer {
       if let old {
-        invocation.note("moved the old data to \(old); keep it until you have checked that no keys are missing")
+        invocation.inform("moved the old data to \(old); keep it until you have checked that no keys are missing")
       }
     }
     if write != nil { try disk.rename("\(staging)/member", to: memberPath) }

@@ -80,7 +80,7 @@ enum RestoreFlags {
 }
 
 private func restoreSnapshot(on installation: Installation?, _ invocation: Invocation) async throws {
-  invocation.noteMoveToEtcdutl("Deprecated: Use `etcdutl snapshot restore` instead.")
+  invocation.informOfMoveToEtcdutl("Deprecated: Use `etcdutl snapshot restore` instead.")
   var restoration = try restoration(from: invocation)
   let movesOldData = invocation[RestoreFlags.movesOldData]
   let isDryRun = invocation[RestoreFlags.dryRun]
@@ -104,7 +104,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     try await guide?.noteRunningMembers()
     if isDryRun {
       invocation.report(["folder": .text(restoration.folder)]) {}
-      guard let guide else { return invocation.note("nothing was changed; add `--member NAME` to see the steps") }
+      guard let guide else { return invocation.inform("nothing was changed; add `--member NAME` to see the steps") }
       return guide.showProcedure(isRestored: false, hasAlarm: !alarms.isEmpty)
     }
     if let guide, movesOldData { return try await guide.replaceOldData() }
@@ -273,7 +273,7 @@ extension Invocation {
     let member = memberText(identity.memberID)
     let cluster = memberText(identity.clusterID)
     report(["folder": .text(restore.folder), "member": .text(member), "cluster": .text(cluster)]) {}
-    note(sentence ?? "restored \(restore.snapshot) into \(restore.folder): member \(member) of cluster \(cluster)")
+    inform(sentence ?? "restored \(restore.snapshot) into \(restore.folder): member \(member) of cluster \(cluster)")
   }
 
   /// Throws if a flag is missing that etcdutl requires.

@@ -18,7 +18,7 @@ extension Command {
     wordsMessage: "snapshot status requires exactly one argument"
   ) { invocation in
     let path = invocation.words[0].text
-    invocation.noteMoveToEtcdutl("Deprecated: Use `etcdutl snapshot status` instead.")
+    invocation.informOfMoveToEtcdutl("Deprecated: Use `etcdutl snapshot status` instead.")
     do {
       try await invocation.show(.snapshotStatus(try SnapshotFile(path: path).status()))
     } catch let error as DiskError {

@@ -23,7 +23,7 @@ struct MemberAddition {
     // With its default settings, etcd refuses every other addition that would cause quorum loss.
     let isSecondVoter = !isLearner && members.count { !$0.isLearner } == 1
     if isSecondVoter {
-      invocation.remark("quorum will be 2 of 2 members, so writes will fail until you start \(name)")
+      invocation.note("quorum will be 2 of 2 members, so writes will fail until you start \(name)")
       try await invocation.confirm("With --learner or --wait, writes continue. Add the member anyway?")
     } else if !urlWarnings.isEmpty {
       try await invocation.confirm("Add the member anyway?")

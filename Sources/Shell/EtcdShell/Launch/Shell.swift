@@ -131,7 +131,7 @@ public struct Shell: Sendable {
     _ readers: [ScriptReader], _ node: Session.Node, _ launch: Launch, _ console: Console
   ) async -> Int32 {
     let session = session(node, launch, console, .script, readers.first ?? ScriptReader(name: "-c", text: []))
-    session.noteReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
+    session.recordReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
     let followUp: Script.FollowUp?
     switch launch.followUp {
@@ -168,7 +168,7 @@ public struct Shell: Sendable {
   }
 
   private func runOneShot(_ words: [Word], _ session: Session) async -> Int32 {
-    session.noteReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
+    session.recordReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
     let status = await session.runSingleCommand(words, showing: session.show)
     return await session.end(after: status)
   }

@@ -23,7 +23,7 @@ final class Differences: Sendable {
   }
 
   /// Without this, a mistyped prefix would look like one without changes.
-  func warnOfEmptyPrefix(_ prefix: Data) {
+  func informOfEmptyPrefix(_ prefix: Data) {
     let relation = invocation.filter.isEmpty ? "begins with" : "is selected by"
     invocation.console.writeErrorLine("no key \(relation) \(invocation.quoted(prefix)) at either revision")
   }

@@ -67,7 +67,7 @@ struct Plan: Sendable {
   /// - Parameter send: sends the request without that condition.
   func carryOut(_ request: TxnRequest, otherwise send: () async throws -> TxnResponse) async throws -> TxnResponse? {
     guard isPreviewed else {
-      try await warnOfUndoLimit {
+      try await informOfUndoLimit {
         let preview = try await TransactionPreview(of: request, on: invocation.etcd)
         return try await exceedsUndoLimit(try await survey(preview.changes), of: preview)
       }
@@ -177,11 +177,11 @@ struct Plan: Sendable {
   }
 
   /// Prints the warning that `--yes` skips along with the question. The changes must be safe to compute twice.
-  func warnOfUndoLimit(before changes: ChangeSet) async throws {
-    try await warnOfUndoLimit { try await exceedsUndoLimit(try await survey(changes)) }
+  func informOfUndoLimit(before changes: ChangeSet) async throws {
+    try await informOfUndoLimit { try await exceedsUndoLimit(try await survey(changes)) }
   }
 
-  private func warnOfUndoLimit(if isExceeded: () async throws -> Bool) async throws {
+  private func informOfUndoLimit(if isExceeded: () async throws -> Bool) async throws {
     guard isWide, !isPreviewed, invocation.session.isAttended, await invocation.etcd.mayBeLarger(than: undoLimit)
     else { return }
     // A user may be permitted to write keys but not to read them.

@@ -116,7 +116,7 @@ private struct Transfer {
       }
       if scan.count == 0 { throw await invocation.missingKey(old, at: scan.revision) }
     }
-    if isMove { try await plan.warnOfUndoLimit(before: changes) }
+    if isMove { try await plan.informOfUndoLimit(before: changes) }
     let done = isMove ? "moved" : "copied"
     let outcome = try await plan.carryOut(changes, as: done) {
       if isMove, isPrefix { try await plan.refuseNewKeys(in: KeyRange(prefix: old), after: revision) }
@@ -126,15 +126,15 @@ private struct Transfer {
     let moved = outcome.summary.stepCount
     let place = invocation.showsExtras && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
     invocation.report("\(keyCount(moved)) \(done)\(place)", ["keys": .count(moved)] + outcome.fields)
-    if !plan.isPreviewed { noteOverwritten(outcome.summary[.overwrite]) }
-    if outcome.summary.detached.count > 0 { invocation.remark(outcome.summary.detached.detachmentNote) }
+    if !plan.isPreviewed { reportOverwritten(outcome.summary[.overwrite]) }
+    if outcome.summary.detached.count > 0 { invocation.note(outcome.summary.detached.detachmentNote) }
   }
 
-  private func noteOverwritten(_ keys: ChangeSet.Sample) {
+  private func reportOverwritten(_ keys: ChangeSet.Sample) {
     if keys.count == 1, invocation.session.isAttended {
-      invocation.note("\(Quoting.name(keys.first[0])) was overwritten; `undo` restores its previous value")
+      invocation.inform("\(Quoting.name(keys.first[0])) was overwritten; `undo` restores its previous value")
     } else if keys.count > 0 {
-      invocation.remark("overwrote \(keyCount(keys.count)): \(keys.listed)")
+      invocation.note("overwrote \(keyCount(keys.count)): \(keys.listed)")
     }
   }
 

@@ -56,9 +56,9 @@ extension Command {
             ? "`undo` cannot restore \(keys) while the database is full" : "use `undo` to restore \(keys)")
       }
     } else if let hint = await invocation.wildcardHint(for: request.key) {
-      invocation.note(hint.text, run: hint.commands)
+      invocation.inform(hint.text, run: hint.commands)
     } else if range.isSingleKey {
-      await invocation.warnOfDirectory(range.key)
+      await invocation.hintAtDirectory(range.key)
     }
   }
 

@@ -78,7 +78,7 @@ extension Command {
     }
     if response.count == 0, !request.rangeEnd.isEmpty {
       reader.noteEmptyRange()
-      await invocation.warnOfWildcard(in: request.key)
+      await invocation.hintAtWildcard(in: request.key)
     }
     if isTable {
       return try invocation.show(
@@ -283,7 +283,7 @@ private struct RangeReader {
       })
     guard end.count > 0 else { return }
     let start: SuggestedCommand = request.revision == 0 ? "get" : "get --rev \(request.revision)"
-    invocation.note(
+    invocation.inform(
       "\(invocation.quoted(request.rangeEnd)) is not shown, because a range excludes its end; read that key separately",
       run: [invocation.suggestion(start, keys: [request.rangeEnd])])
   }

@@ -52,7 +52,7 @@ struct Removal {
         for kv in some.compactMap({ found[$0] }) { try await take(.guarded(KeyChange(key: kv.key, old: kv))) }
       }
     }
-    try await plan.warnOfUndoLimit(before: changes)
+    try await plan.informOfUndoLimit(before: changes)
     return try await plan.carryOut(changes, as: "deleted")
   }
 
@@ -75,7 +75,7 @@ struct Removal {
     if found.isEmpty {
       if let directory = skipped.first.first { throw Self.directoryError(directory, at: 0, word: word) }
       guard mayBeNone else { throw invocation.noMatch(for: word) }
-      invocation.note(invocation.session.describe(invocation.noMatch(for: word)))
+      invocation.inform(invocation.session.describe(invocation.noMatch(for: word)))
     }
     if skipped.count > 0 {
       invocation.console.writeErrorLine("skipping directories, because -r was not specified: \(skipped.listed)")

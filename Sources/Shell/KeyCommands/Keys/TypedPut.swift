@@ -100,7 +100,7 @@ struct TypedPut {
     }
     guard let old, old.lease != 0, request.lease == 0, !request.ignoreLease, !invocation.isGiven(PutFlags.timeToLive)
     else { return }
-    invocation.note(
+    invocation.inform(
       """
       the key will no longer expire, because it was detached from lease \(leaseText(old.lease)); use --ignore-lease to \
       keep a key's lease

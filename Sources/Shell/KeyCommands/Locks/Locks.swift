@@ -55,7 +55,7 @@ extension Command {
       invocation.hint(
         "in this directory, a name without a leading slash means another lock; run `cd` to use it as listed")
     }
-    if records.rows.isEmpty { invocation.noteEmpty("no locks or elections found", under: given) }
+    if records.rows.isEmpty { invocation.hintAtEmptyResult("no locks or elections found", under: given) }
   }
 }
 

@@ -17,14 +17,14 @@ extension Invocation {
   }
 
   /// Tells a person what was not found, since an empty result prints nothing.
-  func noteEmpty(_ text: String, under prefix: Data = Data()) {
+  func hintAtEmptyResult(_ text: String, under prefix: Data = Data()) {
     hint(prefix.isEmpty ? text : "\(text) under \(quoted(prefix))")
   }
 
   /// Tells a person that the trailing `*` of a name was taken literally.
-  func warnOfWildcard(in name: Data) async {
+  func hintAtWildcard(in name: Data) async {
     await findHints {
-      if let found = await wildcardHint(for: name) { note(found.text, run: found.commands) }
+      if let found = await wildcardHint(for: name) { inform(found.text, run: found.commands) }
     }
   }
 }

@@ -131,12 +131,12 @@ extension Invocation {
   }
 
   /// Tells a person who has named a directory where a key was meant.
-  func warnOfDirectory(_ key: Data) async {
+  func hintAtDirectory(_ key: Data) async {
     let directory = DirectoryPath.prefix(of: key)
     guard !key.isEmpty, (try? await etcd.isDirectoryEmpty(directory)) == false,
       (try? await etcd.pairs(of: [key]).isEmpty) == true
     else { return }
-    note(
+    inform(
       "\(quoted(key)) is a directory; use --prefix to select the keys in it",
       run: [line(forPrefix: directory).command])
   }

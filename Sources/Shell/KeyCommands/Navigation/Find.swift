@@ -57,12 +57,12 @@ extension Command {
     }
     try await listing.end()
     if listing.isEmpty, directories.count == 0 {
-      invocation.noteEmpty("no names match \(Quoting.shown(text))", under: prefix)
+      invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
     }
     guard let first = directories.first.first, listing.isEmpty || invocation.audience.hasPerson else { return }
     let also = listing.isEmpty ? "" : "also "
     if directories.count == 1 {
-      return invocation.note(
+      return invocation.inform(
         "1 directory \(also)matches: \(directories.listed)", run: [invocation.suggestion("ls -r", keys: [first])])
     }
     var start: SuggestedCommand = invocation[Scope.prefix] && !prefix.isEmpty ? "find --prefix" : "find"
@@ -70,7 +70,7 @@ extension Command {
     var operands = [Data(text + [DirectoryPath.separator])]
     if invocation.words.count == 2 { operands.append(invocation.argument(forKey: prefix)) }
     let listAll: SuggestedCommand = "\(start) \(operands: operands)"
-    invocation.note(
+    invocation.inform(
       "\(directories.count) directories \(also)match: \(directories.listed)",
       run: directories.count > directories.first.count ? [listAll] : [])
   }

@@ -55,14 +55,14 @@ extension Command {
     if printer.form != .nothing { try await printer.listing.end() }
     if !hasKeys {
       if invocation.isPattern(at: 1) { throw invocation.noMatch(for: invocation.words[1]) }
-      invocation.noteEmpty("there are no keys to search", under: invocation.prefix(at: 1))
-      await invocation.warnOfWildcard(in: invocation.directory(at: 1))
+      invocation.hintAtEmptyResult("there are no keys to search", under: invocation.prefix(at: 1))
+      await invocation.hintAtWildcard(in: invocation.directory(at: 1))
     } else if printer.form != .nothing, hidden.count == 0 {
       invocation.explainResult(of: printer, hasMatch: hasMatch)
     }
-    if encryptedCount > 0 { invocation.note("could not search \(keyCount(encryptedCount)) encrypted by Kubernetes") }
+    if encryptedCount > 0 { invocation.inform("could not search \(keyCount(encryptedCount)) encrypted by Kubernetes") }
     if hidden.count > 0 {
-      invocation.note(
+      invocation.inform(
         "\(keyCount(hidden.count)) matched only as stored, but these flags search the YAML: \(hidden.listed)")
     }
     if printer.form == .nothing, !hasMatch {
@@ -93,11 +93,11 @@ extension Invocation {
     if printer.listing.isEmpty {
       let patterns = grepPatterns.map(\.shown).joined(separator: " or ")
       let isNegated = isInverted || printer.form == .otherKeys
-      noteEmpty(isNegated ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
+      hintAtEmptyResult(isNegated ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
     }
     guard !hasMatch || isInverted, session.console.isErrorTerminal, !self[GrepFlags.fixed],
       grepPatterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) })
     else { return }
-    note(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
+    inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
   }
 }

@@ -35,9 +35,9 @@ extension Command {
     try await listing.end()
     guard listing.isEmpty else { return }
     if isPattern {
-      invocation.noteEmpty("no keys match \(Quoting.shown(Array(text)))")
+      invocation.hintAtEmptyResult("no keys match \(Quoting.shown(Array(text)))")
     } else {
-      invocation.noteEmpty("no keys found", under: text)
+      invocation.hintAtEmptyResult("no keys found", under: text)
     }
   }
 }

@@ -38,7 +38,7 @@ extension Command {
     try await listing.end()
     for error in missing.dropLast() { invocation.console.writeErrorLine(invocation.session.describe(error)) }
     if let error = missing.last { throw error }
-    if listing.isEmpty { invocation.noteEmpty("no keys found") }
+    if listing.isEmpty { invocation.hintAtEmptyResult("no keys found") }
   }
 
   private static func list(at index: Int, into listing: inout Listing, by invocation: Invocation) async throws {
@@ -67,7 +67,7 @@ extension Command {
           listing.add(entry.name, isKey: entry.isKey)
           continue
         }
-        invocation.note(
+        invocation.inform(
           "there is also a key with the same name as the directory",
           run: [invocation.suggestion("get", keys: [prefix], areKeys: true)]
         )

@@ -44,7 +44,7 @@ extension Command {
         }
       }
     }
-    if isEmpty, directory.isEmpty { invocation.noteEmpty("no keys found") }
+    if isEmpty, directory.isEmpty { invocation.hintAtEmptyResult("no keys found") }
     if isEmpty, !directory.isEmpty { invocation.reportRow(key: try await invocation.file(directory).key) }
   }
 }

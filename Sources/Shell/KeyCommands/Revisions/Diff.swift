@@ -65,7 +65,9 @@ extension Command {
     }
     // Such a preview leaves out the keys that only the cluster has.
     let isOneSided = invocation.words.isEmpty && !invocation[KeyFileFlags.prunes]
-    if !isDifferent { invocation.noteEmpty(isOneSided ? "an import would change nothing" : "no differences found") }
+    if !isDifferent {
+      invocation.hintAtEmptyResult(isOneSided ? "an import would change nothing" : "no differences found")
+    }
     if isDifferent, invocation[setsStatus] {
       throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "there are differences")
     }
@@ -121,7 +123,7 @@ extension Command {
           }
         }
       }
-      if changes.isEmpty { differences.warnOfEmptyPrefix(old.key) }
+      if changes.isEmpty { differences.informOfEmptyPrefix(old.key) }
       return isDifferent
     }
     guard invocation.filter.contains(old.key) else { return false }
@@ -175,7 +177,7 @@ struct Comparer {
       try invocation.refuseIfTyped(
         .badArguments(text, remedy: "to compare with the local file, use `--with \(Quoting.name(typed))`"))
     }
-    invocation.remark(text)
+    invocation.note(text)
   }
 
   /// Reads what follows the first key and its revision: another revision, another key, or nothing for the present.

@@ -31,7 +31,7 @@ extension Command {
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
     var isEmpty = true
     var hasChanges = false
-    if invocation.takesTimes { invocation.session.noteRevision(try await invocation.etcd.currentRevision()) }
+    if invocation.takesTimes { invocation.session.recordRevision(try await invocation.etcd.currentRevision()) }
     let printer = await HistoryPrinter(invocation, of: range)
     var waiting: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
     var last: KeyMap<KeyValue> = [:]
@@ -59,7 +59,7 @@ extension Command {
     if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, in: extent) }
     if !hasChanges {
       let start = max(invocation[Revision.start], extent.compacted)
-      invocation.noteEmpty(
+      invocation.hintAtEmptyResult(
         "no changes found for \(invocation.words[0].shown)" + (start > 0 ? " since revision \(start)" : ""))
     }
   }

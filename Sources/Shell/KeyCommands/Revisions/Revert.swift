@@ -71,7 +71,7 @@ extension Command {
       }
       guard changes.isEmpty else { return }
       guard isPrefix else { throw await invocation.missingKey(key, at: now) }
-      Differences(invocation).warnOfEmptyPrefix(key)
+      Differences(invocation).informOfEmptyPrefix(key)
     }
     let done = "reverted to revision \(revision)"
     let outcome: Plan.Outcome?
@@ -100,7 +100,7 @@ extension Invocation {
     }
     await deletion.findLastRevisionWithoutMark(before: kv, in: etcd)
     guard let unmarked = deletion.lastRevisionWithoutMark else { return revision }
-    note("note: the previous version is marked for deletion, so etch uses the last one without the mark")
+    inform("note: the previous version is marked for deletion, so etch uses the last one without the mark")
     return unmarked
   }
 }

@@ -63,7 +63,7 @@ extension Command {
           run: ["undo --partial"])
       }
       if !invocation[DryRun.flag] { invocation.session.forget(undone: write) }
-      invocation.note("skipped, because \(cause)")
+      invocation.inform("skipped, because \(cause)")
     } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
         "\(write.title) can no longer be taken back", plainly: "`\(write.title)` can no longer be undone",

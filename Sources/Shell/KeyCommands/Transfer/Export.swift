@@ -76,7 +76,7 @@ extension Command {
     Heap.keepFreedBuffers()
     var pages = ExportedPages(
       of: invocation.prefix(at: 0), invocation.filter, on: invocation.etcd, at: invocation.viewpoint.revision,
-      as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn, note: invocation.remark)
+      as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn, note: invocation.note)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
     let isStandardOutput = name == "-" || name == "/dev/stdout"
@@ -144,7 +144,7 @@ extension Command {
     if invocation.isGiven(format) { return }
     // `import` reads such a file whatever its name, so correct scripts do this too.
     if ["json", "csv"].contains(KeyFileFormat.ending(of: name)) {
-      invocation.remark("the file is written as lines of JSON; use --format json to write a single JSON document")
+      invocation.note("the file is written as lines of JSON; use --format json to write a single JSON document")
     }
     guard let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
     else { return }

@@ -308,13 +308,13 @@ struct Importer {
 
   private func warnOfNames(in keys: ImportScope.ImportedKeys) throws(ShellError) {
     if keys.outside.count > 0 {
-      invocation.remark("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
+      invocation.note("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
     }
     if invocation.isGiven(KeyFileFlags.into), invocation[KeyFileFlags.into].isEmpty {
       try invocation.warn("--into is empty, so the keys keep their original names")
     }
     if !renaming.strip.isEmpty, keys.leased.count > 0 {
-      invocation.remark(
+      invocation.note(
         """
         these keys share their leases with the keys that they were copied from, and will expire at the same \
         time: \(keys.leased.listed)

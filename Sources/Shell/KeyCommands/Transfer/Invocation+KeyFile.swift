@@ -100,7 +100,7 @@ extension Invocation {
       if !isSilent { try warn(message) }
     }
     if !isSilent {
-      text.showNote = remark
+      text.showNote = note
       text.showPossibleMistake = { message throws(ShellError) in try session.notePossibleMistake(Warning(message)) }
     }
     var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)

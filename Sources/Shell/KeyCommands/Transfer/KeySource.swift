@@ -72,7 +72,7 @@ extension Invocation {
   private func keys(in folder: KeyFolder, named name: Word) throws -> KeptKeys {
     let isOtherFormat = self[KeyFileFlags.format] ?? .folder != .folder
     try refuse(KeyFileFlags.ofMaps + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
-    return try folder.keys(in: directoryOfNames, warn: warn, note: remark)
+    return try folder.keys(in: directoryOfNames, warn: warn, note: note)
   }
 
   private func refuse(_ flags: [Flag], for source: Word) throws(ShellError) {

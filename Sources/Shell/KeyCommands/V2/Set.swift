@@ -181,7 +181,7 @@ private struct V2Writer {
     let prefix = invocation[Scope.prefix] ? key : DirectoryPath.prefix(of: key)
     var ranges = (prefix == key ? [] : [KeyRange(key: key)]) + [KeyRange(prefix: prefix)]
     if prefix != key, await invocation.mayWriteOnlyBelow(key) {
-      invocation.remark("skipping any key named \(Quoting.quoted(key)), for which you have no permission")
+      invocation.note("skipping any key named \(Quoting.quoted(key)), for which you have no permission")
       ranges.removeFirst()
     }
     let request = TxnRequest.with {

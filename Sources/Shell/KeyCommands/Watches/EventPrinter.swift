@@ -38,7 +38,7 @@ struct EventPrinter: Sendable {
 
   func show(_ response: WatchResponse) async throws {
     if response.canceled { try await invocation.showEnd(ofWatch: response) }
-    if response.startsNewHistory { return noteNewHistory(after: response.header.revision) }
+    if response.startsNewHistory { return informOfNewHistory(after: response.header.revision) }
     if invocation.feedsTextTool {
       for event in response.events { invocation.console.writeLine(invocation.pipedLine(of: event)) }
     } else if let limit {
@@ -61,13 +61,13 @@ struct EventPrinter: Sendable {
   }
 
   /// The point at which the two histories part is unknown, so replaying the new one could repeat events.
-  private func noteNewHistory(after revision: Int64) {
+  private func informOfNewHistory(after revision: Int64) {
     var text = "continuing on the new history, from revision \(revision + 1)"
     // A store begins empty at revision 1.
     if revision > 1 {
       text += "\n  to see its earlier changes, " + invocation.session.formatted(invocation.logCommand(of: range))
     }
-    invocation.noteWhileWaiting(text)
+    invocation.informWhileWaiting(text)
   }
 }
 

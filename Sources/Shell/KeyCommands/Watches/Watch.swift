@@ -80,7 +80,7 @@ extension Command {
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
     let title = "watching \(watch.subject(of: request)) from revision \(start)" + invocation.jobSuffix(running: program)
     if program.isEmpty || !request.lacksPrefix { await invocation.findHints { await watch.noteIfEmpty(request) } }
-    await invocation.warnOfWildcard(in: request.key)
+    await invocation.hintAtWildcard(in: request.key)
     if invocation.isBackground {
       invocation.session.jobs.startWatch(title, stream, of: request.range, invocation.filter, from: start) { response in
         try await watch.handle(response, by: printer, running: program)
@@ -161,10 +161,10 @@ struct Watch {
 
   fileprivate func noteIfEmpty(_ request: WatchCreateRequest) async {
     if invocation.waitsForLiteralDirectory { return }
-    if request.rangeEnd.isEmpty { return await invocation.warnOfDirectory(request.key) }
+    if request.rangeEnd.isEmpty { return await invocation.hintAtDirectory(request.key) }
     guard invocation.isPattern(at: 0) else { return }
     var names = invocation.scan(request.range, keysOnly: true)
-    if (try? await names.next() == nil) == true { invocation.note("no keys match yet") }
+    if (try? await names.next() == nil) == true { invocation.inform("no keys match yet") }
   }
 
   fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {

@@ -18,7 +18,7 @@ extension Command {
       }
     }
     if !jobs.isEmpty, invocation.showsExtras, !invocation.printsFields {
-      invocation.note("to stop a job, use `unwatch` with its number")
+      invocation.inform("to stop a job, use `unwatch` with its number")
     }
   }
 

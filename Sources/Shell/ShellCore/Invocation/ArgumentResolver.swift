@@ -118,7 +118,7 @@ extension Invocation {
       guard isLabel, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange else { return (word.data, nil) }
       if await exists(word.data, as: parameter, at: viewpoint.revision) == true {
         if session.isAttended, await exists(Data(key), as: parameter, at: viewpoint.revision) == true {
-          note("using the key \(Quoting.name(word.bytes)); for a revision of \(Quoting.name(key)), use --rev")
+          inform("using the key \(Quoting.name(word.bytes)); for a revision of \(Quoting.name(key)), use --rev")
         }
         return (word.data, nil)
       }

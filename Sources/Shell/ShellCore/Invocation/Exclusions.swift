@@ -25,7 +25,7 @@ final class Exclusions: Sendable {
 
   var patterns: [KeyPattern] { Array(patternsByText.joined()) }
 
-  func noteExcluded(_ key: Data) {
+  func recordExcluded(_ key: Data) {
     unusedIndices.withLock { indices in
       indices.removeAll { index in patternsByText[index].contains { $0.match(in: key) != nil } }
     }

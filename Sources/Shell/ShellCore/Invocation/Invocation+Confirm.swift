@@ -34,7 +34,7 @@ extension Invocation {
     try session.checkScriptMayLeaveNode()
     let urls = session.node.urls.joined(separator: ",")
     if urls.isEmpty { return try await confirmLeaving() }
-    guard asks else { return note("connecting stops the embedded node, which serves clients at \(urls)") }
+    guard asks else { return inform("connecting stops the embedded node, which serves clients at \(urls)") }
     let loss = await session.lossOnLeaving().map { "\($0). " } ?? ""
     try await confirm(
       Question("\(loss)Clients at \(urls) will be disconnected. Continue?"), otherwise: "still using the embedded node")

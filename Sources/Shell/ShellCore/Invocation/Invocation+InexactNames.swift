@@ -82,7 +82,7 @@ extension Invocation {
     if mayBePrefix, evidence.isOnlyPrefix { return reading(word, with: Scope.prefix) }
     guard mayBeDirectory else { return nil }
     if parameter.isPrefix {
-      noteKeysBesideDirectory(evidence)
+      informOfKeysBesideDirectory(evidence)
       return nil
     }
     return evidence.isOnlyDirectory ? readingDirectory(word) : nil
@@ -92,7 +92,7 @@ extension Invocation {
     var other = self
     other.isFirstNameUnchecked = false
     other.words[index].rewrite(to: [DirectoryPath.separator] + words[index].bytes)
-    note("\(Quoting.name(words[index].bytes)) not found; using \(Quoting.name(other.words[index].bytes))")
+    inform("\(Quoting.name(words[index].bytes)) not found; using \(Quoting.name(other.words[index].bytes))")
     if isPattern(at: index) { other.usePattern(at: index) }
     // The corrected name may be a directory.
     return try await other.readingInexactName(at: index) ?? other
@@ -102,10 +102,10 @@ extension Invocation {
     let name = Quoting.name(word.bytes)
     // A program or a file that gets the output of `get` expects one value.
     if console.isRedirected, command.effects.contains(.readsKeys) {
-      note("\(name) is a directory; to pass on its values, add -r --print-value-only")
+      inform("\(name) is a directory; to pass on its values, add -r --print-value-only")
       return nil
     }
-    note("\(name) is not a key; using the directory \(Quoting.name(DirectoryPath.prefix(of: word.data)))")
+    inform("\(name) is not a key; using the directory \(Quoting.name(DirectoryPath.prefix(of: word.data)))")
     return reading(word, with: Scope.directory)
   }
 
@@ -117,12 +117,12 @@ extension Invocation {
   }
 
   /// `export /app` includes `/apple`.
-  private func noteKeysBesideDirectory(_ evidence: NameEvidence) {
+  private func informOfKeysBesideDirectory(_ evidence: NameEvidence) {
     let directory = DirectoryPath.prefix(of: evidence.name)
     let inside = evidence.count(in: KeyRange(prefix: directory)) ?? 0
     guard inside > 0, let all = evidence.count(in: KeyRange(prefix: evidence.name)), all > inside else { return }
     let outside = keyCount(Int(all - inside))
-    note("this prefix includes \(outside) outside \(Quoting.name(directory)); add the slash for only that directory")
+    inform("this prefix includes \(outside) outside \(Quoting.name(directory)); add the slash for only that directory")
   }
 
   /// Protects against stray keys.

@@ -44,7 +44,7 @@ extension Invocation {
     var filter = patterns[index] ?? KeyFilter()
     if let exclusions {
       filter.exclusions += exclusions.patterns
-      filter.didExclude = exclusions.noteExcluded
+      filter.didExclude = exclusions.recordExcluded
     }
     return filter
   }

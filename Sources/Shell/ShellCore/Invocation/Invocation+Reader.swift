@@ -4,30 +4,36 @@ import ShellLanguage
 import ShellOutput
 
 // A command passes on all that it has to say, and these methods decide what its reader gets.
+//
+//     method    label on standard error    printed                 with --warnings-as-errors
+//     warn      warning:                   always                  an error
+//     note      note:                      always                  no error
+//     inform    none                       always                  no error
+//     hint      none                       only for a person       no error
 extension Invocation {
-  /// Prints a note on standard error, followed by commands for pasting.
-  package func note(_ text: String, run commands: [SuggestedCommand] = []) {
+  /// Prints a message on standard error, followed by commands for pasting.
+  package func inform(_ text: String, run commands: [SuggestedCommand] = []) {
     console.writeErrorLine(text)
     for command in commands { console.writeErrorLine("  " + session.formatted(command)) }
   }
 
-  /// Prints a note only if a person reads the results, such as the reason why there are none.
+  /// Prints a message only if a person reads the results, such as the reason why there are none.
   package func hint(_ text: String, run commands: [SuggestedCommand] = []) {
-    if audience == .person { note(text, run: commands) }
+    if audience == .person { inform(text, run: commands) }
   }
 
-  /// Runs the requests that only such a note needs.
+  /// Runs the requests that only a hint needs.
   package func findHints(_ body: () async throws -> Void) async rethrows {
     if audience == .person { try await body() }
   }
 
   /// Says what a command is waiting for. The person at the prompt waits, even if a file gets the results.
   package func announceWait(_ title: String) {
-    if audience.hasPerson { note("\(title); press Ctrl-C to stop") }
+    if audience.hasPerson { inform("\(title); press Ctrl-C to stop") }
   }
 
   /// Prints the notice with which etcdctl points to etcdutl.
-  package func noteMoveToEtcdutl(_ text: String) { if audience == .etcdctl { note("\(text)\n") } }
+  package func informOfMoveToEtcdutl(_ text: String) { if audience == .etcdctl { inform("\(text)\n") } }
 
   /// Chooses between a result that scripts depend on and a clearer version for a terminal.
   package func sentence(_ stable: String, plainly plain: String) -> String {

@@ -47,7 +47,7 @@ extension Invocation {
     if KeyPattern(wholeKey: patternText(at: index)).hasWildcards {
       try checkPattern(word, for: use)
       invocation.usePattern(at: index)
-      if session.isAttended { await noteKey(namedLikePattern: word, as: parameter) }
+      if session.isAttended { await informOfKey(namedLikePattern: word, as: parameter) }
     } else if use == .names, session.isAttended, word.endsBare, word.bytes.last == DirectoryPath.separator {
       try explainFinalSlash(of: word, as: parameter)
     } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !isExact {
@@ -73,10 +73,10 @@ extension Invocation {
   }
 
   /// Brackets are as common in names as in patterns, so a name that was copied from elsewhere may have been meant.
-  private func noteKey(namedLikePattern word: Word, as parameter: Parameter) async {
+  private func informOfKey(namedLikePattern word: Word, as parameter: Parameter) async {
     guard word.bytes.contains(UInt8(ascii: "[")), await exists(word.data, as: parameter, at: viewpoint.revision) == true
     else { return }
-    note("\(word.shown) is a pattern here; for the key or directory of that name, type \(Quoting.name(word.bytes))")
+    inform("\(word.shown) is a pattern here; for the key or directory of that name, type \(Quoting.name(word.bytes))")
   }
 
   /// For the arguments in which `DIR/` is not a directory.
@@ -88,7 +88,7 @@ extension Invocation {
         "with its final slash, \(name) is a different name than \(Quoting.name(word.bytes.dropLast()))",
         remedy: "remove the slash, or quote the name to use it as typed", at: word)
     case .permission where !command.flags.contains { $0.role == .scope && isGiven($0) }:
-      note("\(name) is a single key here; add --prefix for the keys in that directory")
+      inform("\(name) is a single key here; add --prefix for the keys in that directory")
     default: break
     }
   }

@@ -7,7 +7,7 @@ extension Invocation {
   package var jobLabel: String { jobNumber.map { "[\($0)] " } ?? "" }
 
   /// Prints a note about a wait on standard error, as it happens.
-  package func noteWhileWaiting(_ text: String) {
+  package func informWhileWaiting(_ text: String) {
     // A script's output is held back while it runs a program, which may take hours.
     guard isBackground, session.mode == .script else { return console.writeErrorLine(jobLabel + text) }
     session.console.writeAtOnce((jobLabel + text).escapingControls + "\n")
@@ -15,7 +15,7 @@ extension Invocation {
 
   /// Returns an outage that is reported with these words.
   package func outage(_ problem: String, endingWith recovery: String) -> Outage {
-    Outage { reason in noteWhileWaiting(reason.map { Self.text(of: problem, because: $0) } ?? recovery) }
+    Outage { reason in informWhileWaiting(reason.map { Self.text(of: problem, because: $0) } ?? recovery) }
   }
 
   /// Runs a task that waits. If that takes more than a moment, prints what it is waiting for.
@@ -25,7 +25,7 @@ extension Invocation {
     let notice = Task {
       try await Task.sleep(for: audience.hasPerson ? .milliseconds(300) : .seconds(2))
       guard audience != .etcdctl, let text = try await describe(), !Task.isCancelled else { return }
-      if audience.hasPerson { announceWait(text) } else { note(text) }
+      if audience.hasPerson { announceWait(text) } else { inform(text) }
     }
     defer { notice.cancel() }
     return try await body()
@@ -34,11 +34,11 @@ extension Invocation {
   /// Receives the reports of all watches that the command opens.
   func show(_ report: WatchReport) {
     switch report {
-    case .notReceiving(let reason): noteWhileWaiting(Self.text(of: "not receiving changes", because: reason))
-    case .resumed: noteWhileWaiting("receiving changes again")
+    case .notReceiving(let reason): informWhileWaiting(Self.text(of: "not receiving changes", because: reason))
+    case .resumed: informWhileWaiting("receiving changes again")
     case .historyWentBack(let change):
       session.forgetHistory()
-      noteWhileWaiting(change.text)
+      informWhileWaiting(change.text)
     }
   }
 

@@ -129,8 +129,8 @@ extension Session {
   }
 
   /// Records that keys, users or roles have changed.
-  func noteWrite() {
-    guard script.noteWrite(), node.kind == .temporaryCopy, mode == .prompt else { return }
+  func recordWrite() {
+    guard script.recordWrite(), node.kind == .temporaryCopy, mode == .prompt else { return }
     console.writeErrorLine("note: only this temporary copy was changed; to keep the result, use `export`")
   }
 

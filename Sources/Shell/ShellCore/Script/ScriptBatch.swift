@@ -96,7 +96,7 @@ struct ScriptBatch {
   private func record(_ write: Write, _ response: ResponseOp?) {
     if let recorded = RecordedWrite(title: write.invocation.command.name, of: write.operation, response) {
       session.record(recorded)
-      session.noteWrite()
+      session.recordWrite()
     }
   }
 }

@@ -54,7 +54,7 @@ package final class ScriptState: Sendable {
   func reach(line: Int, of name: String) { state.withLock { $0.place = (name, line) } }
 
   /// - Returns: true for the first write.
-  func noteWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
+  func recordWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
 
   package func willRevoke(_ lease: Int64) { state.withLock { _ = $0.revokedLeases.insert(lease) } }
 
@@ -88,7 +88,7 @@ package final class ScriptState: Sendable {
 
   /// - Returns: true if the warning is new.
   @discardableResult
-  func noteShown(_ warning: ShellError) -> Bool {
+  func recordShown(_ warning: ShellError) -> Bool {
     state.withLock { $0.shownWarnings.insert(warning.text(forPerson: false)).inserted }
   }
 

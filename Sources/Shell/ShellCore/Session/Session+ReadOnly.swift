@@ -51,7 +51,7 @@ extension Session {
 // These depend only on the contexts that they use. If they reach a read-only cluster in another way, they bypass its
 // context, and their first write gets a warning.
 extension Session {
-  package func noteReadOnlyContexts(among contexts: @autoclosure () -> [String: Connection]) {
+  package func recordReadOnlyContexts(among contexts: @autoclosure () -> [String: Connection]) {
     guard program == .etch else { return }
     script[\.readOnlyClusters] = contexts().filter { $1.readOnlyContext != nil }.mapValues(\.clusterIdentity)
     scheduleBypassCheck()

@@ -175,7 +175,7 @@ extension Session {
     record(write)
     // Locks, leases and upkeep leave nothing to back up.
     let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
-    if hasKeys || command.group == .auth { noteWrite() }
+    if hasKeys || command.group == .auth { recordWrite() }
   }
 }
 

@@ -32,7 +32,7 @@ extension Session {
 
   package func forget(undone write: RecordedWrite) {
     withWriteLog { $0.journal }.removeLast(wholeLine: isAttended)
-    withWriteLog { $0.noteUndone(write) }
+    withWriteLog { $0.recordUndone(write) }
   }
 
   /// Returns the warning to show before a large write, and keeps it from being repeated after the write.

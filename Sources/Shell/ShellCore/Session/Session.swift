@@ -152,7 +152,7 @@ package final class Session: Sendable {
     self.findContext = findContext
     jobs = Jobs(console: console, of: conventions.stopsWithJobs ? script : nil)
     state = Mutex(State(node: node, settings: settings, inputs: [input], connection: connection))
-    for warning in node.warnings { script.noteShown(warning.problem) }
+    for warning in node.warnings { script.recordShown(warning.problem) }
   }
 
   package var mode: Mode { conventions.mode }
@@ -228,7 +228,7 @@ package final class Session: Sendable {
 
   /// The times of revisions, as far as a prompt has seen them pass.
   package var revisionTimes: RevisionTimes { state.withLock { $0.revisionTimes } }
-  package func noteRevision(_ revision: Int64, at time: ClockTime = .now) {
+  package func recordRevision(_ revision: Int64, at time: ClockTime = .now) {
     state.withLock { $0.revisionTimes.note(revision, at: time) }
   }
 

@@ -131,7 +131,7 @@ extension Session {
 
   private func show(_ warning: Warning) {
     let problem = warning.problem
-    if warning.repetition == .once, !script.noteShown(problem) { return }
+    if warning.repetition == .once, !script.recordShown(problem) { return }
     if warning.repetition == .limited, !isAttended {
       script[\.warningCount] += 1
       let count = script[\.warningCount]
@@ -156,5 +156,5 @@ extension Invocation {
   }
 
   /// Prints a note that only informs.
-  package func remark(_ message: String) { session.note(Warning(message)) }
+  package func note(_ message: String) { session.note(Warning(message)) }
 }

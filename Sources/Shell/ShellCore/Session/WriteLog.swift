@@ -29,7 +29,7 @@ package struct WriteLog: Sendable {
     isLimitAnnounced = false
   }
 
-  package mutating func noteUndone(_ write: RecordedWrite) { undoneLine = write.line }
+  package mutating func recordUndone(_ write: RecordedWrite) { undoneLine = write.line }
 
   mutating func forgetWrites() {
     journal = Journal()

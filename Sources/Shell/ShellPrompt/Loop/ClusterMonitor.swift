@@ -30,7 +30,7 @@ struct ClusterMonitor: Sendable {
     while !Task.isCancelled {
       let connection = session.connection
       failures = announceStorageFailures(besides: failures)
-      if session.node.isEmbedded { await noteRevision() } else { await poll(connection) }
+      if session.node.isEmbedded { await recordRevision() } else { await poll(connection) }
       try? await Task.sleep(for: pause)
     }
   }
@@ -50,7 +50,7 @@ struct ClusterMonitor: Sendable {
   }
 
   /// Notes the revision of embedded nodes.
-  func noteRevision() async {
+  func recordRevision() async {
     let etcd = session.etcd
     // A node of an embedded cluster may be paused.
     let revisions = await CommandTimeout.$current.withValue(pause) {
@@ -60,7 +60,7 @@ struct ClusterMonitor: Sendable {
   }
 
   private func noteNewest(of revisions: [Int64?]) {
-    if let newest = revisions.compactMap(\.self).max() { session.noteRevision(newest) }
+    if let newest = revisions.compactMap(\.self).max() { session.recordRevision(newest) }
   }
 
   /// Polls the nodes until the session connects to others.

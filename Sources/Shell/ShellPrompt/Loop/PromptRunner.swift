@@ -105,7 +105,7 @@ package struct PromptRunner {
 
   /// Records the first revision of an embedded node before anything is written to it.
   private func start(_ monitor: ClusterMonitor) async -> Task<Void, Never> {
-    if monitor.session.node.isEmbedded { await monitor.noteRevision() }
+    if monitor.session.node.isEmbedded { await monitor.recordRevision() }
     return Task { await monitor.run() }
   }
 

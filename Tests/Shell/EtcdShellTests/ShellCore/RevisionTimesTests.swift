@@ -109,9 +109,9 @@ struct RevisionTimesTests {
     _ = try await run("put /a/1 old\nput /a/1 new")
     let error = await #expect(throws: ShellError.self) { try await run("at 5m") }
     #expect(error?.cause == "etcd does not store timestamps, and etch has not recorded the time of any revision yet")
-    captured.session.noteRevision(2, at: .now - 400)
-    captured.session.noteRevision(2, at: .now - 290)
-    captured.session.noteRevision(3, at: .now - 280)
+    captured.session.recordRevision(2, at: .now - 400)
+    captured.session.recordRevision(2, at: .now - 290)
+    captured.session.recordRevision(3, at: .now - 280)
     #expect(try await run("at 5m").wholeMatch(of: /using revision 2, which was current at about [-0-9 :]+\n/) != nil)
     #expect(try await run("get /a/1 --print-value-only\nat now") == "old\n")
     #expect(try await run("diff --prefix /a/ 5m").hasPrefix("--- /a/1@2\n+++ /a/1@3\n-old\n+new\n"))

@@ -53,13 +53,13 @@ struct MemberRejoin {
     }
     let new = try newMember(for: data, in: cluster)
     if let installation = data.installation { try checkSettings(installation, of: new, data, cluster) }
-    if !data.exists { invocation.note("\(data.path) has no data to move") }
-    if invocation[RollingOperation.dryRun] { return invocation.note("all checks have passed; nothing was changed") }
+    if !data.exists { invocation.inform("\(data.path) has no data to move") }
+    if invocation[RollingOperation.dryRun] { return invocation.inform("all checks have passed; nothing was changed") }
     try await data.replace(for: invocation)
     if data.installation?.isKeptRunning == true {
-      invocation.note("the kubelet will start \(name) at its next attempt, within five minutes")
+      invocation.inform("the kubelet will start \(name) at its next attempt, within five minutes")
     } else {
-      invocation.note("now start \(name)", run: data.installation?.startCommands ?? [])
+      invocation.inform("now start \(name)", run: data.installation?.startCommands ?? [])
     }
   }
 

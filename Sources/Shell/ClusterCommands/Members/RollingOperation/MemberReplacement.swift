@@ -316,7 +316,7 @@ struct MemberReplacement {
       reportSettings(of: new, in: cluster)
     }
     if steps.isEmpty { return }
-    invocation.note("Leave this command running, and follow these steps in another terminal:")
+    invocation.inform("Leave this command running, and follow these steps in another terminal:")
     invocation.show(steps)
   }
 

@@ -234,7 +234,7 @@ private struct MemberRestart {
       wasDown.set()
     } else if program.isEmpty {
       let installation = invocation.session.connection.localConfiguration?.installation
-      invocation.note("restart \(member.title) on \(member.host) now", run: installation?.restartCommands ?? [])
+      invocation.inform("restart \(member.title) on \(member.host) now", run: installation?.restartCommands ?? [])
       if let installation, installation.restartCommands.isEmpty, !installation.stopCommands.isEmpty {
         invocation.show([
           ManualStep(text: "Stop its pod.", commands: installation.stopCommands),

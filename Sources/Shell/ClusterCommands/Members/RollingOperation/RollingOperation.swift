@@ -93,7 +93,7 @@ final class RollingOperation: Sendable {
     for warning in plan.warnings + findings { try invocation.warn(warning) }
     try invocation.warn(of: plan.peerURLWarnings)
     try invocation.noteUnverifiedQuorum(without: plan.stoppedMembers, in: cluster)
-    plan.notes.forEach(invocation.remark)
+    plan.notes.forEach(invocation.note)
     if invocation.flags[dryRun] {
       return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
     }
