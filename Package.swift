@@ -49,6 +49,7 @@ let package = Package(
       .target(name: "JSONSyntax", dependencies: ["GoText"]),
       .target(name: "Documents", dependencies: ["Essentials", "GoText", "JSONSyntax", yams]),
       .target(name: "Metrics"),
+      .target(name: "RegularExpressions"),
       .target(name: "Roff")
     ),
     layer(
@@ -193,7 +194,7 @@ let package = Package(
         dependencies: [
           "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
           "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues", "ShellInput", "ShellFlags",
-          "KeyFileFormats",
+          "KeyFileFormats", "RegularExpressions",
         ]),
       .target(
         name: "ClusterCommands",

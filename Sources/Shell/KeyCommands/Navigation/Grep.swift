@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import RegularExpressions
 import ShellCore
 import ShellFlags
 import ShellLanguage

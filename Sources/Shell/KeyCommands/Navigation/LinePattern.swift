@@ -1,6 +1,7 @@
 import Essentials
 import GoText
 import Platform
+import RegularExpressions
 import ShellLanguage
 import StoredValues
 
@@ -56,7 +57,8 @@ final class LinePattern {
     if isWholeWord { tree = .sequence([.anchor(.notAfterWord), tree, .anchor(.notBeforeWord)]) }
     if branches.count == words.count, let automaton = try? RegexAutomaton(tree) {
       matcher = .automaton(automaton)
-      requiredTexts = tree.requiredTexts
+      // In `image:.*nginx`, the longest text is a field name, which can't rule out any object.
+      requiredTexts = tree.requiredTexts { StoredTraces(ofAny: $0) != nil }
     } else {
       matcher = .backtracking(expressions)
       requiredTexts = [[]]

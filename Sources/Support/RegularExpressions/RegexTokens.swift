@@ -1,10 +1,10 @@
 /// A regular expression, split into characters, escapes and bracket expressions.
-struct RegexTokens {
-  private(set) var all: [String] = []
+package struct RegexTokens {
+  package private(set) var all: [String] = []
   /// The deepest nesting of brackets, as in `[a[b]]`.
-  private(set) var bracketDepth = 0
+  package private(set) var bracketDepth = 0
 
-  init(_ pattern: String) {
+  package init(_ pattern: String) {
     var rest = pattern[...]
     var depth = 0
     while !rest.isEmpty {
@@ -34,12 +34,14 @@ struct RegexTokens {
   var hasLazyQuantifier: Bool { zip(all, all.dropFirst()).contains { ["*", "+", "?", "}"].contains($0) && $1 == "?" } }
 
   /// The pattern for `Regex`, which has no anchors for the start and the end of a word.
-  var swiftPattern: String { all.map { [#"\<"#: #"(?:<|\b(?=\w))"#, #"\>"#: #"(?:>|\b(?!\w))"#][$0] ?? $0 }.joined() }
+  package var swiftPattern: String {
+    all.map { [#"\<"#: #"(?:<|\b(?=\w))"#, #"\>"#: #"(?:>|\b(?!\w))"#][$0] ?? $0 }.joined()
+  }
 }
 
 extension Regex<AnyRegexOutput> {
   /// By Unicode's default rules, `redis.prod.svc` would be a single word, and `.` would not match a carriage return.
-  init(forLines pattern: String, ignoresCase: Bool) throws {
+  package init(forLines pattern: String, ignoresCase: Bool) throws {
     self = try Regex(pattern).ignoresCase(ignoresCase).wordBoundaryKind(.simple).dotMatchesNewlines()
   }
 }

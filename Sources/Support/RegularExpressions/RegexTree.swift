@@ -1,14 +1,12 @@
-import StoredValues
-
 /// The syntax tree of a regular expression that needs no backtracking.
-indirect enum RegexTree {
+package indirect enum RegexTree {
   /// A part of the pattern that matches one character.
-  struct Atom: Hashable {
+  package struct Atom: Hashable {
     let text: String
     let ignoresCase: Bool
   }
 
-  enum Anchor {
+  package enum Anchor {
     case lineStart, lineEnd, wordStart, wordEnd, wordBoundary, notWordBoundary, notAfterWord, notBeforeWord
   }
 
@@ -22,24 +20,26 @@ indirect enum RegexTree {
 
   /// Throws for rare syntax, such as a back reference or a lookahead.
   /// - Parameter tokens: of a pattern that `Regex` accepts, which limits the nesting of groups.
-  init(_ tokens: RegexTokens, ignoresCase: Bool) throws {
+  package init(_ tokens: RegexTokens, ignoresCase: Bool) throws {
     var parser = Parser(rest: tokens.all[...])
     self = try parser.readAlternatives(ignoresCase: ignoresCase)
     guard parser.rest.isEmpty else { throw Unsupported() }
   }
 
   /// Every match contains one of these texts, which may be empty.
-  var requiredTexts: [[UInt8]] {
+  ///
+  /// - Parameter isUseful: chooses among the possible answers, which are offered from the longest texts down.
+  package func requiredTexts(preferring isUseful: ([[UInt8]]) -> Bool) -> [[UInt8]] {
     switch self {
     case .atom, .anchor: return [[]]
-    case .alternatives(let branches): return branches.flatMap(\.requiredTexts)
-    case .repetition(let body, let least, _): return least > 0 ? body.requiredTexts : [[]]
+    case .alternatives(let branches): return branches.flatMap { $0.requiredTexts(preferring: isUseful) }
+    case .repetition(let body, let least, _): return least > 0 ? body.requiredTexts(preferring: isUseful) : [[]]
     case .sequence(let parts):
       let runs = parts.map(\.literalByte).split(separator: nil).map { [$0.compactMap(\.self)] }
       func shortest(_ texts: [[UInt8]]) -> Int { texts.map(\.count).min() ?? 0 }
-      let candidates = (runs + parts.map(\.requiredTexts)).sorted { shortest($0) > shortest($1) }
-      // In `image:.*nginx`, the longest text is a field name, which can't rule out any object.
-      return candidates.first { shortest($0) > 2 && StoredTraces(ofAny: $0) != nil } ?? candidates.first ?? [[]]
+      let inner = parts.map { $0.requiredTexts(preferring: isUseful) }
+      let candidates = (runs + inner).sorted { shortest($0) > shortest($1) }
+      return candidates.first { shortest($0) > 2 && isUseful($0) } ?? candidates.first ?? [[]]
     }
   }
 

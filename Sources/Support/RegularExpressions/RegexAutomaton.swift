@@ -2,7 +2,7 @@
 /// most characters take one lookup.
 ///
 /// `Regex` decides which characters match each atom, so that classes and case mean the same with both.
-final class RegexAutomaton {
+package final class RegexAutomaton {
   private struct State: Hashable {
     var active: [Int] = []
     var left = RegexProgram.Neighbour.edge
@@ -31,7 +31,7 @@ final class RegexAutomaton {
   /// The result of the last move that wasn't in the table.
   private var current = State()
 
-  init(_ tree: RegexTree) throws {
+  package init(_ tree: RegexTree) throws {
     program = try RegexProgram(tree)
     reversed = try RegexProgram(tree, reversing: program)
     atoms = try program.atoms.sorted { $0.value < $1.value }
@@ -39,7 +39,7 @@ final class RegexAutomaton {
     classes[Self.lineEnd] = CharacterClass()
   }
 
-  func matches(_ line: UnsafeRawBufferPointer) -> Bool {
+  package func matches(_ line: UnsafeRawBufferPointer) -> Bool {
     var state = Self.lineStart
     var start = 0
     while start < line.count, state != Self.matched {
@@ -63,7 +63,7 @@ final class RegexAutomaton {
   }
 
   /// The longest match at each position that has one, counted in characters.
-  func longestMatches(in line: String) -> [Range<Int>] {
+  package func longestMatches(in line: String) -> [Range<Int>] {
     reversed.longestMatches(in: line.map { characterClass(at: column(of: $0)) })
   }
 
