@@ -6,12 +6,19 @@ import Vocabulary
 
 /// Translates the flags of other tools in a command's words. Unknown flags are kept, so that the parser reports them.
 struct FlagTranslator {
+  /// What one typed flag stands for in etch.
+  private struct Translation {
+    var words: [Word] = []
+    /// True if the words belong directly after the command's name.
+    var isFirstArgument = false
+    /// True if the flag has taken the word after it for its value.
+    var usesNextWord = false
+    var reason: String?
+  }
+
   private let command: Command
   private let reader: FlagReader
   private let spellings: [FlagSpelling]
-  private var remaining: ArraySlice<Word>
-  private var translated: [Word] = []
-  private var reasons: [String] = []
 
   /// Longer words are misspelled long flags or values, not combined shorthands.
   private static let combinedFlagLimit = 8
@@ -21,108 +28,141 @@ struct FlagTranslator {
     guard case .argument(let command, _) = table.role(of: [], after: words[...], Settings()), command.readsFlags else {
       return (words, [])
     }
-    var translator = FlagTranslator(command, table, words)
-    return (translator.translate(), translator.reasons)
+    return FlagTranslator(command, table).translate(words)
   }
 
-  private init(_ command: Command, _ table: CommandTable, _ words: [Word]) {
+  private init(_ command: Command, _ table: CommandTable) {
     let flags = command.flags + command.promptFlags + table.commonFlags
     self.command = command
     reader = FlagReader(flags: flags, commandName: nil)
     spellings = FlagSpelling.all(of: command.name)
-    remaining = words[...]
   }
 
-  private mutating func translate() -> [Word] {
-    while let word = remaining.popFirst() {
-      if word.text == "--" { return translated + [word] + remaining }
-      if !word.looksLikeFlag || !(takeFlag(word) || takeCount(word) || takeShorthands(word)) { translated.append(word) }
+  private func translate(_ words: [Word]) -> (words: [Word], reasons: [String]) {
+    var remaining = words[...]
+    var translated: [Word] = []
+    var reasons: [String] = []
+    while let word = remaining.first, word.text != "--" {
+      remaining.removeFirst()
+      for translation in translations(of: word, after: translated, before: remaining) {
+        var position = translated.endIndex
+        if translation.isFirstArgument,
+          let name = translated.firstIndex(where: { $0.text.lowercased() == command.name })
+        {
+          position = name + 1
+        }
+        translated.insert(contentsOf: translation.words, at: position)
+        if translation.usesNextWord { remaining.removeFirst() }
+        if let reason = translation.reason { reasons.append(reason) }
+      }
     }
-    return translated
+    return (translated + remaining, reasons)
+  }
+
+  // MARK: The forms of a word
+
+  private func translations(of word: Word, after earlier: [Word], before later: ArraySlice<Word>) -> [Translation] {
+    let unchanged = [Translation(words: [word])]
+    guard word.looksLikeFlag else { return unchanged }
+    if let flag = singleFlag(word, next: later.first) { return [flag] }
+    if let limit = logLimit(word, after: earlier) { return [limit] }
+    return combinedShorthands(word, before: later) ?? unchanged
   }
 
   /// Reads `-x`, `--name` or Go's `-name`, with an optional `=VALUE`.
-  private mutating func takeFlag(_ word: Word) -> Bool {
-    let equals = word.bytes.firstIndex(of: UInt8(ascii: "="))
+  private func singleFlag(_ word: Word, next: Word?) -> Translation? {
     let name = String(word.text.prefix { $0 != "=" })
-    let value = equals.map { word.part($0 + 1..<word.bytes.count) }
-    if reader.flags.contains(where: { "--\($0.name)" == name }), value == nil { return takeOwnFlag(name, nil) }
-    if value == nil, takeWithoutFormat(name, before: remaining.first) { return true }
-    if [name, "-" + name].contains(where: { takeSpelling($0, value) || takeOwnFlag($0, value) }) { return true }
+    let value = word.bytes.firstIndex(of: UInt8(ascii: "=")).map { word.part($0 + 1..<word.bytes.count) }
+    let longNames = reader.flags.map { "--\($0.name)" }
+    if value == nil {
+      if longNames.contains(name) { return ownFlag(name, value: nil, next: next) }
+      if let other = otherMeaningOfFormatFlag(name, next: next) { return other }
+    }
+    if let exact = anyFlag(name, value: value, next: next) { return exact }
+    if let inGoStyle = anyFlag("-" + name, value: value, next: next) { return inGoStyle }
     // GNU programs and git accept the unambiguous start of a long flag.
-    let longNames = reader.flags.map { "--\($0.name)" }.filter { $0.hasPrefix(name) }
-    return longNames.count == 1 && takeOwnFlag(longNames[0], value)
+    let completions = longNames.filter { $0.hasPrefix(name) }
+    guard completions.count == 1 else { return nil }
+    return ownFlag(completions[0], value: value, next: next)
   }
 
   /// Reads the number in `git log -3 KEY`. After a key, it is a relative revision.
-  private mutating func takeCount(_ word: Word) -> Bool {
-    let followsKey = translated.dropFirst().contains { !$0.looksLikeFlag && !$0.bytes.isEmpty }
-    guard command.name == "log", !followsKey, UInt(word.text.dropFirst()) != nil else { return false }
-    return takeSpelling("-n", word.part(1..<word.bytes.count))
+  private func logLimit(_ word: Word, after earlier: [Word]) -> Translation? {
+    let followsKey = earlier.dropFirst().contains { !$0.looksLikeFlag && !$0.bytes.isEmpty }
+    guard command.name == "log", !followsKey, UInt(word.text.dropFirst()) != nil else { return nil }
+    return foreignFlag("-n", value: word.part(1..<word.bytes.count), next: nil)
   }
 
   /// Reads `-laR` and `-n5`, either completely or not at all.
-  private mutating func takeShorthands(_ word: Word) -> Bool {
-    guard word.bytes.count <= Self.combinedFlagLimit else { return false }
-    var attempt = self
+  private func combinedShorthands(_ word: Word, before later: ArraySlice<Word>) -> [Translation]? {
+    guard word.bytes.count <= Self.combinedFlagLimit else { return nil }
+    var found: [Translation] = []
     for index in word.bytes.indices.dropFirst() {
       let name = "-\(Unicode.Scalar(word.bytes[index]))"
-      let rest = word.part(index + 1..<word.bytes.count)
-      if attempt.takeWithoutFormat(name, before: rest.bytes.isEmpty ? remaining.first : rest) { continue }
-      if !rest.bytes.isEmpty, attempt.takeSpelling(name, rest) || attempt.takeOwnFlag(name, rest) { break }
-      guard attempt.takeSpelling(name, nil) || attempt.takeOwnFlag(name, nil) else { return false }
+      let restOfWord = index + 1 < word.bytes.count ? word.part(index + 1..<word.bytes.count) : nil
+      let next = later.dropFirst(found.count(where: \.usesNextWord)).first
+      if let other = otherMeaningOfFormatFlag(name, next: restOfWord ?? next) {
+        found.append(other)
+      } else if let restOfWord, let last = anyFlag(name, value: restOfWord, next: nil) {
+        return found + [last]
+      } else if let flag = anyFlag(name, value: nil, next: next) {
+        found.append(flag)
+      } else {
+        return nil
+      }
     }
-    self = attempt
-    return true
+    return found
+  }
+
+  // MARK: The meanings of a flag. Its `value` is in the same word, and `next` is the following word.
+
+  private func anyFlag(_ name: String, value: Word?, next: Word?) -> Translation? {
+    foreignFlag(name, value: value, next: next) ?? ownFlag(name, value: value, next: next)
   }
 
   /// Reads the -w in `grep -w port`, but not in `grep -w json port`.
-  private mutating func takeWithoutFormat(_ name: String, before next: Word?) -> Bool {
+  private func otherMeaningOfFormatFlag(_ name: String, next: Word?) -> Translation? {
     guard name == Self.formatFlag, OutputFormat(rawValue: next?.text.lowercased() ?? "") == nil,
       let spelling = spellings.first(where: { $0.names.contains(name) })
-    else { return false }
-    return apply(spelling.replacement, for: name, values: [])
+    else { return nil }
+    return translation(of: name, by: spelling)
   }
 
-  private mutating func takeOwnFlag(_ name: String, _ inlineValue: Word?) -> Bool {
-    guard name.count == 2 || name.hasPrefix("--"), let flag = reader.lastFlag(in: Word(name))?.flag else {
-      return false
-    }
-    if flag.kind == .bool, inlineValue != nil { return false }
-    translated.append(Word(name))
-    if flag.kind != .bool, let value = inlineValue ?? remaining.popFirst() { translated.append(value) }
-    return true
+  private func ownFlag(_ name: String, value: Word?, next: Word?) -> Translation? {
+    guard name.count == 2 || name.hasPrefix("--"), let flag = reader.lastFlag(in: Word(name))?.flag else { return nil }
+    let takesValue = flag.kind != .bool
+    if let value { return takesValue ? Translation(words: [Word(name), value]) : nil }
+    if takesValue, let next { return Translation(words: [Word(name), next], usesNextWord: true) }
+    return Translation(words: [Word(name)])
   }
 
-  private mutating func takeSpelling(_ name: String, _ inlineValue: Word?) -> Bool {
-    if command.flags.contains(where: { $0.shorthand.map { "-\($0)" } == name }) { return false }
+  private func foreignFlag(_ name: String, value: Word?, next: Word?) -> Translation? {
+    if command.flags.contains(where: { $0.shorthand.map { "-\($0)" } == name }) { return nil }
     for spelling in spellings {
-      if inlineValue == nil, name != Self.formatFlag, spelling.names.contains(name) {
-        return apply(spelling.replacement, for: name, values: [])
+      if value == nil, name != Self.formatFlag, spelling.names.contains(name) {
+        return translation(of: name, by: spelling)
       }
-      guard let value = inlineValue ?? remaining.first else { continue }
+      guard let argument = value ?? next else { continue }
       let takesAnyValue = spelling.names.contains("\(name)=")
-      guard takesAnyValue || spelling.names.contains("\(name)=\(value.text)") else { continue }
-      if inlineValue == nil { remaining.removeFirst() }
-      return apply(spelling.replacement, for: name, values: takesAnyValue ? [value] : [])
+      guard takesAnyValue || spelling.names.contains("\(name)=\(argument.text)") else { continue }
+      var found = translation(of: name, by: spelling, values: takesAnyValue ? [argument] : [])
+      found?.usesNextWord = value == nil
+      return found
     }
-    return false
+    return nil
   }
 
-  /// - Returns: false if the flag has no translation.
-  private mutating func apply(_ replacement: FlagSpelling.Replacement, for name: String, values: [Word]) -> Bool {
-    func words(in text: String) -> [Word] { text.split(separator: " ").map { Word(String($0)) } }
-    switch replacement {
-    case .advice, .resembles: return false
-    case .ignored: reasons.append("this command does not take \(name) in etch")
+  /// Nil if the spelling only has advice.
+  private func translation(of name: String, by spelling: FlagSpelling, values: [Word] = []) -> Translation? {
+    func words(in text: String) -> [Word] { text.split(separator: " ").map { Word(String($0)) } + values }
+    switch spelling.replacement {
+    case .advice, .resembles: return nil
+    case .ignored: return Translation(reason: "this command does not take \(name) in etch")
     case .flags(let text):
-      translated += words(in: text) + values
-      reasons.append("etch uses `\(text)` instead of `\(name)`")
+      return Translation(words: words(in: text), reason: "etch uses `\(text)` instead of `\(name)`")
     case .firstArgument(let flags):
-      let position = translated.firstIndex { $0.text.lowercased() == command.name }
-      translated.insert(contentsOf: words(in: flags) + values, at: position.map { $0 + 1 } ?? translated.count)
-      reasons.append("etch takes the value of \(name) as the first argument")
+      return Translation(
+        words: words(in: flags), isFirstArgument: true, reason: "etch takes the value of \(name) as the first argument")
     }
-    return true
   }
 }
