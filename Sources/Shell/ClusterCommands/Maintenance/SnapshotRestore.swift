@@ -275,10 +275,4 @@ extension Invocation {
     report(["folder": .text(restore.folder), "member": .text(member), "cluster": .text(cluster)]) {}
     inform(sentence ?? "restored \(restore.snapshot) into \(restore.folder): member \(member) of cluster \(cluster)")
   }
-
-  /// Throws if a flag is missing that etcdutl requires.
-  func require(_ flag: any CommandFlag) throws(ShellError) {
-    if isGiven(flag) { return }
-    throw ShellError("required flag(s) \"\(flag.flag.name)\" not set", usage: command.usage)
-  }
 }

@@ -90,7 +90,7 @@ private struct Editing {
       let plan = Plan(invocation: invocation) { [invocation, revision] in
         Differences(invocation).show($0, between: (revision, revision + 1))
       }
-      try await plan.showIfDryRun(ChangeSet { try await $0(.guarded(change)) })
+      try await plan.showDryRun(of: ChangeSet { try await $0(.guarded(change)) })
       invocation.console.writeErrorLine("your text is in \(file.path)")
       return true
     }

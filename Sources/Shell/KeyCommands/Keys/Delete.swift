@@ -24,48 +24,69 @@ extension Command {
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
     output: .plain, wordsMessage: "del command needs one argument as key and an optional argument as range_end",
-    plainWrite: plainDelete
-  ) { invocation in
-    let request = try invocation.deleteRequest()
-    let range = request.range
-    if range.isSingleKey { try await invocation.refusePlaceholder() }
-    var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)
-    // Scripts read the bare keys.
-    if invocation.audience != .person { plan.show = { Differences(invocation).showKey(of: $0, after: "") } }
-    if invocation.words.count == 2, !invocation[DeleteFlags.range], !plan.isDryRun {
-      // Only etcdctl takes two keys for a range without being told.
-      let first = invocation.quoted(invocation.words[0].bytes)
-      let last = invocation.quoted(invocation.words[1].bytes)
-      try invocation.warn(
-        "deleting every key from \(first) up to, but not including, \(last); pass --range to suppress this warning")
-    }
-    let deletion = try await invocation.filter.isEmpty ? plan.carryOut(request) : Removal(plan).run(request)
-    guard let response = deletion else { return }
+    plainWrite: plainDelete, options: DeleteOptions.self
+  ) { options, invocation in
+    let request = options.request(for: invocation)
+    if request.range.isSingleKey { try await invocation.refusePlaceholder() }
+    if options.isRangeImplied { try invocation.warnOfImpliedRange() }
+
+    guard let response = try await invocation.delete(request) else { return }
+
     guard invocation.audience == .person else { return try await invocation.show(.deleteRange(response)) }
-    try await invocation.show(.deleteRange(response)) {
-      let isOneKey = range.isSingleKey && response.deleted == 1
-      invocation.console.writeLine(
-        "deleted \(isOneKey ? Quoting.name(range.key, isKey: true) : keyCount(Int(response.deleted)))")
-      try await invocation.show(.range(.with { $0.kvs = response.prevKvs }))
-    }
+    try await invocation.showForPerson(response, of: request.range)
     if response.deleted > 0 {
-      if invocation.session.conventions.givesAdvice, await invocation.canRead(range) {
-        let keys = response.deleted == 1 ? "the key" : "the keys"
-        invocation.console.writeErrorLine(
-          await invocation.etcd.isFull
-            ? "`undo` cannot restore \(keys) while the database is full" : "use `undo` to restore \(keys)")
-      }
-    } else if let hint = await invocation.wildcardHint(for: request.key) {
-      invocation.inform(hint.text, run: hint.commands)
-    } else if range.isSingleKey {
-      await invocation.hintAtDirectory(range.key)
+      await invocation.hintAtUndo(of: response, in: request.range)
+    } else {
+      await invocation.hintAtIntendedKeys(insteadOf: request.range)
     }
   }
 
+  /// The operation for `--batch`; nil if the line has to run by itself.
   private static func plainDelete(_ invocation: Invocation) throws -> RequestOp? {
-    let request = try invocation.deleteRequest()
+    let request = try DeleteOptions(invocation).request(for: invocation)
     guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, invocation.audience != .person else { return nil }
     return .with { $0.requestDeleteRange = request }
+  }
+}
+
+extension Invocation {
+  /// - Returns: nil after a dry run.
+  fileprivate func delete(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
+    var plan = Plan(invocation: self, isWide: !request.range.isSingleKey)
+    // A script's dry run lists the keys without a sign before them.
+    if audience != .person { plan.show = { Differences(self).showKey(of: $0, after: "") } }
+    guard filter.isEmpty else { return try await Removal(plan).run(request) }
+    return try await plan.carryOut(request)
+  }
+
+  fileprivate func showForPerson(_ response: DeleteRangeResponse, of range: KeyRange) async throws {
+    guard format == .simple else { return try await show(.deleteRange(response)) }
+    let isOneKey = range.isSingleKey && response.deleted == 1
+    console.writeLine("deleted \(isOneKey ? Quoting.name(range.key, isKey: true) : keyCount(Int(response.deleted)))")
+    try await show(.range(.with { $0.kvs = response.prevKvs }))
+  }
+
+  fileprivate func warnOfImpliedRange() throws {
+    if self[DryRun.flag] { return }
+    let first = quoted(words[0].bytes)
+    let end = quoted(words[1].bytes)
+    try warn("deleting every key from \(first) up to, but not including, \(end); pass --range to suppress this warning")
+  }
+
+  fileprivate func hintAtUndo(of response: DeleteRangeResponse, in range: KeyRange) async {
+    guard conventions.givesAdvice, await canRead(range) else { return }
+    let keys = response.deleted == 1 ? "the key" : "the keys"
+    if await etcd.isFull { return hint("`undo` cannot restore \(keys) while the database is full") }
+    hint("use `undo` to restore \(keys)")
+  }
+
+  /// A name that selected nothing may have been meant as a pattern or a directory.
+  fileprivate func hintAtIntendedKeys(insteadOf range: KeyRange) async {
+    if let found = await wildcardHint(for: range.key) {
+      hint(found.text, run: found.commands)
+    } else if range.isSingleKey {
+      await hintAtDirectory(range.key)
+    }
   }
 }
 
@@ -78,59 +99,5 @@ extension Etcd {
       }
       return status?.errors.contains { $0.contains("NOSPACE") } ?? false
     }
-  }
-}
-
-extension Plan {
-  fileprivate func carryOut(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
-    guard isPreviewed || isWide else { return try await invocation.etcd.deleteRange(request) }
-    let response = try await carryOut(.with { $0.success = [.with { $0.requestDeleteRange = request }] }) {
-      let deleted = try await invocation.etcd.deleteRange(request)
-      return .with {
-        $0.header = deleted.header
-        $0.responses = [.with { $0.responseDeleteRange = deleted }]
-      }
-    }
-    guard let response else { return nil }
-    var deleted = response.responses[0].responseDeleteRange
-    deleted.header = response.header
-    return deleted
-  }
-}
-
-/// The flags of `del`, which also has them in a transaction.
-enum DeleteFlags {
-  static let fromKey = Flag.scope(
-    "from-key", "delete this key and all keys that sort after it in byte order")
-  static let previous = Flag.bool("prev-kv", "print the deleted keys with their values")
-  static let range = Flag.scope(
-    "range", "delete every key from the first argument up to, but not including, the second")
-
-  static let all = Flag.list(Scope.prefix, fromKey, previous, range) + Plan.deletionFlags
-}
-
-extension Invocation {
-  /// The request of a `del`, on its own or in a transaction.
-  func deleteRequest() throws(ShellError) -> DeleteRangeRequest {
-    let range = try keyRange(isFromKey: self[DeleteFlags.fromKey])
-    let isRange = self[DeleteFlags.range] || (session.conventions.deletesBetweenTwoKeys && words.count == 2)
-    if words.count == 2, !isRange {
-      let first = quoted(words[0].bytes)
-      let second = quoted(words[1].bytes)
-      throw .badArguments(
-        "del takes one key, but got a second argument: \(second)",
-        cause: "etcdctl would delete every key from \(first) up to, but not including, \(second)",
-        remedy: (session.isAttended ? "use `rm` to delete several keys" : "use a separate `del` for each key")
-          + ", or add --range to delete the whole range",
-        at: words[1])
-    }
-    if isRange, words.count < 2 {
-      throw .badArguments(
-        "--range needs two keys: the start of the range and its exclusive end", at: word(of: DeleteFlags.range))
-    }
-    var request = DeleteRangeRequest()
-    request.range = range
-    request.prevKv = self[DeleteFlags.previous]
-    return request
   }
 }

@@ -5,6 +5,16 @@ import ShellCore
 import ShellLanguage
 
 extension Invocation {
+  /// The member's own copy of a key, which is enough for a warning and is available without a quorum.
+  private func localCopy(of key: Data) async -> KeyValue? {
+    let read = RangeRequest.with {
+      $0.key = key
+      $0.serializable = true
+    }
+    let found = await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await etcd.range(read) }
+    return found?.kvs.first
+  }
+
   /// Asks for confirmation before a put of a value that is probably a mistake.
   func confirmValue(of put: PutRequest) async throws {
     guard asks, !put.ignoreValue else { return }

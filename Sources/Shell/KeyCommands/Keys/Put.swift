@@ -1,9 +1,6 @@
-import Essentials
 import EtcdAPI
 import ShellCore
-import ShellFlags
 import ShellLanguage
-import ShellOutput
 
 extension Command {
   package static let put = Command(
@@ -33,115 +30,34 @@ extension Command {
     ], effects: [.writesKeys, .readsInput],
     except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
     output: .plain, wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments",
-    plainWrite: plainPut
-  ) { invocation in
-    let typed = invocation.session.isAttended ? TypedPut(invocation: invocation) : nil
-    var request: PutRequest
-    var revisionBeforePipeline: Int64?
-    if let typed, invocation.inner != nil {
-      (request, revisionBeforePipeline) = try await typed.requestFromPipeline()
-    } else {
-      request = try await invocation.putRequest()
-    }
-    let timeToLive = invocation.given(PutFlags.timeToLive)
-    if timeToLive != nil, request.lease != 0 {
-      throw ShellError.badArguments(
-        "--lease and --ttl cannot be combined", at: invocation.word(of: PutFlags.timeToLive))
-    }
-    let expected = invocation.given(PutFlags.ifRevision)
-    if invocation[PutFlags.ifAbsent], expected != nil {
-      throw ShellError.badArguments(
-        "--if-absent and --if-rev cannot be combined", at: invocation.word(of: PutFlags.ifRevision))
-    }
-    let revision = invocation[PutFlags.ifAbsent] ? 0 : expected ?? revisionBeforePipeline
-    if typed != nil, !invocation[DryRun.flag] { request.prevKv = true }
-    switch try await invocation.put(request, when: revision.map { .modified($0) }, leasedFor: timeToLive) {
-    case nil: break
-    case .done(let response):
-      if let typed, !invocation.hasWrittenBlindly { return try await typed.show(response, to: request) }
-      try await invocation.show(.put(response))
-    case .refused(let current, let revision):
-      if let revisionBeforePipeline, revisionBeforePipeline != current?.modRevision ?? 0 {
-        throw ShellError(
-          "\(invocation.words[0].shown) was changed while the pipeline ran, so nothing was written",
-          remedy: "run the line again", status: ExitStatus.conditionFailed)
-      }
-      let failure =
-        expected.map { V2Error.revisionDiffers(request.key, expected: $0, actual: current?.modRevision ?? 0) }
-        ?? .keyAlreadyExists(request.key)
-      throw failure.error(at: revision, word: invocation.words[0])
+    plainWrite: plainPut, options: PutOptions.self
+  ) { options, invocation in
+    if invocation.isAttended { return try await TypedPut(options: options, invocation: invocation).run() }
+    let request = try await options.request(for: invocation)
+    switch try await invocation.put(request, when: options.writeCondition, leasedFor: options.timeToLive) {
+    case .done(let response): try await invocation.show(.put(response))
+    case .refused(let current, let revision): throw invocation.error(forUnmet: options.condition, current, at: revision)
+    case nil: break  // A dry run has shown the change.
     }
   }
 
+  /// The operation for `--batch`; nil if the line has to run by itself.
   private static func plainPut(_ invocation: Invocation) async throws -> RequestOp? {
-    if PutFlags.notInTransactions.contains(where: invocation.isGiven) { return nil }
-    let request = try await invocation.putRequest()
+    if PutFlags.notInTransactions.contains(where: invocation.flags.isGiven) { return nil }
+    let request = try await PutOptions(invocation).request(for: invocation)
     try await invocation.checkObjectStays(in: request)
     return .with { $0.requestPut = request }
   }
 }
 
-/// The flags of `put`, which also has most of them in a transaction.
-enum PutFlags {
-  static let lease = Flag.lease(
-    "lease", "attach the key to the lease with this hexadecimal ID, so that it is deleted when the lease expires")
-  static let previous = Flag.bool("prev-kv", "print the key's previous value")
-  static let ignoresValue = Flag.bool("ignore-value", "keep the key's current value")
-  static let ignoresLease = Flag.bool("ignore-lease", "keep the key's current lease")
-  static let timeToLive = Flag.duration("ttl", "make the key expire after this time, by attaching it to a new lease")
-    .adding(.changesLeases)
-  static let ifAbsent = Flag.bool("if-absent", "write only if the key does not exist")
-  static let ifRevision = Flag.integer("if-rev", "write only if the key was last modified at this revision")
-
-  static let all = Flag.list(lease, previous, ignoresValue, ignoresLease) + notInTransactions
-  static let notInTransactions = Flag.list(timeToLive, ifAbsent, ifRevision)
-}
-
 extension Invocation {
-  /// The member's own copy of a key, which is enough for a warning and is available without a quorum.
-  func localCopy(of key: Data) async -> KeyValue? {
-    let read = RangeRequest.with {
-      $0.key = key
-      $0.serializable = true
+  /// - Parameter current: the key as the server found it at that revision; nil if it was missing.
+  func error(forUnmet condition: PutOptions.Condition, _ current: KeyValue?, at revision: Int64) -> ShellError {
+    let key = words[0]
+    guard case .ifRevision(let expected) = condition else {
+      return V2Error.keyAlreadyExists(key.data).error(at: revision, word: key)
     }
-    let found = await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await etcd.range(read) }
-    return found?.kvs.first
-  }
-
-  func putRequestWithoutValue() -> PutRequest {
-    var request = PutRequest()
-    request.key = words[0].data
-    if flags.isEmpty { return request }
-    request.ignoreValue = self[PutFlags.ignoresValue]
-    request.ignoreLease = self[PutFlags.ignoresLease]
-    request.prevKv = self[PutFlags.previous]
-    request.lease = self[PutFlags.lease]
-    return request
-  }
-
-  /// The request of a `put`, on its own or in a transaction.
-  func putRequest() async throws -> PutRequest {
-    var request = putRequestWithoutValue()
-    if request.ignoreValue {
-      if words.count > 1 {
-        throw ShellError.badArguments("put command needs only 1 argument when 'ignore-value' is set", at: words[1])
-      }
-    } else if words.count > 1 {
-      request.value = words[1].data
-      if words[1].hasSecretVariable { session.script.markSecret(request.key, containing: words[1].secretValues) }
-    } else if let input = try await session.input.remainingBytes() {
-      // Input that never came, as from a program that failed, must not replace the value by an empty one.
-      guard !input.isEmpty else {
-        throw ShellError.badArguments(
-          command.wordsMessage!, plainly: "put needs a key and a value", cause: "standard input is empty",
-          remedy: "to store an empty value, use `put KEY ''`", at: words[0])
-      }
-      request.value = Data(input)
-    } else {
-      throw ShellError.badArguments(
-        command.wordsMessage!, plainly: "put needs a key and a value", remedy: "use the form `put KEY VALUE`",
-        at: words[0])
-    }
-    return request
+    return V2Error.revisionDiffers(key.data, expected: expected, actual: current?.modRevision ?? 0)
+      .error(at: revision, word: key)
   }
 }

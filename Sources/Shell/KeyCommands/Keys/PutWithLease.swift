@@ -14,9 +14,6 @@ extension Invocation {
   func put(
     _ request: PutRequest, when condition: WriteCondition?, leasedFor timeToLive: Duration?
   ) async throws -> WriteOutcome<PutResponse>? {
-    if let timeToLive, timeToLive.wholeSeconds <= 0 {
-      throw ShellError.badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
-    }
     try await checkObjectStays(in: request)
     let isPlain = condition == nil && timeToLive == nil && !self[DryRun.flag]
     if !self[DryRun.flag] { try await confirmValue(of: request) }
@@ -58,7 +55,7 @@ extension Invocation {
     let outcome = try await plan.dryRunEtcd.put(request, when: condition)
     if case .refused = outcome { return outcome }
     let transaction = TxnRequest.with { $0.success = [.with { $0.requestPut = request }] }
-    try await plan.showIfDryRun(try await TransactionPreview(of: transaction, on: etcd).changes)
+    try await plan.showDryRun(of: try await TransactionPreview(of: transaction, on: etcd).changes)
     return nil
   }
 }

@@ -5,17 +5,45 @@ import EtcdAPI
 import GoText
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
 /// A `put` that was typed at the prompt. It says what it has changed, and may take its value from a pipeline.
 struct TypedPut {
+  let options: PutOptions
   let invocation: Invocation
 
+  func run() async throws {
+    guard invocation.inner != nil else { return try await send(try await options.request(for: invocation)) }
+    let (request, revision) = try await requestFromPipeline()
+    try await send(request, revisionBeforePipeline: revision)
+  }
+
+  private func send(_ request: PutRequest, revisionBeforePipeline: Int64? = nil) async throws {
+    var request = request
+    // The result says what has changed, so it needs the previous value.
+    if !invocation[DryRun.flag] { request.prevKv = true }
+    let condition = options.writeCondition ?? revisionBeforePipeline.map { .modified($0) }
+    switch try await invocation.put(request, when: condition, leasedFor: options.timeToLive) {
+    case .done(let response): try await show(response, to: request)
+    case .refused(let current, let revision):
+      if let revisionBeforePipeline, revisionBeforePipeline != current?.modRevision ?? 0 {
+        throw ShellError(
+          "\(invocation.words[0].shown) was changed while the pipeline ran, so nothing was written",
+          remedy: "run the line again", status: ExitStatus.conditionFailed)
+      }
+      throw invocation.error(forUnmet: options.condition, current, at: revision)
+    case nil: break  // A dry run has shown the change.
+    }
+  }
+
+  // MARK: A value from a pipeline
+
   /// Returns the write for `get K | jq … | put K`, which holds only if the key is as it was before the pipeline ran.
-  func requestFromPipeline() async throws -> (request: PutRequest, revision: Int64) {
-    var request = invocation.putRequestWithoutValue()
+  private func requestFromPipeline() async throws -> (request: PutRequest, revision: Int64) {
+    var request = options.requestWithoutValue(for: invocation)
     let old = try await invocation.etcd.pair(request.key).0
     let result = KeptResult(errors: invocation.session.console)
     let output = Console(sink: result, to: .redirection())
@@ -38,7 +66,7 @@ struct TypedPut {
     guard let old else { return (request, 0) }
     if invocation.inner?.redirection != nil { request.value = try inStoredForm(request.value, of: old) }
     try await confirmRounding(in: KeyChange(key: old.key, old: old, new: KeyValue(old.key, request.value, lease: 0)))
-    if old.lease != 0, request.lease == 0, !invocation.isGiven(PutFlags.timeToLive) { request.ignoreLease = true }
+    if old.lease != 0, options.lease == .none { request.ignoreLease = true }
     return (request, old.modRevision)
   }
 
@@ -70,39 +98,46 @@ struct TypedPut {
     }
   }
 
-  /// - Parameter request: has asked for the previous value.
-  func show(_ response: PutResponse, to request: PutRequest) async throws {
+  // MARK: The result
+
+  private func show(_ response: PutResponse, to request: PutRequest) async throws {
+    // A user who may only write doesn't get the previous value.
+    if invocation.hasWrittenBlindly { return try await invocation.show(.put(response)) }
     let old = response.hasPrevKv ? response.prevKv : nil
-    if invocation.showsChanges, !invocation[PutFlags.previous] {
-      let name = Quoting.name(request.key, isKey: true)
+    if options.printsPrevious {
+      try await invocation.show(.put(response))
+    } else if invocation.showsChanges {
       let new = KeyValue(request.key, request.ignoreValue ? old?.value ?? Data() : request.value)
-      var lines = ["OK, created \(name)"]
-      // A comment or an operator may have cut the typed value short. A variable may hold a secret.
-      if invocation.words.count > 1, invocation.words[1].valueParts.isEmpty,
-        !invocation.secretPolicy.hides(new.value, named: new.key)
-      {
-        lines[0] += " = " + ValuePreview.text(of: new.value, named: new.key, under: invocation.secretPolicy)
-      }
-      if let old {
-        let head = "OK, \(old.value == new.value ? "rewrote" : "changed") \(name)"
-        lines = invocation.maskedLines(of: KeyChange(key: request.key, old: old, new: new), after: head)
-        if invocation.inner?.words.contains(where: {
-          invocation.secretPolicy.hidesValue(named: $0.bytes) && $0.data != request.key
-        }) == true {
-          lines = ["\(head) \(Secrets.mask)"]
-        }
-      }
-      for line in lines { invocation.console.writeRaw(line + "\n") }
+      let report = if let old { lines(forChangeFrom: old, to: new) } else { [line(forCreated: new)] }
+      for text in report { invocation.console.writeRaw(text + "\n") }
     } else {
       var response = response
-      if !invocation[PutFlags.previous] { response.clearPrevKv() }
+      response.clearPrevKv()
       try await invocation.show(.put(response))
     }
-    guard let old, old.lease != 0, request.lease == 0, !request.ignoreLease, !invocation.isGiven(PutFlags.timeToLive)
-    else { return }
+    if let old, old.lease != 0, options.lease == .none, !request.ignoreLease { informOfDetachment(from: old.lease) }
+  }
+
+  /// Repeats a typed value, because a comment or an operator may have cut it short. A variable may hold a secret.
+  private func line(forCreated kv: KeyValue) -> String {
+    let head = "OK, created \(Quoting.name(kv.key, isKey: true))"
+    let isLiteral = invocation.words.count > 1 && invocation.words[1].valueParts.isEmpty
+    guard isLiteral, !invocation.secretPolicy.hides(kv.value, named: kv.key) else { return head }
+    return "\(head) = " + ValuePreview.text(of: kv.value, named: kv.key, under: invocation.secretPolicy)
+  }
+
+  private func lines(forChangeFrom old: KeyValue, to new: KeyValue) -> [String] {
+    let head = "OK, \(old.value == new.value ? "rewrote" : "changed") \(Quoting.name(new.key, isKey: true))"
+    let sources = invocation.inner?.words ?? []
+    let comesFromSecret = sources.contains { invocation.secretPolicy.hidesValue(named: $0.bytes) && $0.data != new.key }
+    if comesFromSecret { return ["\(head) \(Secrets.mask)"] }
+    return invocation.maskedLines(of: KeyChange(key: new.key, old: old, new: new), after: head)
+  }
+
+  private func informOfDetachment(from lease: Int64) {
     invocation.inform(
       """
-      the key will no longer expire, because it was detached from lease \(leaseText(old.lease)); use --ignore-lease to \
+      the key will no longer expire, because it was detached from lease \(leaseText(lease)); use --ignore-lease to \
       keep a key's lease
       """)
   }

@@ -97,7 +97,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   for command in invocation.session.commandsAfterLastWrite {
     invocation.console.writeErrorLine("skipping `\(command)`, which changed no keys and cannot be undone")
   }
-  if try await plan.showIfDryRun(changes) { return }
+  if plan.isDryRun { return try await plan.showDryRun(of: changes) }
   // Every key is checked before the first is written.
   var firstChanges: [KeyChange] = []
   let survey = try await plan.survey(changes) {

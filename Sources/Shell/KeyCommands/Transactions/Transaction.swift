@@ -273,9 +273,9 @@ struct TransactionReader {
       for flag in PutFlags.notInTransactions where nested.isGiven(flag) {
         throw ShellError("put --\(flag.name) cannot be part of a transaction", at: nested.word(of: flag))
       }
-      operation.requestPut = try await nested.putRequest()
-    case "get": operation.requestRange = try nested.rangeRequest()
-    default: operation.requestDeleteRange = try nested.deleteRequest()
+      operation.requestPut = try await PutOptions(nested).request(for: nested)
+    case "get": operation.requestRange = try GetOptions(nested).request(for: nested)
+    default: operation.requestDeleteRange = try DeleteOptions(nested).request(for: nested)
     }
     return operation
   }

@@ -124,7 +124,7 @@ private struct V2Writer {
     request.key = Data(invocation.words[0].bytes)
     request.value = Data(invocation.words[1].bytes)
     invocation.markSecret(request.key, ifIn: invocation.words[1])
-    switch try await invocation.put(request, when: condition, leasedFor: invocation.given(PutFlags.timeToLive)) {
+    switch try await invocation.put(request, when: condition, leasedFor: try invocation.timeToLive()) {
     case nil: break
     case .done(let response):
       try await invocation.show(.put(response)) {
@@ -148,8 +148,8 @@ private struct V2Writer {
         $0.compare = [condition.compare(key)]
         $0.success = [KeyChange(key: key).operation]
       }
-      try await Plan(invocation: invocation).showIfDryRun(
-        try await TransactionPreview(of: request, on: invocation.etcd).changes)
+      try await Plan(invocation: invocation).showDryRun(
+        of: try await TransactionPreview(of: request, on: invocation.etcd).changes)
       return
     }
     switch try await invocation.etcd.delete(key, when: condition) {

@@ -55,7 +55,7 @@ struct EventPrinter: Sendable {
     // etcd doesn't record when a key was written.
     let isLate = event.kv.modRevision <= remote?.lastLateRevision ?? openingRevision
     let lead = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
-    if invocation.showsChanges, !invocation.flags[Command.previousValues] { return invocation.show(event, after: lead) }
+    if invocation.showsChanges, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: lead) }
     try await invocation.show(.watch(.with { $0.events = [event] }, lead: lead))
     return 1
   }

@@ -26,9 +26,9 @@ struct InteractiveWatch {
         switch words.first?.text {
         case "watch":
           do {
-            let (watch, stream, printer, program) = try await begin(words)
-            streams.append(stream)
-            group.addTask { try await watch.follow(stream, by: printer, running: program, showsProgress: true) }
+            let watch = try await begin(words)
+            streams.append(watch.stream)
+            group.addTask { try await watch.follow() }
           } catch {
             refuse(text, ShellError(any: error).message)
           }
@@ -45,7 +45,7 @@ struct InteractiveWatch {
     invocation.console.writeErrorLine("Invalid command \(line) (\(reason))")
   }
 
-  private func begin(_ words: [Word]) async throws -> (Watch, WatchStream, EventPrinter, program: [String]) {
+  private func begin(_ words: [Word]) async throws -> OpenWatch {
     let session = invocation.session
     var parsed = try session.table.parse(words)
     if parsed.leadingWordCount == 0 {
@@ -53,13 +53,11 @@ struct InteractiveWatch {
       parsed.words = invocation.words + parsed.words
       parsed.wordsBeforeDashes = parsed.wordsBeforeDashes.map { $0 + invocation.words.count }
     }
-    let watch = Watch(invocation: try await invocation.nested(parsed))
-    try watch.refuseSettling()
-    let (request, program) = try watch.request()
-    let stream = try await watch.open(request)
-    guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
-    let printer = EventPrinter(
-      watch.invocation, of: request.range, on: stream, created: created, showsAll: !program.isEmpty)
-    return (watch, stream, printer, program)
+    let line = try await invocation.nested(parsed)
+    try line.refuseSettlingInteractively()
+    let options = try WatchOptions(line)
+    var watch = try await OpenWatch(options.request(for: line), options, line)
+    watch.showsProgress = true
+    return watch
   }
 }

@@ -1,30 +1,16 @@
-import Essentials
 import EtcdAPI
-import GoText
 import Keyspace
 import ShellCore
-import ShellFlags
 import ShellLanguage
-import ShellOutput
-import ShellTerminal
 
 extension Command {
-  private static let watchesInteractively = Flag.bool(
-    "interactive", short: "i", "read watch requests from standard input")
-  static let previousValues = Flag.bool("prev-kv", "also print the previous value of each changed key")
-  fileprivate static let progress = Flag.bool(
-    "progress-notify", "ask the server to report its current revision periodically while no keys change")
-  fileprivate static let settle = Flag.duration(
-    "settle",
-    "run the program at startup, and again after changes once no key has changed for this long")
-
   package static let watch = Command(
     "watch", group: .watches, summary: "Shows changes to keys as they happen",
     parameters: [
       Parameter("key", .key, .reads, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),
     ],
-    flags: [watchesInteractively, Scope.prefix, Revision.start, previousValues, progress, settle, WholeValues.flag],
+    flags: WatchFlags.all,
     details: """
       Prints the type (PUT or DELETE), key and value of each event until you press Ctrl-C. End the command with & to
       run it in the background, where it can also write to a file: `watch KEY > FILE &`.
@@ -50,45 +36,31 @@ extension Command {
       """,
     examples: ["watch --prefix /app/ &", "watch --prefix /app/ --settle 1s -- true &"],
     effects: [.keepsRunning, .runsPrograms, .readsInput],
-    except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
-    output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
-  ) { invocation in
-    let watch = Watch(invocation: invocation)
-    if invocation[watchesInteractively] {
-      try watch.refuseSettling()
-      return try await InteractiveWatch(invocation: invocation).run()
-    }
-    let (request, program) = try watch.request()
-    if !program.isEmpty { try watch.warnOfMissingPrefix(in: request) }
-    let bursts = invocation.given(settle).map(Bursts.init)
-    var stream = try await WatchStream.$observer.withValue(bursts?.observer ?? WatchStream.observer) {
-      try await watch.open(request)
-    }
-    guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
-    let printer = EventPrinter(invocation, of: request.range, on: stream, created: created, showsAll: !program.isEmpty)
-    if let bursts {
-      stream = bursts.group(stream, of: request, invocation.filter, on: invocation.etcd)
-      // The watch is open, so a change that this run misses causes another.
-      do {
-        try await watch.runSettled(program)
-      } catch {
-        stream.cancel()
-        throw error
-      }
-    }
+    except: { $0.flags[WatchFlags.interactive] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
+    output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments",
+    options: WatchMode.self
+  ) { mode, invocation in
+    guard case .single(let options) = mode else { return try await InteractiveWatch(invocation: invocation).run() }
+    let request = options.request(for: invocation)
+    let programLacksPrefix = !options.program.isEmpty && request.lacksPrefix
+    if programLacksPrefix { try invocation.warnOfMissingPrefix(in: request) }
 
-    let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
-    let title = "watching \(watch.subject(of: request)) from revision \(start)" + invocation.jobSuffix(running: program)
-    if program.isEmpty || !request.lacksPrefix { await invocation.findHints { await watch.noteIfEmpty(request) } }
+    let watch = try await OpenWatch(request, options, invocation)
+
+    if !programLacksPrefix { await invocation.hintIfNoKeyIsWatched(by: request) }
     await invocation.hintAtWildcard(in: request.key)
+    let title =
+      "watching \(invocation.subject(of: request)) from revision \(watch.startRevision)"
+      + invocation.jobSuffix(running: options.program)
     if invocation.isBackground {
-      invocation.session.jobs.startWatch(title, stream, of: request.range, invocation.filter, from: start) { response in
-        try await watch.handle(response, by: printer, running: program)
+      let jobs = invocation.session.jobs
+      jobs.startWatch(title, watch.stream, of: request.range, invocation.filter, from: watch.startRevision) {
+        try await watch.handle($0)
       }
-      return
+    } else {
+      invocation.announceWait(title)
+      try await watch.follow()
     }
-    invocation.announceWait(title)
-    try await watch.follow(stream, by: printer, running: program)
   }
 }
 
@@ -97,160 +69,33 @@ extension WatchCreateRequest {
   fileprivate var lacksPrefix: Bool { rangeEnd.isEmpty && key.last == DirectoryPath.separator }
 }
 
-/// Opens the watch that a line asks for, and handles its events.
-struct Watch {
-  let invocation: Invocation
-
-  /// Opens a watch. If the server refuses it, reports that as the watch's end, as etcdctl does.
-  func open(_ request: WatchCreateRequest) async throws -> WatchStream {
-    do throws(EtcdError) {
-      let printsWholeResponses = [.json, .fields, .protobuf].contains(invocation.format)
-      let etcd = invocation.etcd
-      return invocation.filter.applied(
-        to: try await printsWholeResponses ? etcd.watch(request) : etcd.watchInParts(request))
-    } catch {
-      guard let reason = error.watchCancelReason else { throw error }
-      var refusal = WatchResponse()
-      refusal.canceled = true
-      refusal.cancelReason = reason
-      do {
-        try await invocation.showEnd(ofWatch: refusal)
-      } catch var ended as ShellError {
-        let explained = await invocation.explained(error)
-        ended.cause = explained.cause
-        ended.remedy = explained.remedy
-        ended.commands = explained.commands
-        if !request.range.isSingleKey, !request.range.contains(request.key) {
-          ended.cause = "the second argument is the end of a range, and must sort after the first"
-          ended.remedy = "use `watch KEY` to follow a key, or `every 2 COMMAND` to repeat a command"
-        }
-        throw ended
-      }
-    }
-  }
-
-  /// Prints a watch's events until it is cancelled. Never pages them: a pager would hold back later events.
-  ///
-  /// - Parameter showsProgress: true if the user asks for progress while the watch runs.
-  func follow(
-    _ stream: WatchStream, by printer: EventPrinter, running program: [String], showsProgress: Bool = false
-  ) async throws {
-    invocation.console.flush()
-    defer { stream.cancel() }
-    try await withTaskCancellationHandler {
-      while let response = try await stream.responses.next() {
-        try await handle(response, by: printer, running: program, showsProgress: showsProgress)
-      }
-    } onCancel: {
-      stream.cancel()
-    }
-    try Task.checkCancellation()
-    throw ShellError.watchEnded
-  }
-
-  /// Scripts see only the first argument in the list of jobs.
+extension Invocation {
+  /// The watched keys in words. Scripts see only the first argument in the list of jobs.
   fileprivate func subject(of request: WatchCreateRequest) -> String {
-    let typed = invocation.words[0].bytes
-    guard invocation.audience.hasPerson else { return Quoting.quoted(typed) }
-    if invocation.isPattern(at: 0) { return "the pattern \(Quoting.quoted(typed))" }
+    let typed = words[0].bytes
+    guard audience.hasPerson else { return Quoting.quoted(typed) }
+    if isPattern(at: 0) { return "the pattern \(Quoting.quoted(typed))" }
     let name = Quoting.name(typed, isKey: request.rangeEnd.isEmpty)
     if request.rangeEnd.isEmpty { return "only the key \(name)" }
-    if invocation.selectsMany { return "the prefix \(name)" }
+    if selectsMany { return "the prefix \(name)" }
     return "the keys from \(name) up to, but not including, \(Quoting.name(request.rangeEnd)),"
   }
 
-  fileprivate func noteIfEmpty(_ request: WatchCreateRequest) async {
-    if invocation.waitsForLiteralDirectory { return }
-    if request.rangeEnd.isEmpty { return await invocation.hintAtDirectory(request.key) }
-    guard invocation.isPattern(at: 0) else { return }
-    var names = invocation.scan(request.range, keysOnly: true)
-    if (try? await names.next() == nil) == true { invocation.inform("no keys match yet") }
+  fileprivate func hintIfNoKeyIsWatched(by request: WatchCreateRequest) async {
+    // A script's `watch DIR/` has had a note already.
+    guard audience == .person, !waitsForLiteralDirectory else { return }
+    if request.rangeEnd.isEmpty { return await hintAtDirectory(request.key) }
+    guard isPattern(at: 0) else { return }
+    var names = scan(request.range, keysOnly: true)
+    if (try? await names.next() == nil) == true { hint("no keys match yet") }
   }
 
   fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {
     guard request.lacksPrefix else { return }
-    try invocation.session.warnUnlessEtcdctl(
+    try session.warnUnlessEtcdctl(
       Warning(
         "only the key \(Quoting.quoted(request.key)) itself is watched",
         remedy: "add --prefix to watch the keys under it",
-        at: invocation.words[0]))
-  }
-
-  func refuseSettling() throws(ShellError) {
-    guard let word = invocation.flags.word(of: Command.settle) else { return }
-    throw .badArguments("--settle and --interactive cannot be combined", at: word)
-  }
-
-  func request() throws -> (WatchCreateRequest, program: [String]) {
-    let keys = invocation.wordsBeforeDashes ?? invocation.words.count
-    let program = invocation.words[keys...].map(\.text)
-    if invocation.wordsBeforeDashes != nil, program.isEmpty {
-      throw ShellError.badArguments(
-        "bad number of arguments (found separator --, but no commands)", at: invocation.words.last)
-    }
-    if program.isEmpty, let word = invocation.flags.word(of: Command.settle) {
-      throw ShellError.badArguments("--settle needs a program", remedy: "specify the program after --", at: word)
-    }
-    guard (1...2).contains(keys) else {
-      throw ShellError.badArguments(
-        "bad number of arguments",
-        plainly: keys == 0 ? "watch needs a key" : "watch takes at most two arguments: a key and a range end",
-        remedy: "use the form `watch KEY [RANGE_END]`; to run a program for each event, put -- before its name",
-        at: invocation.words.last)
-    }
-    if keys == 2, invocation[Scope.prefix] {
-      throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: invocation.words[1])
-    }
-    let key = Data(invocation.words[0].bytes)
-    let range =
-      if keys == 2 {
-        KeyRange(key: key, end: Data(invocation.words[1].bytes))
-      } else if invocation.selectsMany {
-        KeyRange(prefix: invocation.prefix(at: 0))
-      } else {
-        KeyRange(key: key)
-      }
-    var request = WatchCreateRequest()
-    request.range = range
-    request.startRevision = invocation[Revision.start]
-    request.prevKv = invocation[Command.previousValues] || invocation.showsChanges
-    request.progressNotify = invocation[Command.progress]
-    return (request, program)
-  }
-
-  fileprivate func handle(
-    _ response: WatchResponse, by printer: EventPrinter, running program: [String], showsProgress: Bool = false
-  ) async throws {
-    if !response.canceled, invocation.flags.isGiven(Command.settle) { return try await runSettled(program) }
-    if response.events.isEmpty, !response.canceled, !response.startsNewHistory {
-      // Prints progress only if it was requested. A job also requests it for itself.
-      guard showsProgress || invocation.flags[Command.progress] else { return }
-      let revision = response.header.revision
-      invocation.report(["progress": .count(revision)]) { invocation.console.writeLine("progress notify: \(revision)") }
-    }
-    try await printer.show(response)
-    invocation.console.flush()
-    guard !program.isEmpty else { return }
-    for event in response.events {
-      try await run(
-        program,
-        adding: [
-          ("ETCD_WATCH_REVISION", "\(response.header.revision)"),
-          ("ETCD_WATCH_EVENT_TYPE", GoValue.quoted(event.type.name.utf8)),
-          ("ETCD_WATCH_KEY", GoValue.quoted(event.kv.key)), ("ETCD_WATCH_VALUE", GoValue.quoted(event.kv.value)),
-        ])
-    }
-  }
-
-  /// A signal that ends etch ends the program first. Otherwise it could run beside that of the next start.
-  fileprivate func runSettled(_ program: [String]) async throws {
-    try await invocation.accountingForSignals {
-      try await invocation.session.sharingConnection { try await run(program, adding: $0) }
-    }
-  }
-
-  private func run(_ program: [String], adding variables: [(String, String)]) async throws {
-    let status = try await invocation.run(program, adding: variables)
-    if status != 0 { throw ShellError("command \"\(program.joined(separator: " "))\" exited with status \(status)") }
+        at: words[0]))
   }
 }

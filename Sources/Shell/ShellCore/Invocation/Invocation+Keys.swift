@@ -5,27 +5,6 @@ import ShellFlags
 import ShellLanguage
 
 extension Invocation {
-  /// The range that the first words name, by the rules that etcdctl's `get` and `del` share.
-  ///
-  /// - Parameter isFromKey: true with `--from-key`.
-  package func keyRange(isFromKey: Bool = false) throws(ShellError) -> KeyRange {
-    let isPrefix = self[Scope.prefix]
-    if isPrefix, isFromKey {
-      throw .badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one")
-    }
-    if isPattern(at: 0) { return KeyRange(prefix: prefix(at: 0)) }
-    let key = Data(words[0].bytes)
-    if words.count > 1 {
-      if isPrefix || isFromKey {
-        throw .badArguments(
-          "too many arguments, only accept one argument when `--prefix` or `--from-key` is set", at: words[1])
-      }
-      return KeyRange(key: key, end: Data(words[1].bytes))
-    }
-    if isPrefix { return KeyRange(prefix: key) }
-    return isFromKey ? KeyRange(from: key) : KeyRange(key: key)
-  }
-
   /// The beginning of all keys that an argument stands for: a directory with its slash, a prefix as it is, or the text
   /// before a pattern's first wildcard.
   package func prefix(at index: Int) -> Data {

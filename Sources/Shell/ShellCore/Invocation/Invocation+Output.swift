@@ -121,11 +121,6 @@ extension Invocation {
     return Data(Quoting.name(key, isKey: isKey || revision != nil).utf8) + suffix
   }
 
-  /// A key in an error message, which keeps its released quoting wherever a script may match it.
-  package func quoted(_ key: some Collection<UInt8>) -> String {
-    session.isAttended ? Quoting.name(key) : Quoting.quoted(key)
-  }
-
   /// Bytes for a program: unchanged, or escaped with `--hex`.
   package func written(_ bytes: Data) -> Data {
     guard isHex else { return bytes }

@@ -7,11 +7,10 @@ import ShellOutput
 import ShellTerminal
 
 /// A command that is about to run, with its words and flags.
-package struct Invocation: Sendable {
+package struct Invocation: Arguments, Sendable {
   package let command: Command
   /// The positional words. Keys and directories are already resolved from the session's directory.
   package internal(set) var words: [Word]
-  /// The number of words before `--`, if there was one.
   package let wordsBeforeDashes: Int?
   /// The command in the last words of a wrapper.
   package var inner: CommandTable.Parsed? { nesting?.inner }
@@ -110,7 +109,6 @@ package struct Invocation: Sendable {
   /// The release of etcd that the server runs.
   package var serverRelease: MinorVersion { get async { await release.found(by: etcd) } }
 
-  /// `-w` if given with this command, else the session's.
   package var format: OutputFormat {
     if !flags.isEmpty, let format = given(GlobalFlags.format) { return format }
     return console.isPlain ? .simple : session.format
@@ -122,51 +120,12 @@ package struct Invocation: Sendable {
     return !console.isPlain && session.isHex
   }
 
-  // MARK: Flags
+  package var conventions: Conventions { session.conventions }
+  package var isAttended: Bool { session.isAttended }
 
-  /// The flag's value, or its default when it was not given.
-  package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
-
-  // The same for the flags that most lines ask for. Across modules, the generic one looks up its type at each call.
+  // For the flags that most lines ask for. Across modules, the generic subscript looks up its types at each call.
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
   package subscript(flag: TypedFlag<Int64>) -> Int64 { given(flag) ?? flag.fallback }
-
-  /// The flag's value; nil when it was not given.
-  @_specialize(where Value == Int64)
-  @_specialize(where Value == Duration)
-  package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
-    assert(
-      (command.flags + GlobalFlags.everywhere).contains { $0.name == flag.flag.name },
-      "\(command.name) does not list its flag --\(flag.flag.name)")
-    return flags.given(flag)
-  }
-
-  package func isGiven(_ flag: any CommandFlag) -> Bool { flags.isGiven(flag) }
-
-  /// The word that the flag's value was typed in, for an error that points at it.
-  package func word(of flag: any CommandFlag) -> Word? { flags.word(of: flag) }
-
-  /// The flag's number, which must not be negative.
-  package func count(_ flag: TypedFlag<Int64>) throws(ShellError) -> Int64 {
-    let value = self[flag]
-    if value < 0 {
-      throw ShellError(
-        "--\(flag.flag.name) \(value): expected a number from 0 on",
-        plainly: "--\(flag.flag.name) must be 0 or greater, not \(value)", at: word(of: flag))
-    }
-    return value
-  }
-
-  // MARK: Positional words whose kind the parser has already checked
-
-  /// The word at `index` as a number. Its parameter must be of kind `integer` or `watch`.
-  package func integer(at index: Int) -> Int64 { try! Numbers.integer(words[index].text) { ShellError($0.rawValue) } }
-
-  /// The word at `index` as a lease ID. Its parameter must be of kind `lease`.
-  package func lease(at index: Int) -> Int64 { Numbers.lease(words[index].text)! }
-
-  /// The word at `index` as a duration. Its parameter must be of kind `duration`.
-  package func duration(at index: Int) -> Duration { Numbers.duration(words[index].text)! }
 
   /// The word at `index` as a directory, or the session's directory if there is no such word. Its parameter must be of
   /// kind `directory`.

@@ -1,0 +1,86 @@
+import EtcdAPI
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// Tells the user why a mirror has stopped, and how to continue it.
+struct MirrorEnding {
+  let mirror: Mirror
+  let invocation: Invocation
+
+  /// - Parameter failure: nil if a signal has stopped the mirror.
+  func report(_ failure: (any Error)?) throws {
+    // The error of an interrupted command isn't shown, so it can't carry the advice.
+    if let failure, !Task.isCancelled { throw addingAdvice(to: namingDestination(in: failure)) }
+    if let advice {
+      // The terminal has echoed ^C.
+      let lineBreak = invocation.audience.hasPerson ? "\n" : ""
+      invocation.inform(lineBreak + advice.text, run: advice.commands)
+    }
+    try Task.checkCancellation()
+  }
+
+  private func addingAdvice(to failure: any Error) -> any Error {
+    guard let advice else { return failure }
+    var error = ShellError(any: failure)
+    // The source's remedies, such as a later revision, don't help a mirror that cannot resume.
+    if advice.commands.isEmpty, failure is EtcdError { error.remedy = nil }
+    error.remedy = [error.remedy, advice.text].compactMap(\.self).joined(separator: "; ")
+    error.commands += advice.commands
+    return error
+  }
+
+  /// Replaces the usual remedy for an error of the destination, since its flags and commands would apply to the source.
+  private func namingDestination(in failure: any Error) -> any Error {
+    guard let reason = (failure as? Mirror.DestinationError)?.reason else { return failure }
+    var error = ShellError(reason)
+    let problem = "cannot write to the destination \(invocation.words[0].shown)"
+    error.cause = [problem, reason.cause].compactMap(\.self).joined(separator: ": ")
+    error.commands = []
+    if reason.is(.noSpace) {
+      error.remedy = "connect to the destination, and free space there with `fix nospace`"
+    } else if reason.is(.userEmpty, .authFailed, .permissionDenied) {
+      error.remedy = "check --dest-user and --dest-password, and that this user may write the keys in the destination"
+    } else if reason.connectionProblem == .certificate || reason.connectionProblem == .protocolMismatch {
+      error.remedy = "check the destination's scheme and port, and --dest-cacert, --dest-cert and --dest-key"
+    } else if !reason.isTooLarge {
+      error.remedy = "check the destination's address, and run `status` there"
+    }
+    return error
+  }
+
+  /// How to continue; nil if the same command will do.
+  private var advice: (text: String, commands: [SuggestedCommand])? {
+    if invocation.audience == .etcdctl { return nil }
+    if let revision = mirror.resumeRevision {
+      return ("the mirror can resume where it stopped", [command(resumingAt: revision)])
+    }
+    guard mirror.count > 0 || mirror.start > 1 else { return nil }
+    let text = """
+      the mirror cannot resume. To copy all keys again, run it without --rev; that deletes nothing, so keys that the \
+      source no longer has remain in the destination
+      """
+    return (text, [])
+  }
+
+  /// The user's command line, with another `--rev`.
+  private func command(resumingAt revision: Int64) -> SuggestedCommand {
+    var command: SuggestedCommand = "make-mirror \(invocation.words[0].bytes) --rev \(revision)"
+    for flag in [MirrorFlags.prefix, MirrorFlags.destinationPrefix] {
+      guard let key = invocation.given(flag) else { continue }
+      command = "\(command) \(syntax: flag.spelling) \(invocation.argument(forKey: key))"
+    }
+    for flag in [MirrorFlags.noDestinationPrefix, MirrorFlags.allowsPlaintext] {
+      if let isOn = invocation.given(flag) {
+        command = "\(command) \(syntax: flag.spelling)\(syntax: isOn ? "" : "=false")"
+      }
+    }
+    for flag in [MirrorFlags.certificateFile, MirrorFlags.keyFile, MirrorFlags.caFile] {
+      if let path = invocation.given(flag) { command = "\(command) \(syntax: flag.spelling) \(path)" }
+    }
+    if let limit = invocation.given(MirrorFlags.operationsMax) { command = "\(command) --max-txn-ops \(limit)" }
+    // Without the password, the command asks for it.
+    if let user = invocation.given(MirrorFlags.user) { command = "\(command) --dest-user \(user.prefix { $0 != ":" })" }
+    return command
+  }
+}

@@ -1,0 +1,107 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+
+// A plan for one request, whose changes the server works out by itself. etch computes them only for a preview.
+extension Plan {
+  /// After a question, the transaction is sent with the condition that its keys are still as they were shown.
+  ///
+  /// - Parameter send: sends the request without that condition.
+  /// - Returns: nil after a dry run.
+  func carryOut(_ request: TxnRequest, otherwise send: () async throws -> TxnResponse) async throws -> TxnResponse? {
+    switch mode {
+    case .dryRun:
+      try await showDryRun(of: try await TransactionPreview(of: request, on: invocation.etcd).changes)
+      return nil
+    case .direct:
+      try await informOfUndoLimit(before: request)
+      return try await send()
+    case .confirmed:
+      guard let preview = try await confirm(request) else { return try await send() }
+      return try await sendIfUnchanged(request, since: preview, otherwise: send)
+    }
+  }
+
+  /// The same for a deletion, which becomes a transaction only if it needs the condition.
+  func carryOut(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
+    guard isPreviewed || isWide else { return try await invocation.etcd.deleteRange(request) }
+    let response = try await carryOut(.with { $0.success = [.with { $0.requestDeleteRange = request }] }) {
+      let deleted = try await invocation.etcd.deleteRange(request)
+      return .with {
+        $0.header = deleted.header
+        $0.responses = [.with { $0.responseDeleteRange = deleted }]
+      }
+    }
+    guard let response else { return nil }
+    var deleted = response.responses[0].responseDeleteRange
+    deleted.header = response.header
+    return deleted
+  }
+
+  /// The dry run and the question for a request that can have no condition. Its keys are read again after a yes.
+  ///
+  /// - Returns: false after a dry run.
+  func confirmUnguarded(_ preview: ChangeSet, asking question: (ChangeSet.Summary) -> String) async throws -> Bool {
+    guard isPreviewed else { return true }
+    if isDryRun {
+      try await showDryRun(of: preview)
+      return false
+    }
+    var agreed: Set<Int> = []
+    do {
+      let survey = try await survey(preview) { for change in $0.changes { agreed.insert(change.fingerprint) } }
+      try await invocation.confirm(await survey.question(question(survey.summary), by: invocation))
+    } catch let error as EtcdError where error.code == .permissionDenied {
+      try await confirmUnseen()
+      return true
+    }
+    try await preview.walk { step in
+      for change in step.changes where !agreed.contains(change.fingerprint) {
+        throw ShellError.changedMeanwhile(change.key)
+      }
+    }
+    return true
+  }
+
+  /// - Returns: what the user has agreed to; nil if the user may not read the keys, and has agreed without seeing them.
+  private func confirm(_ request: TxnRequest) async throws -> TransactionPreview? {
+    do {
+      let preview = try await TransactionPreview(of: request, on: invocation.etcd)
+      try await confirm(try await survey(preview.changes), of: preview)
+      return preview
+    } catch let error as EtcdError where error.code == .permissionDenied {
+      try await confirmUnseen()
+      return nil
+    }
+  }
+
+  private func confirmUnseen() async throws {
+    try await invocation.confirm(
+      "the affected keys cannot be shown, because you do not have permission to read them; continue?")
+  }
+
+  private func sendIfUnchanged(
+    _ request: TxnRequest, since preview: TransactionPreview, otherwise send: () async throws -> TxnResponse
+  ) async throws -> TxnResponse {
+    do throws(EtcdError) {
+      var response = try await invocation.etcd.txn(preview.guarded)
+      if response.succeeded {
+        // That was the added condition. The user wants to know about the request's own.
+        response.succeeded = preview.holds
+        return response
+      }
+    } catch {
+      // A full etcd may refuse every transaction, and still take a plain deletion.
+      let onlyDeletes = request.success.allSatisfy { !$0.requestDeleteRange.key.isEmpty }
+      guard error.is(.noSpace), onlyDeletes else { throw error }
+      if try await preview.changedKey() == nil { return try await send() }
+    }
+    throw ShellError.changedMeanwhile(try? await preview.changedKey())
+  }
+}
+
+extension KeyChange {
+  fileprivate var fingerprint: Int { key.fingerprint(with: old?.modRevision) }
+}

@@ -1,0 +1,35 @@
+import EtcdAPI
+import Keyspace
+import ShellCore
+
+// `undo` keeps the previous values only up to a limit. A person learns beforehand if the changes exceed it: in the
+// question, or in a message if `--yes` skips the question.
+extension Plan {
+  private var undoLimit: Int { invocation.session.withWriteLog { $0.journal.valueLimit } }
+
+  func exceedsUndoLimit(_ survey: Survey, of transaction: TransactionPreview? = nil) async throws -> Bool {
+    let room = undoLimit - survey.undoSize
+    if room < 0 { return true }
+    return try await transaction?.deletedValuesExceed(room) ?? false
+  }
+
+  /// The changes must be safe to compute twice.
+  func informOfUndoLimit(before changes: ChangeSet) async throws {
+    try await informOfUndoLimit { try await exceedsUndoLimit(try await survey(changes)) }
+  }
+
+  func informOfUndoLimit(before request: TxnRequest) async throws {
+    try await informOfUndoLimit {
+      let preview = try await TransactionPreview(of: request, on: invocation.etcd)
+      return try await exceedsUndoLimit(try await survey(preview.changes), of: preview)
+    }
+  }
+
+  private func informOfUndoLimit(if isExceeded: () async throws -> Bool) async throws {
+    let skipsQuestion = isWide && mode == .direct && invocation.isAttended
+    guard skipsQuestion, await invocation.etcd.mayBeLarger(than: undoLimit) else { return }
+    // A user may be permitted to write keys but not to read them.
+    if (try? await isExceeded()) == true { invocation.inform(invocation.session.announceUndoLimit()) }
+    try Task.checkCancellation()
+  }
+}

@@ -1,0 +1,111 @@
+import EtcdAPI
+import ShellCore
+import ShellLanguage
+import ShellOutput
+import StoredValues
+
+/// Prints the result of a `get`.
+struct GetPrinter {
+  enum Form {
+    /// The keys and values in the chosen format, as with etcdctl.
+    case response
+    case count
+    case table
+    /// One value without its key, so that a program can read it as JSON, or a file can be put back as it was.
+    case bareValue
+    /// Kubernetes objects for `-w json | jq .spec`. This replaces `response` if the first keys have such fields.
+    case objects
+  }
+
+  private(set) var form: Form
+  private let options: GetOptions
+  private let invocation: Invocation
+  private let isOneKey: Bool
+  private var hasPrinted = false
+  private var heldBack: [KeyValue] = []
+
+  /// Throws if the flags don't suit the format or the reader.
+  init(for request: RangeRequest, _ options: GetOptions, _ invocation: Invocation) throws {
+    self.options = options
+    self.invocation = invocation
+    isOneKey = request.rangeEnd.isEmpty
+    let isSimple = invocation.format == .simple
+    let printsKeysAndValues = isSimple && options.content != .keys && !options.printsValueOnly
+
+    if options.content == .count, invocation.printsFields || (isSimple && invocation.audience.hasPerson) {
+      form = .count
+    } else if invocation.format == .table, invocation.conventions.extendsArguments {
+      form = .table
+    } else if isOneKey, printsKeysAndValues, invocation.audience.isPipe, !invocation.isHex {
+      form = .bareValue
+    } else {
+      form = .response
+    }
+
+    if options.content == .count, form != .count, invocation.format != .fields {
+      throw ShellError.badArguments(
+        "--count-only is only for `--write-out=fields`", at: invocation.word(of: GetFlags.countOnly))
+    }
+    if options.printsValueOnly, !isSimple {
+      throw ShellError.badArguments(
+        "print-value-only is only for `--write-out=simple`", at: invocation.word(of: GetFlags.valueOnly))
+    }
+    if !isOneKey, printsKeysAndValues, invocation.session.settings.isPipelineStored {
+      throw ShellError.badArguments(
+        "the pipeline would get the names of the keys too, so nothing was written",
+        remedy: "name one key, or add --print-value-only", at: invocation.words[0])
+    }
+  }
+
+  /// Prints a page of a range at once, unless a table or the variable of a `let` needs all keys together.
+  mutating func add(page: RangeResponse) async throws {
+    if form == .table || invocation.console.result != nil {
+      heldBack += page.kvs
+    } else if invocation.format == .yaml, options.content != .keys {
+      let documents = try await ParallelMap.run(page.kvs) { kv, _ in YAMLForm.text(of: kv) }
+      invocation.console.write { for document in documents { $0 += document } }
+      hasPrinted = true
+    } else {
+      try await print(page, isLast: false)
+    }
+  }
+
+  /// Prints the response, or the end of one that came in pages.
+  mutating func finish(with response: RangeResponse) async throws {
+    var rest = response
+    if !heldBack.isEmpty { rest.kvs = heldBack }
+    try await print(rest, isLast: true)
+  }
+
+  private mutating func print(_ response: RangeResponse, isLast: Bool) async throws {
+    if form == .response, !hasPrinted, invocation.pipeNamesFields(of: response.kvs, isOneKey: isOneKey) {
+      form = .objects
+    }
+    switch form {
+    case .response:
+      let isValueOnly = options.printsValueOnly || (isOneKey && invocation.format == .yaml)
+      try await invocation.show(
+        .range(response, valueOnly: isValueOnly, keysOnly: options.content == .keys),
+        part: RangePart(isFirst: !hasPrinted, isLast: isLast))
+    case .count:
+      invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }
+    case .table:
+      try invocation.show(KeyRows(kvs: response.kvs, showsValues: options.content != .keys).records(for: invocation))
+    case .bareValue:
+      if let kv = response.kvs.first { printBareValue(of: kv) }
+    case .objects:
+      for kv in response.kvs { invocation.console.writeLine(invocation.pipedValue(kv.value) ?? kv.value) }
+    }
+    hasPrinted = true
+  }
+
+  private func printBareValue(of kv: KeyValue) {
+    if let decoded = invocation.pipedValue(kv.value) { return invocation.console.writeLine(decoded) }
+    if let variable = invocation.console.result {
+      variable.take(kv)
+    } else if invocation.audience.hasPerson, KubernetesObject(kv.value)?.isJSON == false {
+      invocation.inform("this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
+    }
+    invocation.console.write([UInt8](kv.value))
+  }
+}

@@ -1,0 +1,119 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// The arguments of a `put`, on its own or in a transaction.
+struct PutOptions: CommandOptions {
+  enum Condition { case always, ifAbsent, ifRevision(Int64) }
+  enum Lease: Equatable { case none, existing(id: Int64), new(timeToLive: Duration) }
+
+  private(set) var condition = Condition.always
+  private(set) var lease = Lease.none
+  private(set) var keepsValue = false
+  private(set) var keepsLease = false
+  private(set) var printsPrevious = false
+
+  init(_ arguments: some Arguments) throws {
+    // A script may have millions of puts, and few of them have flags.
+    if arguments.flags.isEmpty { return }
+    keepsValue = arguments[PutFlags.ignoresValue]
+    keepsLease = arguments[PutFlags.ignoresLease]
+    printsPrevious = arguments[PutFlags.previous]
+    if keepsValue, arguments.words.count > 1 {
+      throw ShellError.badArguments(
+        "put command needs only 1 argument when 'ignore-value' is set", at: arguments.words[1])
+    }
+    switch (arguments[PutFlags.lease], try arguments.timeToLive()) {
+    case (0, nil): lease = .none
+    case (let id, nil): lease = .existing(id: id)
+    case (0, let timeToLive?): lease = .new(timeToLive: timeToLive)
+    default: throw arguments.conflict(of: PutFlags.lease, with: PutFlags.timeToLive)
+    }
+    switch (arguments[PutFlags.ifAbsent], arguments.given(PutFlags.ifRevision)) {
+    case (false, nil): condition = .always
+    case (true, nil): condition = .ifAbsent
+    case (false, let revision?): condition = .ifRevision(revision)
+    default: throw arguments.conflict(of: PutFlags.ifAbsent, with: PutFlags.ifRevision)
+    }
+  }
+
+  var timeToLive: Duration? { if case .new(let timeToLive) = lease { timeToLive } else { nil } }
+
+  var writeCondition: WriteCondition? {
+    switch condition {
+    case .always: nil
+    // etcd gives a missing key the revision 0.
+    case .ifAbsent: .modified(0)
+    case .ifRevision(let revision): .modified(revision)
+    }
+  }
+
+  /// The request for the line's key, with the value from its second word or from standard input.
+  func request(for invocation: Invocation) async throws -> PutRequest {
+    var request = requestWithoutValue(for: invocation)
+    if invocation.words.count > 1 {
+      request.value = invocation.words[1].data
+      // Asking first saves a copy of the word in every put.
+      if invocation.words[1].hasSecretVariable { invocation.markSecret(request.key, ifIn: invocation.words[1]) }
+    } else if !keepsValue {
+      request.value = try await invocation.valueFromInput()
+    }
+    return request
+  }
+
+  func requestWithoutValue(for invocation: Invocation) -> PutRequest {
+    var request = PutRequest()
+    request.key = invocation.words[0].data
+    request.ignoreValue = keepsValue
+    request.ignoreLease = keepsLease
+    request.prevKv = printsPrevious
+    if case .existing(let id) = lease { request.lease = id }
+    return request
+  }
+}
+
+enum PutFlags {
+  static let lease = Flag.lease(
+    "lease", "attach the key to the lease with this hexadecimal ID, so that it is deleted when the lease expires")
+  static let previous = Flag.bool("prev-kv", "print the key's previous value")
+  static let ignoresValue = Flag.bool("ignore-value", "keep the key's current value")
+  static let ignoresLease = Flag.bool("ignore-lease", "keep the key's current lease")
+  static let timeToLive = Flag.duration("ttl", "make the key expire after this time, by attaching it to a new lease")
+    .adding(.changesLeases)
+  static let ifAbsent = Flag.bool("if-absent", "write only if the key does not exist")
+  static let ifRevision = Flag.integer("if-rev", "write only if the key was last modified at this revision")
+
+  static let all = Flag.list(lease, previous, ignoresValue, ignoresLease) + notInTransactions
+  static let notInTransactions = Flag.list(timeToLive, ifAbsent, ifRevision)
+}
+
+extension Arguments {
+  /// The value of `--ttl`, which `set`, `mk` and `update` have too.
+  func timeToLive() throws(ShellError) -> Duration? {
+    guard let timeToLive = given(PutFlags.timeToLive) else { return nil }
+    guard timeToLive.wholeSeconds > 0 else {
+      throw .badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
+    }
+    return timeToLive
+  }
+}
+
+extension Invocation {
+  fileprivate func valueFromInput() async throws -> Data {
+    func missingValue(cause: String? = nil, remedy: String) -> ShellError {
+      .badArguments(
+        command.wordsMessage!, plainly: "put needs a key and a value", cause: cause, remedy: remedy, at: words[0])
+    }
+    guard let input = try await session.input.remainingBytes() else {
+      throw missingValue(remedy: "use the form `put KEY VALUE`")
+    }
+    // Input that never came, as from a program that failed, must not replace the value by an empty one.
+    guard !input.isEmpty else {
+      throw missingValue(cause: "standard input is empty", remedy: "to store an empty value, use `put KEY ''`")
+    }
+    return Data(input)
+  }
+}

@@ -1,0 +1,65 @@
+import EtcdAPI
+import Keyspace
+import ShellCore
+
+/// Sends the request of a `get` outside a transaction.
+struct RangeReader {
+  let invocation: Invocation
+  /// True with `--stream`. A scan in pages chooses a stream by itself.
+  let isStreamed: Bool
+
+  /// - Parameter receive: gets the keys of a plain range as they arrive, and the response then has none.
+  func read(_ request: RangeRequest, passingPagesTo receive: (RangeResponse) async throws -> Void) async throws
+    -> RangeResponse
+  {
+    if canReadInPages(request) { return try await readPages(of: request, receive) }
+    if !invocation.filter.isEmpty { return try await readFiltered(request) }
+    if isStreamed { return try await invocation.etcd.rangeInParts(request) }
+    return try await invocation.etcd.range(request)
+  }
+
+  /// False with an order, a limit or another setting that applies to the range as a whole.
+  private func canReadInPages(_ request: RangeRequest) -> Bool {
+    guard !request.rangeEnd.isEmpty, invocation.conventions.readsInPages else { return false }
+    return request == RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
+  }
+
+  /// Each page has its own time limit, so a range of any size can be read.
+  private func readPages(of request: RangeRequest, _ receive: (RangeResponse) async throws -> Void) async throws
+    -> RangeResponse
+  {
+    var scan = FilteredScan(
+      request.range, invocation.filter, on: invocation.etcd, at: request.revision, keysOnly: request.keysOnly,
+      firstLimit: 500)
+    while let kvs = try await scan.next(valueBytes: KeyScan.printedBytes) {
+      var page = RangeResponse()
+      page.header = scan.header ?? ResponseHeader()
+      page.kvs = kvs
+      try await receive(page)
+    }
+    var response = RangeResponse()
+    response.header = scan.header ?? ResponseHeader()
+    response.count = Int64(scan.count)
+    return response
+  }
+
+  /// For a pattern or `--exclude`, which the server doesn't know. It sends the sorted names of the whole range, and then
+  /// the values of those that are selected and within the limit.
+  private func readFiltered(_ request: RangeRequest) async throws -> RangeResponse {
+    var names = request
+    names.limit = 0
+    names.countOnly = false
+    names.keysOnly = true
+    var response = try await invocation.etcd.range(names)
+    let selected = invocation.filter.keys(in: response.kvs)
+    response.count = Int64(selected.count)
+    let limit = request.limit > 0 ? Int(request.limit) : selected.count
+    response.kvs = request.countOnly ? [] : Array(selected.prefix(limit))
+    response.more = !request.countOnly && response.kvs.count < selected.count
+    if request.keysOnly { return response }
+    let revision = request.revision > 0 ? request.revision : response.header.revision
+    let found = try await invocation.etcd.pairs(of: response.kvs.map(\.key), at: revision)
+    response.kvs = response.kvs.compactMap { found[$0.key] }
+    return response
+  }
+}

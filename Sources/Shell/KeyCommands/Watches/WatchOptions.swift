@@ -1,0 +1,109 @@
+import EtcdAPI
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// The arguments of `watch`.
+enum WatchMode: CommandOptions {
+  case single(WatchOptions)
+  /// With -i, standard input has a line for each watch.
+  case interactive
+
+  init(_ arguments: some Arguments) throws {
+    if arguments[WatchFlags.interactive] {
+      try arguments.refuseSettlingInteractively()
+      self = .interactive
+    } else {
+      self = .single(try WatchOptions(arguments))
+    }
+  }
+}
+
+/// The arguments of one watch.
+struct WatchOptions {
+  enum Action {
+    case print
+    case printAndRun(program: [String])
+    case runWhenSettled(program: [String], after: Duration)
+  }
+
+  let action: Action
+  let showsProgress: Bool
+  private let selection: KeySelection
+  private let printsPrevious: Bool
+
+  init(_ arguments: some Arguments) throws {
+    let keyCount = arguments.wordsBeforeDashes ?? arguments.words.count
+    action = try Self.action(running: arguments.words[keyCount...].map(\.text), in: arguments)
+    selection = try Self.selection(byKeyCount: keyCount, in: arguments)
+    showsProgress = arguments[WatchFlags.progress]
+    printsPrevious = arguments[WatchFlags.previous]
+  }
+
+  /// Empty if the watch only prints.
+  var program: [String] {
+    switch action {
+    case .print: []
+    case .printAndRun(let program), .runWhenSettled(let program, _): program
+    }
+  }
+
+  func request(for invocation: Invocation) -> WatchCreateRequest {
+    var request = WatchCreateRequest()
+    request.range = invocation.keyRange(selection)
+    request.startRevision = invocation[Revision.start]
+    request.prevKv = printsPrevious || invocation.showsChanges
+    request.progressNotify = showsProgress
+    return request
+  }
+
+  private static func action(running program: [String], in arguments: some Arguments) throws -> Action {
+    if program.isEmpty, arguments.wordsBeforeDashes != nil {
+      throw ShellError.badArguments(
+        "bad number of arguments (found separator --, but no commands)", at: arguments.words.last)
+    }
+    guard let quietTime = arguments.given(WatchFlags.settle) else {
+      return program.isEmpty ? .print : .printAndRun(program: program)
+    }
+    if program.isEmpty {
+      throw ShellError.badArguments(
+        "--settle needs a program", remedy: "specify the program after --", at: arguments.word(of: WatchFlags.settle))
+    }
+    return .runWhenSettled(program: program, after: quietTime)
+  }
+
+  /// etcdctl's messages differ from those for `get` and `del`.
+  private static func selection(byKeyCount count: Int, in arguments: some Arguments) throws -> KeySelection {
+    switch (count, arguments[Scope.prefix]) {
+    case (1, false): return .key
+    case (1, true): return .prefix
+    case (2, false): return .range
+    case (2, true):
+      throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: arguments.words[1])
+    default:
+      throw ShellError.badArguments(
+        "bad number of arguments",
+        plainly: count == 0 ? "watch needs a key" : "watch takes at most two arguments: a key and a range end",
+        remedy: "use the form `watch KEY [RANGE_END]`; to run a program for each event, put -- before its name",
+        at: arguments.words.last)
+    }
+  }
+}
+
+enum WatchFlags {
+  static let interactive = Flag.bool("interactive", short: "i", "read watch requests from standard input")
+  static let previous = Flag.bool("prev-kv", "also print the previous value of each changed key")
+  static let progress = Flag.bool(
+    "progress-notify", "ask the server to report its current revision periodically while no keys change")
+  static let settle = Flag.duration(
+    "settle", "run the program at startup, and again after changes once no key has changed for this long")
+
+  static let all = Flag.list(interactive, Scope.prefix, Revision.start, previous, progress, settle, WholeValues.flag)
+}
+
+extension Arguments {
+  func refuseSettlingInteractively() throws(ShellError) {
+    guard let word = word(of: WatchFlags.settle) else { return }
+    throw .badArguments("--settle and --interactive cannot be combined", at: word)
+  }
+}
