@@ -10,19 +10,10 @@ extension Command {
     parameters: [Parameter("ttl", .text)],
     details: "Specify the TTL in seconds, or as a duration such as 1m30s. Prints the lease ID in hexadecimal.",
     examples: ["lease grant 60"], effects: [.administers, .changesLeases],
-    output: .plain, wordsMessage: "lease grant command needs TTL argument"
-  ) { invocation in
-    let word = invocation.words[0]
-    // etcdctl takes only whole seconds.
-    let time = invocation.session.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
-    guard let ttl = Int64(word.text) ?? time else {
-      throw ShellError.badArguments(
-        "bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)",
-        plainly: "\(word.shown) is not a valid TTL; use seconds (60) or a duration (1m30s)", at: word)
-    }
-    if ttl < 0 { throw ShellError.badArguments("bad TTL (\(ttl)): the TTL must not be negative", at: word) }
+    output: .plain, wordsMessage: "lease grant command needs TTL argument", options: LeaseGrantOptions.self
+  ) { options, invocation in
     do {
-      try await invocation.show(.leaseGrant(try await invocation.etcd.leaseGrant(.with { $0.ttl = ttl })))
+      try await invocation.show(.leaseGrant(try await invocation.etcd.leaseGrant(.with { $0.ttl = options.seconds })))
     } catch let error as EtcdError {
       throw ShellError(error).rewording { "failed to grant lease (\($0))" }
     }
@@ -131,6 +122,23 @@ extension Command {
       }
     }
     if invocation.format == .simple { invocation.report("lease \(leaseText(id)) expired or revoked.") }
+  }
+}
+
+private struct LeaseGrantOptions: CommandOptions {
+  let seconds: Int64
+
+  init(_ arguments: some Arguments) throws {
+    let word = arguments.words[0]
+    // etcdctl takes only whole seconds.
+    let time = arguments.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
+    guard let ttl = Int64(word.text) ?? time else {
+      throw ShellError.badArguments(
+        "bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)",
+        plainly: "\(word.shown) is not a valid TTL; use seconds (60) or a duration (1m30s)", at: word)
+    }
+    if ttl < 0 { throw ShellError.badArguments("bad TTL (\(ttl)): the TTL must not be negative", at: word) }
+    seconds = ttl
   }
 }
 

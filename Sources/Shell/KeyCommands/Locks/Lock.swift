@@ -54,7 +54,7 @@ extension Command {
     }
   }
 
-  private static let listens = Flag.bool(
+  fileprivate static let listens = Flag.bool(
     "listen", short: "l", "observe the election and print each leader, without campaigning")
 
   package static let elect = Command(
@@ -68,16 +68,11 @@ extension Command {
       """,
     examples: ["elect /elections/leader node-a", "elect -l /elections/leader"], effects: [.administers, .keepsRunning],
     except: { .administers.when($0.flags[listens]) }, output: .plain, runsInBackground: true,
-    wordsMessage: "elect takes one election name argument and an optional proposal argument"
-  ) { invocation in
+    wordsMessage: "elect takes one election name argument and an optional proposal argument", options: ElectOptions.self
+  ) { options, invocation in
     let contender = Contender(invocation: invocation)
-    guard invocation.words.count > 1 else {
+    guard case .campaign(let proposal) = options else {
       let name = invocation.words[0].shown
-      guard invocation[listens] else {
-        throw ShellError.badArguments(
-          "no proposal argument but -l not set",
-          plainly: "elect needs a proposal argument, or -l to observe the election")
-      }
       if invocation.isBackground {
         return invocation.session.jobs.start("watching the election \(name)") { _ in
           try await contender.observeElection()
@@ -85,10 +80,6 @@ extension Command {
       }
       return try await invocation.untilInterrupted { try await contender.observeElection() }
     }
-    if invocation[listens] {
-      throw ShellError.badArguments("proposal given but -l is set", at: invocation.words[1])
-    }
-    let proposal = Data(invocation.words[1].bytes)
     try await invocation.untilInterrupted {
       try await contender.acquire(as: "elected in", timeToLive: invocation[leaderTimeToLive]) { recipe, name, lease in
         try await recipe.campaign(
@@ -100,6 +91,23 @@ extension Command {
       } then: { election, lease in
         try await contender.holding(election.leader.key, lease, onLoss: "elect: session expired")
       }
+    }
+  }
+}
+
+private enum ElectOptions: CommandOptions {
+  case observe
+  case campaign(proposal: Data)
+
+  init(_ arguments: some Arguments) throws {
+    switch (arguments[Command.listens], arguments.words.dropFirst().first) {
+    case (true, nil): self = .observe
+    case (false, let proposal?): self = .campaign(proposal: Data(proposal.bytes))
+    case (true, let proposal?): throw ShellError.badArguments("proposal given but -l is set", at: proposal)
+    case (false, nil):
+      throw ShellError.badArguments(
+        "no proposal argument but -l not set", plainly: "elect needs a proposal argument, or -l to observe the election"
+      )
     }
   }
 }

@@ -7,8 +7,8 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let countOnly = Flag.bool("count-only", short: "c", "count the keys without reading them")
-  private static let order = Flag.choice(
+  fileprivate static let countOnly = Flag.bool("count-only", short: "c", "count the keys without reading them")
+  fileprivate static let order = Flag.choice(
     "sort", default: ListOrder.name, "the sort order; sorting by size or count lists the largest entry first")
 
   package static let diskUsage = Command(
@@ -23,28 +23,23 @@ extension Command {
       du also counts the values that Kubernetes has encrypted with each key, and the Secrets that
       are not encrypted.
       """,
-    examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
-  ) { invocation in
+    examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines,
+    options: DiskUsageOptions.self
+  ) { options, invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
-    let isMeasured = !invocation[countOnly]
-    let order = invocation[order]
-    if order == .size, !isMeasured {
-      throw ShellError.badArguments(
-        "--count-only and --sort size cannot be combined", at: invocation.word(of: countOnly))
-    }
-    var table = UsageTable(invocation: invocation, hasSizes: isMeasured)
+    var table = UsageTable(invocation: invocation, hasSizes: options.isMeasured)
     var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)
     var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
       total.add(entry)
-      if order == .name { table.add(entry) } else { held.append(entry) }
+      if options.order == .name { table.add(entry) } else { held.append(entry) }
     }
     var encryption = EncryptionTally()
-    if isMeasured || !invocation.filter.isEmpty {
-      var scan = invocation.scan(KeyRange(prefix: prefix), keysOnly: !isMeasured)
+    if options.isMeasured || !invocation.filter.isEmpty {
+      var scan = invocation.scan(KeyRange(prefix: prefix), keysOnly: !options.isMeasured)
       try await scan.measure(below: prefix, take) { page in
-        if isMeasured { for kv in page { encryption.add(kv) } }
+        if options.isMeasured { for kv in page { encryption.add(kv) } }
       }
     } else {
       try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take)
@@ -55,10 +50,26 @@ extension Command {
       total.keyBytes = file.key.count
       total.valueBytes = file.value.count
     }
-    for entry in order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) { table.add(entry) }
+    for entry in options.order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) {
+      table.add(entry)
+    }
     table.add(total)
     try table.end()
     encryption.report(for: invocation)
+  }
+}
+
+private struct DiskUsageOptions: CommandOptions {
+  let isMeasured: Bool
+  let order: ListOrder
+
+  init(_ arguments: some Arguments) throws {
+    isMeasured = !arguments[Command.countOnly]
+    order = arguments[Command.order]
+    if order == .size, !isMeasured {
+      throw ShellError.badArguments(
+        "--count-only and --sort size cannot be combined", at: arguments.word(of: Command.countOnly))
+    }
   }
 }
 

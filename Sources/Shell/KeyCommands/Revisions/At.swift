@@ -19,20 +19,13 @@ extension Command {
       a second during an interactive session, and uses these records to convert times to revisions.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "at -1", "get /app/port", "at now"], place: .session,
-    checkForm: { invocation in
-      for word in invocation.words where TypedRevision(word.bytes) == nil {
-        throw ShellError.noRevision(word, withTimes: false)
-      }
-    }
-  ) { invocation in
+    checkForm: { _ = try AtOptions($0) }, options: AtOptions.self
+  ) { options, invocation in
     let etcd = invocation.etcd
-    guard let word = invocation.words.first else {
+    guard let (typed, word) = options.target else {
       let revision = invocation.viewpoint.revision
       let shown = revision == 0 ? try await etcd.currentRevision() : revision
       return invocation.report(["revision": .count(shown)]) { invocation.console.writeLine("\(shown)") }
-    }
-    guard let typed = invocation.typedRevision(word) else {
-      throw invocation.noRevision(word)
     }
     let revision = try await invocation.revision(typed, at: word)
     if revision != 0 {
@@ -50,5 +43,18 @@ extension Command {
       }
     }
     invocation.session.viewpoint.revision = revision
+  }
+}
+
+private struct AtOptions: CommandOptions {
+  /// Nil if the line only asks for the revision in use.
+  private(set) var target: (revision: TypedRevision, word: Word)?
+
+  init(_ arguments: some Arguments) throws {
+    guard let word = arguments.words.first else { return }
+    guard let revision = TypedRevision(word.bytes, withTimes: arguments.isAttended) else {
+      throw ShellError.noRevision(word, withTimes: arguments.isAttended)
+    }
+    target = (revision, word)
   }
 }

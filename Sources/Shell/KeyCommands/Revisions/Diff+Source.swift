@@ -16,8 +16,9 @@ extension Comparer {
         remedy: "to specify a revision, append it to the key, as in `KEY@-1`",
         at: invocation.words[1])
     }
-    let importer = try Importer(
-      invocation, from: source, names: invocation.words.filter { !$0.bytes.isEmpty }[...], isPrefix: isPrefix)
+    let options = try ImportOptions(
+      invocation, from: source, names: invocation.words.filter { !$0.bytes.isEmpty }, isPrefix: isPrefix)
+    let importer = try Importer(options, for: invocation)
     let revision = invocation.given(Revision.start) ?? invocation.viewpoint.revision
     let isImport = importer.prunes || invocation.words.isEmpty
     let differences = Differences(invocation, isDryRun: isImport)

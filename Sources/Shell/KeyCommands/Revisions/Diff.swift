@@ -11,7 +11,7 @@ extension Command {
   private static let keysOnly = Flag.bool(
     "keys-only", "list only key names, marked - (removed), + (added) or ~ (changed); applies to --prefix and --with")
 
-  private static let source = Flag.file(
+  fileprivate static let source = Flag.file(
     "with", "compare with a file, a local directory, a backup or another cluster (context:NAME)"
   ).withLiteralKeys
   static let setsStatus = Flag.bool("exit-code", "exit with status 4 if there are differences")
@@ -53,11 +53,11 @@ extension Command {
     examples: [
       "put /app/port 8080", "put /app/port 8081", "diff /app/port", "diff /app/port@2 /app/port@3",
       "diff --prefix /app/ 2 3",
-    ], output: .differences
-  ) { invocation in
+    ], output: .differences, options: DiffOptions.self
+  ) { options, invocation in
     let isDifferent: Bool
     do {
-      isDifferent = try await showDifferences(invocation)
+      isDifferent = try await showDifferences(options, invocation)
     } catch var error as ShellError where invocation[setsStatus] && error.status == ExitStatus.conditionFailed {
       // A missing key must not pass for a difference.
       error.status = ExitStatus.error
@@ -74,23 +74,10 @@ extension Command {
   }
 
   /// - Returns: true if there are any.
-  private static func showDifferences(_ invocation: Invocation) async throws -> Bool {
-    if Set(invocation.flags.all(source)).count > 1 {
-      throw ShellError.badArguments(
-        "--with can be given only once", remedy: "run a separate `diff` for each source",
-        at: invocation.word(of: source))
-    }
-    if let path = invocation.given(source) {
+  private static func showDifferences(_ options: DiffOptions, _ invocation: Invocation) async throws -> Bool {
+    if let path = options.source {
       return try await Comparer(invocation: invocation).showDifferences(
         from: Word(path), isPrefix: invocation[Scope.prefix], keysOnly: invocation[keysOnly])
-    }
-    if invocation.words.isEmpty {
-      throw ShellError.badArguments(
-        "diff needs a key, or --with", remedy: "use the form `diff KEY` or `diff --with SOURCE`")
-    }
-    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes, DeletionLimit.flag) + KeyFileFlags.ofMaps
-    where invocation.isGiven(flag) {
-      throw ShellError.badArguments("--\(flag.name) needs --with", at: invocation.word(of: flag))
     }
     let comparer = Comparer(invocation: invocation)
     let (old, new) = try await comparer.sides(isPrefix: invocation.selectsMany)
@@ -149,6 +136,29 @@ extension Command {
     }
     if !change.isNone { differences.show(change, between: revisions) }
     return !change.isNone
+  }
+}
+
+private struct DiffOptions: CommandOptions {
+  /// The value of `--with`; nil if both sides are in the cluster.
+  let source: String?
+
+  init(_ arguments: some Arguments) throws {
+    if Set(arguments.flags.all(Command.source)).count > 1 {
+      throw ShellError.badArguments(
+        "--with can be given only once", remedy: "run a separate `diff` for each source",
+        at: arguments.word(of: Command.source))
+    }
+    source = arguments.given(Command.source)
+    if source != nil { return }
+    if arguments.words.isEmpty {
+      throw ShellError.badArguments(
+        "diff needs a key, or --with", remedy: "use the form `diff KEY` or `diff --with SOURCE`")
+    }
+    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes, DeletionLimit.flag) + KeyFileFlags.ofMaps
+    where arguments.isGiven(flag) {
+      throw ShellError.badArguments("--\(flag.name) needs --with", at: arguments.word(of: flag))
+    }
   }
 }
 

@@ -14,17 +14,15 @@ struct DeletionLimit {
     case percent(Int)
   }
 
-  private let invocation: Invocation
   private let maximum: Maximum?
 
-  init(_ invocation: Invocation) throws(ShellError) {
-    self.invocation = invocation
-    guard let text = invocation.given(Self.flag) else {
+  init(_ arguments: some Arguments) throws(ShellError) {
+    guard let text = arguments.given(Self.flag) else {
       maximum = nil
       return
     }
-    let word = invocation.word(of: Self.flag)
-    guard invocation[KeyFileFlags.prunes] else { throw .badArguments("--max-delete requires --prune", at: word) }
+    let word = arguments.word(of: Self.flag)
+    guard arguments[KeyFileFlags.prunes] else { throw .badArguments("--max-delete requires --prune", at: word) }
     if let count = Int(text), count >= 0 {
       maximum = .count(count)
     } else if text.hasSuffix("%"), let percent = Int(text.dropLast()), (0...100).contains(percent) {
@@ -41,7 +39,8 @@ struct DeletionLimit {
   /// - Parameters:
   ///   - total: the number of keys or files in the target before the change.
   ///   - noun: `key` or `file`.
-  func check(_ deletions: ChangeSet.Sample, of total: Int, noun: String) throws(ShellError) {
+  func check(_ deletions: ChangeSet.Sample, of total: Int, noun: String, for invocation: Invocation) throws(ShellError)
+  {
     let share = "\(deletions.count) of \(total) \(noun)\(total == 1 ? "" : "s")"
     let allowedCount: Int
     switch maximum {

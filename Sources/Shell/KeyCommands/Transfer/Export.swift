@@ -12,12 +12,12 @@ import ShellOutput
 import ShellTerminal
 
 extension Command {
-  private static let format = Flag.choice(
+  fileprivate static let format = Flag.choice(
     "format", default: ExportFormat.ndjson,
     "the output format: json and yaml write a map, folder writes one file per key, and only ndjson preserves leases")
-  private static let nests = Flag.bool(
+  fileprivate static let nests = Flag.bool(
     "nested", "write each directory as a nested JSON or YAML map (implied by --depth and --spread-lists)")
-  private static let prunes = Flag.bool(
+  fileprivate static let prunes = Flag.bool(
     "prune", "with --format folder, delete the files of keys that no longer exist under the prefix")
   private static let allowsEmpty = Flag.bool(
     "allow-empty", "allow an empty export to overwrite a file, and allow --prune to delete every existing file")
@@ -60,19 +60,22 @@ extension Command {
     effects: [.readsKeys, .backsUp, .writesFiles],
     except: {
       .writesFiles.when($0.flags[DryRun.flag] || $0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text))
-    },
-    checkForm: { _ = try form(of: $0) }
-  ) { invocation in
+    }, checkForm: { _ = try ExportOptions($0) }, options: ExportOptions.self
+  ) { options, invocation in
     do {
       // A signal must not leave a partial export that looks complete.
-      try await invocation.accountingForSignals { try await runExport(invocation) }
+      try await invocation.accountingForSignals { try await runExport(options, invocation) }
     } catch let error as DiskError {
       throw ShellError(error)
     }
   }
 
-  private static func runExport(_ invocation: Invocation) async throws {
-    let form = try form(of: invocation)
+  private static func runExport(_ options: ExportOptions, _ invocation: Invocation) async throws {
+    if invocation[prunes], !invocation.filter.isEmpty {
+      throw ShellError.badArguments(
+        "--prune cannot be combined with a pattern or --exclude", cause: "it would delete the files of the other keys")
+    }
+    let form = options.form
     Heap.keepFreedBuffers()
     var pages = ExportedPages(
       of: invocation.prefix(at: 0), invocation.filter, on: invocation.etcd, at: invocation.viewpoint.revision,
@@ -84,7 +87,7 @@ extension Command {
     try warnOfMisleadingExtension(of: name, invocation)
     var count = 0
     if form.format == .folder {
-      let export = try FolderExport(invocation)
+      let export = try FolderExport(invocation, limit: options.limit)
       let keys = try await pages.allKeys()
       try await export.run(keys, within: invocation.prefix(at: 0).dropFirst(form.renaming.strip.count))
       count = keys.count
@@ -151,29 +154,31 @@ extension Command {
     let description = meant == "env" ? "NAME=VALUE" : "YAML"
     try invocation.warn("the file is written as lines of JSON; use --format \(meant) to write \(description)")
   }
+}
 
-  private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {
-    let chosen = invocation[format]
-    let layout = try invocation.mapLayout
-    let isNested = invocation[nests] || layout != MapLayout()
+private struct ExportOptions: CommandOptions {
+  let form: ExportForm
+  let limit: DeletionLimit
+
+  init(_ arguments: some Arguments) throws {
+    let chosen = arguments[Command.format]
+    let layout = try arguments.mapLayout
+    let isNested = arguments[Command.nests] || layout != MapLayout()
     if isNested, chosen != .json, chosen != .yaml {
-      throw .badArguments(
+      throw ShellError.badArguments(
         "--nested, --depth and --spread-lists apply only to JSON and YAML maps",
         remedy: "add --format yaml or --format json")
     }
-    if invocation[prunes], chosen != .folder {
-      throw .badArguments("--prune requires --format folder", at: invocation.word(of: prunes))
+    if arguments[Command.prunes], chosen != .folder {
+      throw ShellError.badArguments("--prune requires --format folder", at: arguments.word(of: Command.prunes))
     }
-    if invocation[prunes], !invocation.filter.isEmpty {
-      throw .badArguments(
-        "--prune cannot be combined with a pattern or --exclude", cause: "it would delete the files of the other keys")
+    if chosen == .folder, arguments.words.count < 2 || ["", "-"].contains(arguments.words[1].text) {
+      throw ShellError.badArguments(
+        "--format folder needs the path of a local directory", at: arguments.word(of: Command.format))
     }
-    if chosen == .folder, invocation.words.count < 2 || ["", "-"].contains(invocation.words[1].text) {
-      throw .badArguments("--format folder needs the path of a local directory", at: invocation.word(of: format))
-    }
-    _ = try DeletionLimit(invocation)
-    return ExportForm(
+    limit = try DeletionLimit(arguments)
+    form = ExportForm(
       format: chosen, nesting: isNested ? layout : nil,
-      renaming: Renaming(strip: invocation[KeyFileFlags.strip], into: Data()))
+      renaming: Renaming(strip: arguments[KeyFileFlags.strip], into: Data()))
   }
 }

@@ -14,11 +14,11 @@ struct FolderExport {
   private let folder: KeyFolder
   private let limit: DeletionLimit
 
-  init(_ invocation: Invocation) throws(ShellError) {
+  init(_ invocation: Invocation, limit: DeletionLimit) throws(ShellError) {
     self.invocation = invocation
     destination = invocation.words[1]
     folder = KeyFolder(destination.text)
-    limit = try DeletionLimit(invocation)
+    self.limit = limit
     if invocation[KeyFileFlags.prunes], destination.endsInEmptyVariable(asPrefix: false) {
       throw .badArguments(
         "a variable is empty, so --prune could delete more files than intended",
@@ -88,7 +88,7 @@ struct FolderExport {
         cause: "the path ends with a slash, so a variable after the slash may be unset, as in ./$DIR",
         remedy: "check the local directory; if it is correct, remove the trailing slash", at: destination)
     }
-    try limit.check(files.sample, of: files.matching.count + files.others.count, noun: "file")
+    try limit.check(files.sample, of: files.matching.count + files.others.count, noun: "file", for: invocation)
   }
 
   /// A system shell expands `./$DIR` to `./` if the variable is unset. Correct scripts use trailing slashes too, so

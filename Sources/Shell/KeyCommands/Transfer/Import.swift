@@ -44,26 +44,22 @@ extension Command {
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
     effects: [.writesKeys, .readsInput],
     except: { .readsInput.when($0.words[0].text != "-" || $0.words.contains { $0.origin == .hereDocument }) },
-    checkForm: {
-      _ = try Importer($0, from: $0.words[0], names: $0.words.dropFirst().filter { $0.origin != .hereDocument }[...])
-    }
-  ) { invocation in
-    let file = invocation.words[0]
-    let document = file.text == "-" ? invocation.words.first { $0.origin == .hereDocument } : nil
-    let names = invocation.words.dropFirst().filter { $0 != document }[...]
+    checkForm: { _ = try ImportOptions($0) }, options: ImportOptions.self
+  ) { options, invocation in
+    let document = options.document
     if let document { invocation.session.push(ScriptReader(name: "-", text: document.bytes, line: document.line + 1)) }
     defer { if document != nil { invocation.session.pop() } }
-    if let empty = names.first(where: \.bytes.isEmpty) {
+    if let empty = options.names.first(where: \.bytes.isEmpty) {
       throw ShellError.badArguments(
         "one of the key arguments is empty", remedy: "to import every key, specify only the source", at: empty)
     }
-    let importer = try Importer(invocation, from: file, names: names)
+    let importer = try Importer(options, for: invocation)
     let plan = Plan(invocation: invocation)
     var changes = importer.changes(isGuarded: plan.isPreviewed)
     // Some problems, such as a name that selects nothing, show only at the end of the source. A pruning import reads
     // that far anyway.
     let checksAllFirst =
-      invocation.refusesIncomplete && names.count > 1
+      invocation.refusesIncomplete && options.names.count > 1
       || invocation.session.settings.treatsWarningsAsErrors && !importer.prunes
     if plan.isPreviewed ? !plan.isDryRun : checksAllFirst { changes = importer.limitingMemory(of: changes) }
     if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }

@@ -23,22 +23,20 @@ struct Importer {
   let prunes: Bool
   private let limit: DeletionLimit
 
-  /// - Parameter isPrefix: true if the only name stands for all keys that begin with it.
-  init(_ invocation: Invocation, from source: Word, names: ArraySlice<Word>, isPrefix: Bool = false) throws(ShellError)
-  {
+  init(_ options: ImportOptions, for invocation: Invocation) throws(ShellError) {
     self.invocation = invocation
-    self.source = source
-    self.names = Array(names)
+    source = options.source
+    names = options.names
     selection =
-      try isPrefix ? KeySelection(prefix: names.first?.data ?? Data()) : invocation.selection(of: names)
+      try options.isPrefix
+      ? KeySelection(prefix: options.names.first?.data ?? Data()) : invocation.selection(of: options.names[...])
     let strip = invocation[KeyFileFlags.strip]
     let into = invocation[KeyFileFlags.into]
     renaming = Renaming(
       strip: strip, into: into.isEmpty && !strip.isEmpty ? Data(invocation.viewpoint.directory) : into)
-    layout = try invocation.mapLayout
-    prunes = invocation[KeyFileFlags.prunes]
-    limit = try DeletionLimit(invocation)
-    if prunes { try checkTarget() }
+    layout = options.layout
+    prunes = options.prunes
+    limit = options.limit
     // In a script, `Guards` can tell an empty variable from a deliberate ''. A system shell hides the difference.
     let session = invocation.session
     let refusesEmptyTarget = session.isAttended || session.settings.isStrict && session.mode == .oneShot
@@ -46,55 +44,6 @@ struct Importer {
       throw .badArguments(
         "--into is empty", cause: "the keys would keep their original names, and could overwrite existing keys",
         remedy: "give --into a directory such as /restored, or omit --into to keep the original key names", at: word)
-    }
-  }
-
-  /// Makes sure that the line says where keys may be deleted.
-  private func checkTarget() throws(ShellError) {
-    for flag in [KeyFileFlags.allowsIncomplete, GlobalFlags.salvage] where invocation[flag] {
-      throw .badArguments(
-        "--prune and --\(flag.flag.name) cannot be combined",
-        cause: "keys that are missing from a damaged or incomplete source would be deleted",
-        remedy: "import without --prune", at: invocation.word(of: flag))
-    }
-    let flagWords = Flag.list(KeyFileFlags.into, KeyFileFlags.strip).compactMap(invocation.word)
-    if let word = (names + flagWords).first(where: { $0.endsInEmptyVariable(asPrefix: false) }) {
-      throw .badArguments(
-        "a variable is empty, so --prune could delete more keys than intended",
-        remedy: "check the `let` command or -v flag that sets the variable", at: word)
-    }
-    let into = invocation[KeyFileFlags.into]
-    if into.isEmpty, names.isEmpty || !renaming.strip.isEmpty {
-      throw .badArguments(
-        "--prune needs a target", plainly: "--prune needs to know which keys it may delete",
-        remedy: "specify the directory to prune with --into"
-          + (renaming.strip.isEmpty ? ", or list the key names after the source" : ""),
-        at: invocation.word(of: KeyFileFlags.prunes))
-    }
-    let word = invocation.word(of: KeyFileFlags.into)
-    if let word, word.bytes.isEmpty || word.text == "--into=" {
-      throw .badArguments(
-        "--prune needs a target, and --into is empty",
-        plainly: "--prune needs a directory to delete keys from, but --into is empty",
-        remedy: "specify a directory, such as `--into .` for the current directory", at: word)
-    }
-    if names.isEmpty, into == Data([DirectoryPath.separator]) {
-      throw .badArguments(
-        "--prune with --into / could delete keys in every directory",
-        remedy: "if you intend this, also pass '/*' after the source",
-        at: word)
-    }
-    // A shell expands "/env/$NAME" to "/env/" if the variable is unset. The prompt is safe, because it asks first.
-    var targets = selection.hasNames ? names : []
-    if names.isEmpty, let word { targets = [word] }
-    if !invocation.asks, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
-      throw .badArguments(
-        "with --prune, \(names.isEmpty ? "--into" : "a name") must not end in a slash",
-        cause: "if $NAME is unset, /env/$NAME becomes /env/, and --prune would apply to that whole directory",
-        remedy: names.isEmpty
-          ? "to prune \(Quoting.quoted(into)), remove the trailing slash"
-          : "to prune the whole directory, specify it as \(Quoting.quoted(target.bytes + "*".utf8, always: true))",
-        at: target)
     }
   }
 
@@ -189,7 +138,7 @@ struct Importer {
         status: ExitStatus.invalidInput)
     }
     let sample = deletions.reduce(into: ChangeSet.Sample()) { $0.add($1.key) }
-    try limit.check(sample, of: keptCount + deletions.count, noun: "key")
+    try limit.check(sample, of: keptCount + deletions.count, noun: "key", for: invocation)
   }
 
   /// Passes on no step before the whole source has been read and checked.

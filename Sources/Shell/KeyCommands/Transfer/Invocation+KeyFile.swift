@@ -58,13 +58,7 @@ enum KeyFileFlags {
       GlobalFlags.salvage)
 }
 
-extension Invocation {
-  /// True if keys that are missing from the input are an error. A plain `diff` only shows them.
-  var refusesIncomplete: Bool {
-    let isStrict = flags[Command.setsStatus] || session.settings.isStrict && command.effects.contains(.writesKeys)
-    return flags[KeyFileFlags.prunes] || isStrict && !flags[KeyFileFlags.allowsIncomplete]
-  }
-
+extension Arguments {
   var mapLayout: MapLayout {
     get throws(ShellError) {
       let depth = given(KeyFileFlags.depth)
@@ -75,6 +69,14 @@ extension Invocation {
       }
       return MapLayout(depth: depth.map { Int($0) }, spreadsLists: self[KeyFileFlags.spreadsLists])
     }
+  }
+}
+
+extension Invocation {
+  /// True if keys that are missing from the input are an error. A plain `diff` only shows them.
+  var refusesIncomplete: Bool {
+    let isStrict = flags[Command.setsStatus] || session.settings.isStrict && command.effects.contains(.writesKeys)
+    return flags[KeyFileFlags.prunes] || isStrict && !flags[KeyFileFlags.allowsIncomplete]
   }
 
   /// The directory that the names in a map, table or folder are relative to. `--into` takes the place of `cd`.

@@ -11,19 +11,21 @@ import ShellOutput
 extension Command {
   private static let keyAndValue = [Parameter("key", .key, .creates), Parameter("value", .value)]
 
-  private static let swapWithValue = Flag.bytes("swap-with-value", "write only if the key has this value")
-  private static let swapWithIndex = Flag.integer(
+  fileprivate static let swapWithValue = Flag.bytes("swap-with-value", "write only if the key has this value")
+  fileprivate static let swapWithIndex = Flag.integer(
     "swap-with-index", "write only if the key was last modified at this revision")
 
   package static let set = Command(
     "set", group: .v2, summary: "Sets a key and prints the new value", parameters: keyAndValue,
     flags: [PutFlags.timeToLive, swapWithValue, swapWithIndex],
     details: "Fails with exit status 4 if a condition is not met (error 101) or the key is missing (error 100).",
-    examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys, output: .plain
-  ) { invocation in
+    examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys, output: .plain,
+    options: SetOptions.self
+  ) { options, invocation in
     let writer = V2Writer(invocation: invocation)
     try writer.refuseSetting()
-    try await writer.write(try writer.condition(value: swapWithValue, index: swapWithIndex))
+    invocation.markSecret(invocation.words[0].bytes, ifIn: invocation.word(of: swapWithValue))
+    try await writer.write(options.condition)
   }
 
   package static let mk = Command(
@@ -44,8 +46,9 @@ extension Command {
   }
 
   private static let isRecursive = Flag.scope("recursive", short: "r", "remove the directory and everything in it")
-  private static let withValue = Flag.bytes("with-value", "remove only if the key has this value")
-  private static let withIndex = Flag.integer("with-index", "remove only if the key was last modified at this revision")
+  fileprivate static let withValue = Flag.bytes("with-value", "remove only if the key has this value")
+  fileprivate static let withIndex = Flag.integer(
+    "with-index", "remove only if the key was last modified at this revision")
 
   package static let rm = Command(
     "rm", group: .v2, summary: "Removes a key or, with --recursive, a directory",
@@ -56,29 +59,56 @@ extension Command {
 
       At the prompt, you can specify several names. rm then lists the keys and asks for confirmation.
       """,
-    examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain
-  ) { invocation in
+    examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain, options: RemoveOptions.self
+  ) { options, invocation in
     let writer = V2Writer(invocation: invocation)
-    let condition = try writer.condition(value: withValue, index: withIndex)
-    if let index = invocation.given(withIndex), index < 1 {
-      throw ShellError(
-        "--with-index \(index): expected a number from 1 on",
-        plainly: "--with-index must be at least 1, but is \(index)", at: invocation.word(of: withIndex))
-    }
+    invocation.markSecret(invocation.words[0].bytes, ifIn: invocation.word(of: withValue))
     // A condition shows that one key is meant.
-    for index in invocation.words.indices where condition == nil {
+    for index in invocation.words.indices where options.condition == nil {
       try await invocation.refusePlaceholder(inArgument: index)
     }
     if invocation.words.count > 1 || !invocation.filter.isEmpty {
-      if condition == nil { return try await Removal(Plan(invocation: invocation)).run() }
+      if options.condition == nil { return try await Removal(Plan(invocation: invocation)).run() }
       throw ShellError.badArguments("--with-value and --with-index apply to only one key", at: invocation.words.last)
     }
     let key = Data(invocation.words[0].bytes)
     for scope in [isRecursive, Scope.prefix] where invocation[scope] {
-      for flag in Flag.list(withValue, withIndex) { try writer.refuseTogether(scope, flag) }
+      for flag in Flag.list(withValue, withIndex) where invocation.isGiven(flag) {
+        throw invocation.conflict(of: scope, with: flag)
+      }
       return try await writer.removeDirectory(key)
     }
-    try await writer.remove(key, when: condition ?? .exists)
+    try await writer.remove(key, when: options.condition ?? .exists)
+  }
+}
+
+private struct SetOptions: CommandOptions {
+  let condition: WriteCondition?
+
+  init(_ arguments: some Arguments) throws {
+    condition = try arguments.condition(value: Command.swapWithValue, index: Command.swapWithIndex)
+  }
+}
+
+private struct RemoveOptions: CommandOptions {
+  let condition: WriteCondition?
+
+  init(_ arguments: some Arguments) throws {
+    condition = try arguments.condition(value: Command.withValue, index: Command.withIndex)
+    if let index = arguments.given(Command.withIndex), index < 1 {
+      throw ShellError(
+        "--with-index \(index): expected a number from 1 on",
+        plainly: "--with-index must be at least 1, but is \(index)", at: arguments.word(of: Command.withIndex))
+    }
+  }
+}
+
+extension Arguments {
+  /// The condition from one of two flags; nil if neither was given.
+  fileprivate func condition(value: TypedFlag<[UInt8]>, index: TypedFlag<Int64>) throws -> WriteCondition? {
+    if isGiven(value), isGiven(index) { throw conflict(of: value, with: index) }
+    if let revision = given(index) { return .modified(revision) }
+    return given(value).map { .value(Data($0)) }
   }
 }
 
@@ -99,23 +129,6 @@ private struct V2Writer {
           run: [":set \(setting.name) \(invocation.words[1].text)"],
           at: invocation.words[0]))
     }
-  }
-
-  /// The condition from one of two flags; nil if neither was given.
-  func condition(
-    value: TypedFlag<[UInt8]>, index: TypedFlag<Int64>
-  ) throws(ShellError) -> WriteCondition? {
-    try refuseTogether(value, index)
-    if let revision = invocation.given(index) { return .modified(revision) }
-    invocation.markSecret(invocation.words[0].bytes, ifIn: invocation.word(of: value))
-    return invocation.given(value).map { .value(Data($0)) }
-  }
-
-  /// Throws if both flags were given.
-  func refuseTogether(_ first: any CommandFlag, _ second: any CommandFlag) throws(ShellError) {
-    guard invocation.isGiven(first), invocation.isGiven(second) else { return }
-    throw .badArguments(
-      "--\(first.flag.name) and --\(second.flag.name) cannot be combined", at: invocation.word(of: second))
   }
 
   /// Writes the key if the condition holds, and prints the value; otherwise throws.

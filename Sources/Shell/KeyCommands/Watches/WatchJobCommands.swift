@@ -43,7 +43,7 @@ extension Command {
     try Task.checkCancellation()
   }
 
-  private static let allJobs = Flag.bool("all", "stop all background jobs")
+  fileprivate static let allJobs = Flag.bool("all", "stop all background jobs")
 
   package static let unwatch = Command(
     "unwatch", group: .watches, summary: "Stops background jobs and releases their locks",
@@ -52,12 +52,11 @@ extension Command {
     ], flags: [allJobs],
     details: "Takes the job numbers that `watches` lists. You can omit the number if only one job is running.",
     examples: ["watch --prefix /app/ &", "unwatch 1"],
-    place: .session, checkForm: checkJobsAreNamedOnce
-  ) { invocation in
-    try checkJobsAreNamedOnce(invocation)
+    place: .session, checkForm: { _ = try UnwatchOptions($0) }, options: UnwatchOptions.self
+  ) { options, invocation in
     let jobs = invocation.session.jobs
     var stopping = invocation.words.isEmpty ? jobs.all : []
-    if invocation.words.isEmpty, !invocation[allJobs], stopping.count != 1 {
+    if invocation.words.isEmpty, !options.stopsAll, stopping.count != 1 {
       if stopping.isEmpty { return invocation.console.writeErrorLine("no job is running") }
       throw ShellError.badArguments(
         "\(stopping.count) jobs are running: \(stopping.map { String($0.number) }.joined(separator: ", "))",
@@ -68,9 +67,14 @@ extension Command {
     }
     for job in stopping { await jobs.stop(job) }
   }
+}
 
-  @Sendable private static func checkJobsAreNamedOnce(_ invocation: Invocation) throws {
-    guard invocation[allJobs], let word = invocation.words.first else { return }
+private struct UnwatchOptions: CommandOptions {
+  let stopsAll: Bool
+
+  init(_ arguments: some Arguments) throws {
+    stopsAll = arguments[Command.allJobs]
+    guard stopsAll, let word = arguments.words.first else { return }
     throw ShellError.badArguments(
       "--all cannot be combined with a job number", remedy: "omit either --all or the number", at: word)
   }
