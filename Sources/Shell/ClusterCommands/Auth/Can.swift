@@ -26,10 +26,10 @@ extension Command {
     examples: [
       "user add alice --no-password", "role add app", "role grant-permission app read /app/ --prefix",
       "user grant-role alice app", "can alice read /app/port",
-    ]
-  ) { invocation in
+    ], options: PermissionScope.self
+  ) { scope, invocation in
     let user = invocation.words[0].text
-    let range = try invocation.permittedRange(at: 2, isPrefix: invocation[prefix], isFromKey: invocation[fromKey])
+    let range = try invocation.permittedRange(at: 2, scope)
     let question = AccessQuestion(right: invocation.words[1].text == "read" ? .read : .write, range: range)
     let etcd = invocation.etcd
     let names = try await etcd.userGet(.with { $0.name = user }).roles

@@ -68,10 +68,12 @@ extension Command {
       """,
     examples: ["role add app", "role grant-permission app readwrite /app/ --prefix"], effects: .administers,
     output: .plain,
-    wordsMessage: "role grant command requires role name, permission type, and key [endkey] as its argument"
-  ) { invocation in
+    wordsMessage: "role grant command requires role name, permission type, and key [endkey] as its argument",
+    options: GrantOptions.self
+  ) { options, invocation in
     let name = invocation.words[0].text
-    let permission = try invocation.permission()
+    var permission = options.permission
+    permission.range = try invocation.permittedRange(at: 2, options.scope)
     let response = try await invocation.etcd.roleGrantPermission(
       .with {
         $0.name = name
@@ -94,10 +96,11 @@ extension Command {
       "role add app", "role grant-permission app read /app/ --prefix", "role revoke-permission app /app/ --prefix",
     ], effects: .administers,
     output: .plain, wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument",
-    asking: { "All users with the role \($0.words[0].shown) will lose this permission. Revoke it?" }
-  ) { invocation in
+    asking: { "All users with the role \($0.words[0].shown) will lose this permission. Revoke it?" },
+    options: PermissionScope.self
+  ) { scope, invocation in
     let name = invocation.words[0].text
-    let range = try invocation.permittedRange(at: 1, isPrefix: invocation[prefix], isFromKey: invocation[fromKey])
+    let range = try invocation.permittedRange(at: 1, scope)
     let response = try await invocation.etcd.roleRevokePermission(
       .with {
         $0.role = name
@@ -116,36 +119,55 @@ extension Command {
   }
 }
 
-extension Invocation {
-  fileprivate func permission() throws(ShellError) -> AuthPermission {
-    var permission = AuthPermission()
-    switch words[1].text.uppercased() {
+/// How the words of a permission name its keys.
+enum PermissionScope: String, CommandOptions {
+  case keyOrRange
+  case prefix
+  case fromKey = "from-key"
+
+  init(_ arguments: some Arguments) throws {
+    switch (arguments[Command.prefix], arguments[Command.fromKey]) {
+    case (true, true): throw ShellError.badArguments("--from-key and --prefix flags are mutually exclusive")
+    case (true, false): self = .prefix
+    case (false, true): self = .fromKey
+    case (false, false): self = .keyOrRange
+    }
+  }
+}
+
+private struct GrantOptions: CommandOptions {
+  /// Has no range yet, because that depends on the current directory.
+  private(set) var permission = AuthPermission()
+  let scope: PermissionScope
+
+  init(_ arguments: some Arguments) throws {
+    let word = arguments.words[1]
+    switch word.text.uppercased() {
     case "READ": permission.permType = .read
     case "WRITE": permission.permType = .write
     case "READWRITE": permission.permType = .readwrite
     default:
-      throw .badArguments(
-        "invalid permission type: \(words[1].shown)", remedy: "use read, write or readwrite", at: words[1])
+      throw ShellError.badArguments(
+        "invalid permission type: \(word.shown)", remedy: "use read, write or readwrite", at: word)
     }
-    let range = try permittedRange(at: 2, isPrefix: self[Command.prefix], isFromKey: self[Command.fromKey])
-    permission.range = range
-    return permission
+    scope = try PermissionScope(arguments)
   }
+}
 
+extension Invocation {
   /// The range that the words from `index` on name. An empty key stands for a zero byte, the first possible key.
-  func permittedRange(at index: Int, isPrefix: Bool, isFromKey: Bool) throws(ShellError) -> KeyRange {
+  func permittedRange(at index: Int, _ scope: PermissionScope) throws(ShellError) -> KeyRange {
     let key = Data(words[index].bytes)
     let end = words.count > index + 1 ? words[index + 1] : nil
     if let end, !key.isEmpty {
-      for (name, isSet) in [("prefix", isPrefix), ("from-key", isFromKey)] where isSet {
-        throw .badArguments("unexpected endkey argument with --\(name) flag", at: end)
+      if scope != .keyOrRange {
+        throw .badArguments("unexpected endkey argument with --\(scope.rawValue) flag", at: end)
       }
       return KeyRange(key: key, end: Data(end.bytes))
     }
-    if isPrefix, isFromKey { throw .badArguments("--from-key and --prefix flags are mutually exclusive") }
-    if key.isEmpty { return isPrefix || isFromKey ? .all : KeyRange(key: Data([0])) }
-    if isPrefix { return KeyRange(prefix: key) }
-    return isFromKey ? KeyRange(from: key) : KeyRange(key: key)
+    if key.isEmpty { return scope == .keyOrRange ? KeyRange(key: Data([0])) : .all }
+    if scope == .prefix { return KeyRange(prefix: key) }
+    return scope == .fromKey ? KeyRange(from: key) : KeyRange(key: key)
   }
 
   /// Bytes as part of a sentence.

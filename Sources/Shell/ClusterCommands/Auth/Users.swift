@@ -24,9 +24,13 @@ extension Command {
       `printf 'pw\\npw\\n' | etch user add alice`.
       """,
     examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
-    output: .plain, wordsMessage: "user add command requires user name as its argument"
-  ) { invocation in
-    let request = try await NewPassword(invocation: invocation).userAddRequest()
+    output: .plain, wordsMessage: "user add command requires user name as its argument",
+    options: UserAddOptions.self
+  ) { options, invocation in
+    var request = options.request
+    if options.needsPassword {
+      request.password = try await NewPassword(invocation: invocation).read(for: request.name)
+    }
     do {
       let response = try await invocation.etcd.userAdd(request)
       try await invocation.show(.accessChange("User \(request.name) created", response.header))
@@ -140,32 +144,36 @@ extension Command {
   }
 }
 
-/// Gets a new password from the line, the terminal or the input.
+private struct UserAddOptions: CommandOptions {
+  private(set) var request = AuthUserAddRequest()
+  /// True if the line neither has a password nor declines one.
+  private(set) var needsPassword = false
+
+  init(_ arguments: some Arguments) throws {
+    request.name = arguments.words[0].text
+    request.options = AuthUserAddOptions()
+    if arguments[Command.noPassword] {
+      request.options.noPassword = true
+    } else if !arguments[Command.newPassword].isEmpty {
+      request.password = arguments[Command.newPassword]
+    } else if let colon = request.name.firstIndex(of: ":") {
+      request.password = String(request.name[request.name.index(after: colon)...])
+      request.name = String(request.name[..<colon])
+      if request.name.isEmpty {
+        throw ShellError.badArguments("empty user name is not allowed", at: arguments.words[0])
+      }
+    } else {
+      needsPassword = true
+    }
+  }
+}
+
+/// Gets a new password from the terminal or the input.
 private struct NewPassword {
   let invocation: Invocation
   private var session: Session { invocation.session }
 
   private var isAddingUser: Bool { invocation.command.name == Command.userAdd.name }
-
-  func userAddRequest() async throws -> AuthUserAddRequest {
-    var request = AuthUserAddRequest()
-    request.name = invocation.words[0].text
-    request.options = AuthUserAddOptions()
-    if invocation[Command.noPassword] {
-      request.options.noPassword = true
-    } else if !invocation[Command.newPassword].isEmpty {
-      request.password = invocation[Command.newPassword]
-    } else if let colon = request.name.firstIndex(of: ":") {
-      request.password = String(request.name[request.name.index(after: colon)...])
-      request.name = String(request.name[..<colon])
-      if request.name.isEmpty {
-        throw ShellError.badArguments("empty user name is not allowed", at: invocation.words[0])
-      }
-    } else {
-      request.password = try await read(for: request.name)
-    }
-    return request
-  }
 
   /// Asks for a password twice, or reads the next word of the input with `--interactive=false`.
   func read(for user: String) async throws -> String {

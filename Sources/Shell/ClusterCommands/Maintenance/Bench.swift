@@ -10,16 +10,15 @@ extension Command {
   package static let benchPut = Command(
     "bench put", group: .maintenance, summary: "Measures write throughput and latency", flags: BenchFlags.all,
     details: benchDetails("Each request writes one of 10,000 keys."), examples: ["bench put --total 200"],
-    effects: .administers, output: .records
-  ) { invocation in
-    let bench = Benchmark(invocation: invocation)
-    let value = bench.value
+    effects: .administers, output: .records, options: BenchOptions.self
+  ) { options, invocation in
+    let bench = Benchmark(options: options, invocation: invocation)
     try await bench.run("puts") { prefix in
       { etcd, number async throws(EtcdError) in
         _ = try await etcd.put(
           .with {
             $0.key = prefix.key(number)
-            $0.value = value
+            $0.value = options.value
           })
       }
     }
@@ -33,11 +32,10 @@ extension Command {
     "bench get", group: .maintenance, summary: "Measures read throughput and latency",
     flags: BenchFlags.all + [consistency.flag],
     details: benchDetails("Writes 1,000 test keys, then reads one of them in each request."),
-    examples: ["bench get --total 200"], effects: .administers, output: .records
-  ) { invocation in
-    let bench = Benchmark(invocation: invocation)
+    examples: ["bench get --total 200"], effects: .administers, output: .records, options: BenchOptions.self
+  ) { options, invocation in
+    let bench = Benchmark(options: options, invocation: invocation)
     let etcd = invocation.etcd
-    let value = bench.value
     let isSerializable = invocation[consistency] == .serializable
     try await bench.run("gets") { prefix in
       let keyCount = 1000
@@ -45,7 +43,7 @@ extension Command {
         _ = try await etcd.put(
           .with {
             $0.key = prefix.key(number)
-            $0.value = value
+            $0.value = options.value
           })
       }
       _ = try await writing.run(on: etcd)
@@ -62,10 +60,9 @@ extension Command {
   package static let benchTransaction = Command(
     "bench txn", group: .maintenance, summary: "Measures transaction throughput and latency", flags: BenchFlags.all,
     details: benchDetails("Each transaction performs one comparison, one write and two reads."),
-    examples: ["bench txn --total 200"], effects: .administers, output: .records
-  ) { invocation in
-    let bench = Benchmark(invocation: invocation)
-    let value = bench.value
+    examples: ["bench txn --total 200"], effects: .administers, output: .records, options: BenchOptions.self
+  ) { options, invocation in
+    let bench = Benchmark(options: options, invocation: invocation)
     try await bench.run("transactions") { prefix in
       { etcd, number async throws(EtcdError) in
         let one = prefix.key(number)
@@ -75,7 +72,7 @@ extension Command {
             .with {
               $0.requestPut = .with {
                 $0.key = key
-                $0.value = value
+                $0.value = options.value
               }
             },
             .with { $0.requestRange = .with { $0.key = one } }, .with { $0.requestRange = .with { $0.key = other } },
@@ -96,18 +93,16 @@ extension Command {
     flags: BenchFlags.all,
     details: benchDetails(
       "Each client watches and writes its own key. Latency is the time from a write to its watch event."),
-    examples: ["bench watch --total 200"], effects: .administers, output: .records
-  ) { invocation in
-    let bench = Benchmark(invocation: invocation)
-    let value = bench.value
-    let clients = bench.clients
+    examples: ["bench watch --total 200"], effects: .administers, output: .records, options: BenchOptions.self
+  ) { options, invocation in
+    let bench = Benchmark(options: options, invocation: invocation)
     try await bench.run("events") { prefix in
       let watches = WatchedKeys()
-      for number in 0..<clients { watches.add(try await WatchedKey(prefix.key(number), on: invocation.etcd)) }
+      for number in 0..<options.clients { watches.add(try await WatchedKey(prefix.key(number), on: invocation.etcd)) }
       return { _, _ async throws(EtcdError) in
         let watch = watches.take()
         defer { watches.add(watch) }
-        try await watch.change(to: value)
+        try await watch.change(to: options.value)
       }
     }
   }
@@ -142,16 +137,28 @@ struct BenchPrefix: Sendable {
   func key(_ number: Int) -> Data { prefix + Data(String(Self.keyCount + number % Self.keyCount).utf8) }
 }
 
-private struct Benchmark: Sendable {
+private struct BenchOptions: CommandOptions, Sendable {
   private static let maxValueSize = 1 << 20
 
-  let invocation: Invocation
+  let total: Int
+  let clients: Int
+  let value: Data
 
-  var clients: Int { Int(clamping: invocation[BenchFlags.clients]) }
-
-  var value: Data {
-    Data(repeating: UInt8(ascii: "x"), count: min(max(0, Int(invocation[BenchFlags.valueSize])), Self.maxValueSize))
+  init(_ arguments: some Arguments) throws {
+    total = Int(clamping: try arguments.count(BenchFlags.total))
+    clients = Int(clamping: arguments[BenchFlags.clients])
+    let valueSize = Int(clamping: arguments[BenchFlags.valueSize])
+    guard total > 0, (1...BenchPrefix.keyCount).contains(clients), (0...Self.maxValueSize).contains(valueSize) else {
+      throw ShellError.badArguments(
+        "--total must be at least 1, --clients must be between 1 and 10000, and --val-size must be at most 1 MiB")
+    }
+    value = Data(repeating: UInt8(ascii: "x"), count: valueSize)
   }
+}
+
+private struct Benchmark: Sendable {
+  let options: BenchOptions
+  let invocation: Invocation
 
   /// Runs the calls that `prepare` returns, and shows how long they took.
   func run(
@@ -160,25 +167,18 @@ private struct Benchmark: Sendable {
       @escaping @Sendable (BenchPrefix) async throws ->
       @Sendable (any Etcd, Int) async throws(EtcdError) -> Void
   ) async throws {
-    let total = Int(clamping: try invocation.count(BenchFlags.total))
-    guard total > 0, (1...BenchPrefix.keyCount).contains(clients),
-      (0...Int64(Self.maxValueSize)).contains(invocation[BenchFlags.valueSize])
-    else {
-      throw ShellError.badArguments(
-        "--total must be at least 1, --clients must be between 1 and 10000, and --val-size must be at most 1 MiB")
-    }
     let test = try await LoadTest(invocation, under: BenchFlags.prefix)
-    try await test.confirm("\(total) requests")
+    try await test.confirm("\(options.total) requests")
     let etcd = invocation.etcd
     let console = invocation.console
     try await test.run {
       let call = try await prepare(BenchPrefix(prefix: test.prefix))
-      let bar = ProgressBar(on: console, total: total)
+      let bar = ProgressBar(on: console, total: options.total)
       defer { bar.end() }
-      return try await Load(clients: clients, count: total, call: call).run(on: etcd) { bar.advance() }
+      return try await Load(clients: options.clients, count: options.total, call: call).run(on: etcd) { bar.advance() }
     } then: { figures in
       let latencies = LatencyReport(figures)
-      try invocation.show(latencies.records) { console.write(latencies.text(noun, clients: clients)) }
+      try invocation.show(latencies.records) { console.write(latencies.text(noun, clients: options.clients)) }
       if figures.latencies.isEmpty {
         throw ShellError("no call was answered", plainly: "all benchmark requests failed")
       }

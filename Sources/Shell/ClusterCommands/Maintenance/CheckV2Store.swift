@@ -3,8 +3,8 @@ import ShellFlags
 import ShellLanguage
 
 extension Command {
-  private static let directory = Flag.file("data-dir", "the data directory of a stopped member")
-  private static let walDirectory = Flag.file(
+  fileprivate static let directory = Flag.file("data-dir", "the data directory of a stopped member")
+  fileprivate static let walDirectory = Flag.file(
     "wal-dir", "the WAL directory, if it is outside the data directory")
 
   package static let checkV2Store = Command(
@@ -17,12 +17,9 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "check v2store --data-dir restored.etcd",
-    ], place: .offline, checkForm: { try $0.require(directory) }
-  ) { invocation in
-    try invocation.require(directory)
-    let directory = invocation[directory]
-    let content = try invocation.session.localNodes.v2Content(
-      directory, invocation.given(walDirectory) ?? "\(directory)/member/wal")
+    ], place: .offline, checkForm: { _ = try V2StoreOptions($0) }, options: V2StoreOptions.self
+  ) { options, invocation in
+    let content = try invocation.session.localNodes.v2Content(options.directory, options.walDirectory)
     let message =
       switch (content.contains(.snapshot), content.contains(.log)) {
       case (true, true): "detected custom v2 content in both v2store and WAL records"
@@ -39,5 +36,16 @@ extension Command {
           """)
     }
     invocation.report("No custom content found in both v2store and WAL records.")
+  }
+}
+
+private struct V2StoreOptions: CommandOptions {
+  let directory: String
+  let walDirectory: String
+
+  init(_ arguments: some Arguments) throws {
+    try arguments.require(Command.directory)
+    directory = arguments[Command.directory]
+    walDirectory = arguments.given(Command.walDirectory) ?? "\(arguments[Command.directory])/member/wal"
   }
 }

@@ -8,10 +8,10 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let offlineDirectory = Flag.file(
+  fileprivate static let offlineDirectory = Flag.file(
     "data-dir", "defragment this data directory offline; its member must be stopped"
   ).adding(.writesFiles)
-  private static let rolling = Flag.bool(
+  fileprivate static let rolling = Flag.bool(
     "rolling", "defragment all members one at a time with quorum checks, finishing with the leader")
 
   package static let defrag = Command(
@@ -37,12 +37,10 @@ extension Command {
       endpoints without checking quorum.
       """,
     examples: ["defrag", "defrag --rolling"], effects: [.administers, .maintains], output: .list, place: .nodeOrFile,
-    checkForm: checkDefragmentationFlags
-  ) { invocation in
-    try checkDefragmentationFlags(invocation)
+    checkForm: { _ = try DefragOptions($0) }, options: DefragOptions.self
+  ) { options, invocation in
     if invocation.session.conventions.needsDataDirectory { try invocation.require(offlineDirectory) }
-    let directory = invocation[offlineDirectory]
-    if !directory.isEmpty {
+    if case .offline(let directory) = options.mode {
       invocation.informOfMoveToEtcdutl(
         "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.")
       do {
@@ -59,8 +57,10 @@ extension Command {
         throw failure
       }
     }
-    if try await isRolling(invocation) { return try await RollingDefragmentation.run(for: invocation) }
-    if invocation[RollingOperation.dryRun] { throw dryRunRefusal(invocation) }
+    if try await isRolling(options.mode, on: invocation.etcd) {
+      return try await RollingDefragmentation.run(for: invocation)
+    }
+    if options.isDryRun { throw DefragOptions.dryRunRefusal(invocation) }
     let endpoints = try await invocation.endpoints()
     var failures: [EtcdError] = []
     for endpoint in endpoints {
@@ -81,29 +81,40 @@ extension Command {
       remedy: problem?.remedy, run: problem?.commands ?? [])
   }
 
-  private static func checkDefragmentationFlags(_ invocation: Invocation) throws {
-    if invocation.isGiven(offlineDirectory),
-      let flag = [rolling, RollingOperation.dryRun].first(where: { invocation[$0] })
-    {
+  private static func isRolling(_ mode: DefragOptions.Mode, on etcd: any Etcd) async throws -> Bool {
+    guard mode == .rollingIfSeveralMembers else { return mode == .rolling }
+    return try await etcd.memberList(MemberListRequest()).members.count > 1
+  }
+}
+
+private struct DefragOptions: CommandOptions {
+  enum Mode: Equatable {
+    case offline(directory: String)
+    case endpoints, rolling, rollingIfSeveralMembers
+  }
+
+  let mode: Mode
+  let isDryRun: Bool
+
+  init(_ arguments: some Arguments) throws {
+    let directory = arguments.given(Command.offlineDirectory)
+    if directory != nil, let flag = [Command.rolling, RollingOperation.dryRun].first(where: { arguments[$0] }) {
       throw ShellError.badArguments(
-        "--\(flag.flag.name) and --data-dir cannot be combined", at: invocation.word(of: flag))
+        "--\(flag.flag.name) and --data-dir cannot be combined", at: arguments.word(of: flag))
     }
-    if invocation[RollingOperation.dryRun], !mayRoll(invocation) { throw dryRunRefusal(invocation) }
+    if let directory, !directory.isEmpty {
+      mode = .offline(directory: directory)
+    } else if let isRolling = arguments.given(Command.rolling) {
+      mode = isRolling ? .rolling : .endpoints
+    } else {
+      mode = arguments.isAttended && arguments.conventions.helpsWithMembers ? .rollingIfSeveralMembers : .endpoints
+    }
+    isDryRun = arguments[RollingOperation.dryRun]
+    if isDryRun, mode == .endpoints { throw Self.dryRunRefusal(arguments) }
   }
 
-  private static func dryRunRefusal(_ invocation: Invocation) -> ShellError {
+  static func dryRunRefusal(_ arguments: some Arguments) -> ShellError {
     .badArguments(
-      "--dry-run needs --rolling", run: ["defrag --rolling --dry-run"],
-      at: invocation.word(of: RollingOperation.dryRun))
-  }
-
-  private static func mayRoll(_ invocation: Invocation) -> Bool {
-    invocation.given(rolling) ?? (invocation.session.isAttended && invocation.session.conventions.helpsWithMembers)
-  }
-
-  private static func isRolling(_ invocation: Invocation) async throws -> Bool {
-    guard mayRoll(invocation) else { return false }
-    if invocation.isGiven(rolling) { return true }
-    return try await invocation.etcd.memberList(MemberListRequest()).members.count > 1
+      "--dry-run needs --rolling", run: ["defrag --rolling --dry-run"], at: arguments.word(of: RollingOperation.dryRun))
   }
 }

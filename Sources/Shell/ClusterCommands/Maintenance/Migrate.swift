@@ -5,8 +5,8 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let directory = Flag.file("data-dir", "the data directory of a stopped member")
-  private static let targetVersion = Flag.text(
+  fileprivate static let directory = Flag.file("data-dir", "the data directory of a stopped member")
+  fileprivate static let targetVersion = Flag.text(
     "target-version", "the etcd version to migrate to, such as 3.6; must be 3.5 or later")
   private static let isForced = Flag.bool(
     "force", "set the storage version even if the target version is unknown")
@@ -22,41 +22,45 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "migrate --data-dir restored.etcd --target-version 3.6",
-    ], effects: .writesFiles, place: .offline, checkForm: { _ = try migrationTarget(of: $0) }
-  ) { invocation in
-    let target = try migrationTarget(of: invocation)
-    let typed = invocation[targetVersion]
+    ], effects: .writesFiles, place: .offline, checkForm: { _ = try MigrateOptions($0) }, options: MigrateOptions.self
+  ) { options, invocation in
+    let typed = options.typedTarget
     do {
-      let backend = try await OfflineBackend(directory: invocation[directory], until: invocation.lockDeadline)
+      let backend = try await OfflineBackend(directory: options.directory, until: invocation.lockDeadline)
       let migration = StorageMigration(meta: try backend.meta())
-      let meta = try migration.meta(of: target, isForced: invocation[isForced])
+      let meta = try migration.meta(of: options.target, isForced: invocation[isForced])
       if let meta { _ = try await invocation.accountingForSignals { try backend.rewrite(newMeta: meta) } }
-      invocation.report([
-        "folder": .text(invocation[directory]), "version": .text(typed), "changed": .flag(meta != nil),
-      ]) {
-      }
+      invocation.report(["folder": .text(options.directory), "version": .text(typed), "changed": .flag(meta != nil)]) {}
       invocation.console.writeErrorLine(
-        "\(invocation[directory]) \(meta == nil ? "already has" : "now has") the storage format of etcd \(typed)")
+        "\(options.directory) \(meta == nil ? "already has" : "now has") the storage format of etcd \(typed)")
     } catch {
       throw ShellError(ofFile: error)
     }
   }
+}
 
-  private static func migrationTarget(of invocation: Invocation) throws(ShellError) -> MinorVersion {
-    try invocation.require(directory)
-    try invocation.require(targetVersion)
-    let typed = invocation[targetVersion]
+private struct MigrateOptions: CommandOptions {
+  let directory: String
+  let target: MinorVersion
+  let typedTarget: String
+
+  init(_ arguments: some Arguments) throws {
+    try arguments.require(Command.directory)
+    try arguments.require(Command.targetVersion)
+    let typed = arguments[Command.targetVersion]
     guard let target = MinorVersion(typed), typed.filter({ $0 == "." }).count == 1 else {
       throw ShellError.badArguments(
         "wrong target version format, expected \"X.Y\", got \"\(typed)\"",
         remedy: "specify a major and minor version, as in `--target-version 3.6`",
-        at: invocation.word(of: targetVersion))
+        at: arguments.word(of: Command.targetVersion))
     }
     guard target >= .etcd35 else {
       throw ShellError.badArguments(
-        "target version \"\(typed)\" not supported. Minimal \"3.5\"", at: invocation.word(of: targetVersion))
+        "target version \"\(typed)\" not supported. Minimal \"3.5\"", at: arguments.word(of: Command.targetVersion))
     }
-    return target
+    self.target = target
+    typedTarget = typed
+    directory = arguments[Command.directory]
   }
 }
 

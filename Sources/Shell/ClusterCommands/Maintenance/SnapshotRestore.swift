@@ -32,7 +32,7 @@ extension Command {
     examples: ["snapshot save backup.db", "snapshot restore backup.db --member default --data-dir restored.etcd"],
     effects: .writesFiles, except: { .writesFiles.when($0.flags[RestoreFlags.dryRun]) }, place: .offline,
     wordsMessage: "snapshot restore requires exactly one argument",
-    checkForm: { _ = try restoration(from: $0) }
+    checkForm: { _ = try RestoreOptions($0) }
   ) { invocation in
     let installation = await invocation.session.connection.installationOnThisMachine()
     try await invocation.accountingForSignals { try await restoreSnapshot(on: installation, invocation) }
@@ -81,10 +81,11 @@ enum RestoreFlags {
 
 private func restoreSnapshot(on installation: Installation?, _ invocation: Invocation) async throws {
   invocation.informOfMoveToEtcdutl("Deprecated: Use `etcdutl snapshot restore` instead.")
-  var restoration = try restoration(from: invocation)
-  let movesOldData = invocation[RestoreFlags.movesOldData]
+  // Read only now, because the notice also precedes a usage error.
+  let options = try RestoreOptions(invocation)
+  var restoration = options.restoration
   let isDryRun = invocation[RestoreFlags.dryRun]
-  if movesOldData || isDryRun, invocation.restoredMember != nil, !invocation.isGiven(RestoreFlags.dataDirectory) {
+  if options.movesOldData || isDryRun, options.isGuided, !invocation.isGiven(RestoreFlags.dataDirectory) {
     restoration.folder = try MemberData.configuredPath(in: installation, remedy: "pass --data-dir")
   }
   let file = SnapshotFile(path: restoration.snapshot)
@@ -92,7 +93,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     try file.check(skippingHash: invocation[RestoreFlags.skipsHash])
     try noteNewerWAL(than: restoration.snapshot, in: invocation.session)
     var guide: GuidedRestore?
-    if invocation.restoredMember != nil {
+    if options.isGuided {
       guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
     }
     if let guide { restoration = guide.restore }
@@ -107,7 +108,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
       guard let guide else { return invocation.inform("nothing was changed; add `--member NAME` to see the steps") }
       return guide.showProcedure(isRestored: false, hasAlarm: !alarms.isEmpty)
     }
-    if let guide, movesOldData { return try await guide.replaceOldData() }
+    if let guide, options.movesOldData { return try await guide.replaceOldData() }
     let data = MemberData(at: restoration.folder, on: installation)
     try checkNoMemberUses(data)
     if guide != nil, data.installation?.user != nil, !data.exists { try data.create(data.path) }
@@ -197,56 +198,62 @@ private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -
     """
 }
 
-private func restoration(from invocation: Invocation) throws(ShellError) -> SnapshotRestore {
-  if invocation.session.conventions.needsDataDirectory { try invocation.require(RestoreFlags.dataDirectory) }
-  // Without --member, an empty value selects the default, as in etcdutl.
-  if invocation.restoredMember != nil, invocation.given(RestoreFlags.dataDirectory) == "" {
-    throw .badArguments(
-      "--data-dir requires a path, but its value is empty", remedy: "specify the data directory to create",
-      at: invocation.word(of: RestoreFlags.dataDirectory))
+private struct RestoreOptions: CommandOptions {
+  let restoration: SnapshotRestore
+  let isGuided: Bool
+  let movesOldData: Bool
+
+  init(_ arguments: some Arguments) throws {
+    isGuided = arguments.restoredMember != nil
+    movesOldData = arguments[RestoreFlags.movesOldData]
+    if arguments.conventions.needsDataDirectory { try arguments.require(RestoreFlags.dataDirectory) }
+    // Without --member, an empty value selects the default, as in etcdutl.
+    if isGuided, arguments.given(RestoreFlags.dataDirectory) == "" {
+      throw ShellError.badArguments(
+        "--data-dir requires a path, but its value is empty", remedy: "specify the data directory to create",
+        at: arguments.word(of: RestoreFlags.dataDirectory))
+    }
+    if movesOldData, !isGuided || arguments.isGiven(RestoreFlags.walDirectory) {
+      throw ShellError.badArguments(
+        "--\(MemberData.flagName) requires --member, and cannot be combined with --wal-dir",
+        remedy: "pass `--member NAME`, or move the old data yourself")
+    }
+    let path = arguments.words[0].text
+    let name = arguments.restoredMember ?? arguments[RestoreFlags.name]
+    let folder = arguments[RestoreFlags.dataDirectory].isEmpty ? "\(name).etcd" : arguments[RestoreFlags.dataDirectory]
+    let walDirectory =
+      arguments[RestoreFlags.walDirectory].isEmpty ? "\(folder)/member/wal" : arguments[RestoreFlags.walDirectory]
+    let members = try initialMembers(name, arguments)
+    let revisionBump = try arguments.count(RestoreFlags.revisionBump)
+    guard arguments[RestoreFlags.marksCompacted] == (revisionBump > 0) else {
+      throw ShellError.badArguments(
+        "--mark-compacted required if --bump-revision > 0", remedy: "use --bump-revision and --mark-compacted together",
+        at: arguments.word(of: RestoreFlags.revisionBump) ?? arguments.word(of: RestoreFlags.marksCompacted))
+    }
+    restoration = SnapshotRestore(
+      snapshot: path, folder: folder, walDirectory: walDirectory, name: name, initialMembers: members,
+      clusterToken: arguments[RestoreFlags.clusterToken], revisionBump: revisionBump)
   }
-  if invocation[RestoreFlags.movesOldData],
-    invocation.restoredMember == nil || invocation.isGiven(RestoreFlags.walDirectory)
-  {
-    throw .badArguments(
-      "--\(MemberData.flagName) requires --member, and cannot be combined with --wal-dir",
-      remedy: "pass `--member NAME`, or move the old data yourself")
-  }
-  let path = invocation.words[0].text
-  let name = invocation.restoredMember ?? invocation[RestoreFlags.name]
-  let folder = invocation[RestoreFlags.dataDirectory].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.dataDirectory]
-  let walDirectory =
-    invocation[RestoreFlags.walDirectory].isEmpty ? "\(folder)/member/wal" : invocation[RestoreFlags.walDirectory]
-  let initialMembers = try initialMembers(name, invocation)
-  let revisionBump = try invocation.count(RestoreFlags.revisionBump)
-  guard invocation[RestoreFlags.marksCompacted] == (revisionBump > 0) else {
-    throw .badArguments(
-      "--mark-compacted required if --bump-revision > 0", remedy: "use --bump-revision and --mark-compacted together",
-      at: invocation.word(of: RestoreFlags.revisionBump) ?? invocation.word(of: RestoreFlags.marksCompacted))
-  }
-  return SnapshotRestore(
-    snapshot: path, folder: folder, walDirectory: walDirectory, name: name, initialMembers: initialMembers,
-    clusterToken: invocation[RestoreFlags.clusterToken], revisionBump: revisionBump)
 }
 
 /// The members in `--initial-cluster`, checked by etcd's rules; empty if the snapshot is to provide them.
-private func initialMembers(_ name: String, _ invocation: Invocation) throws(ShellError) -> [InitialMember] {
-  let isGuided = invocation.restoredMember != nil
+private func initialMembers(_ name: String, _ arguments: some Arguments) throws(ShellError) -> [InitialMember] {
+  let isGuided = arguments.restoredMember != nil
   if isGuided {
-    for flag in [RestoreFlags.name, RestoreFlags.peerURLs] where invocation.isGiven(flag) {
+    for flag in [RestoreFlags.name, RestoreFlags.peerURLs] where arguments.isGiven(flag) {
       throw .badArguments(
         "--member cannot be combined with --\(flag.flag.name)",
         remedy: "omit --\(flag.flag.name); to change names or peer URLs, list all members with --initial-cluster",
-        at: invocation.word(of: flag))
+        at: arguments.word(of: flag))
     }
-    if !invocation.isGiven(RestoreFlags.cluster) { return [] }
+    if !arguments.isGiven(RestoreFlags.cluster) { return [] }
   }
   var checked = RestoreFlags.peerURLs
   do throws(EtcdError) {
-    let advertised = invocation[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
+    let advertised = arguments[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
     var own = try EtcdURL.ofMember(advertised)
     checked = RestoreFlags.cluster
-    let cluster = try InitialCluster(invocation[RestoreFlags.cluster])
+    let cluster = try InitialCluster(arguments[RestoreFlags.cluster])
     if isGuided, let member = cluster.initialMembers.first(where: { $0.name == name }) {
       own = try EtcdURL.ofMember(member.peerURLs)
     }
@@ -255,11 +262,11 @@ private func initialMembers(_ name: String, _ invocation: Invocation) throws(She
   } catch {
     throw ShellError(
       error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands,
-      at: invocation.word(of: checked))
+      at: arguments.word(of: checked))
   }
 }
 
-extension Invocation {
+extension Arguments {
   /// The value of `--member`, which `--move-old-data` doesn't need if `--initial-cluster` has only one member.
   fileprivate var restoredMember: String? {
     if let name = given(RestoreFlags.member) { return name }
@@ -268,7 +275,9 @@ extension Invocation {
     else { return nil }
     return members[0].name
   }
+}
 
+extension Invocation {
   func report(_ restore: SnapshotRestore, as identity: LocalNodes.RestoredIdentity, saying sentence: String? = nil) {
     let member = memberText(identity.memberID)
     let cluster = memberText(identity.clusterID)

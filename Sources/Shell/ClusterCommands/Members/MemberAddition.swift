@@ -11,17 +11,16 @@ struct MemberAddition {
   private var session: Session { invocation.session }
   private var console: Console { invocation.console }
 
-  func run() async throws {
-    let urls = try invocation.peerURLs()
+  func run(_ options: MemberAddOptions) async throws {
+    let urls = options.peerURLs
     let name = invocation.words[0].text
-    let isLearner = invocation[Command.isLearner]
     invocation.noteIfDistributionManagesMembers()
     let members = try await currentMembers()
     // A cluster that loses quorum through the addition can't update a peer URL afterwards.
     let urlWarnings = session.node.isEmbedded ? [] : PeerURLWarning.all(forAdding: urls, to: members)
     try invocation.warn(of: urlWarnings)
     // With its default settings, etcd refuses every other addition that would cause quorum loss.
-    let isSecondVoter = !isLearner && members.count { !$0.isLearner } == 1
+    let isSecondVoter = !options.isLearner && members.count { !$0.isLearner } == 1
     if isSecondVoter {
       invocation.note("quorum will be 2 of 2 members, so writes will fail until you start \(name)")
       try await invocation.confirm("With --learner or --wait, writes continue. Add the member anyway?")
@@ -31,7 +30,7 @@ struct MemberAddition {
     let response = try await addWhenHealthy(
       .with {
         $0.peerUrls = urls
-        $0.isLearner = isLearner
+        $0.isLearner = options.isLearner
       })
     session.node.lab?.name(response.member.id, name)
     session.nameMember(response.member.id, name)

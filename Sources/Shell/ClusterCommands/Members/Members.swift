@@ -62,14 +62,11 @@ extension Command {
       --dry-run and --wait-timeout can only be used with --wait.
       """,
     examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
-    effects: .administers, output: .memberChange, wordsMessage: "member name not provided"
-  ) { invocation in
-    if invocation[waitsForMember] { return try await MemberReplacement.add(for: invocation) }
-    if invocation[RollingOperation.dryRun] || invocation.isGiven(RollingOperation.timeout) {
-      let flag = invocation[RollingOperation.dryRun] ? RollingOperation.dryRun.flag : RollingOperation.timeout.flag
-      throw ShellError.badArguments("--\(flag.name) needs --wait", at: invocation.word(of: flag))
-    }
-    try await MemberAddition(invocation: invocation).run()
+    effects: .administers, output: .memberChange, wordsMessage: "member name not provided",
+    options: MemberAddOptions.self
+  ) { options, invocation in
+    if options.waits { return try await MemberReplacement.add(options, for: invocation) }
+    try await MemberAddition(invocation: invocation).run(options)
   }
 
   package static let memberRemove = Command(
@@ -100,20 +97,19 @@ extension Command {
       let urls = try invocation.peerURLs().joined(separator: ",")
       let name = invocation.words[0].shown
       return "The other members will lose contact with \(name) unless it listens at \(urls). Change its peer URLs?"
-    }
-  ) { invocation in
-    let urls = try invocation.peerURLs()
+    }, options: MemberUpdateOptions.self
+  ) { options, invocation in
     let id = try await invocation.member(at: 0)
     if invocation.session.conventions.helpsWithMembers,
       let members = try? await invocation.etcd.memberList(MemberListRequest()).members
     {
-      try invocation.warn(of: PeerURLWarning.clientURLWarnings(urls, members))
+      try invocation.warn(of: PeerURLWarning.clientURLWarnings(options.peerURLs, members))
     }
     invocation.noteIfDistributionManagesMembers()
     let response = try await invocation.etcd.memberUpdate(
       .with {
         $0.id = id
-        $0.peerUrls = urls
+        $0.peerUrls = options.peerURLs
       })
     try await invocation.show(.memberUpdate(id: id, response))
   }
@@ -151,6 +147,28 @@ extension Command {
     let response = try await invocation.etcd.transferLeadership(to: target)
     try await invocation.show(.moveLeader(from: from, to: target, response))
   }
+}
+
+struct MemberAddOptions: CommandOptions {
+  let peerURLs: [String]
+  let isLearner: Bool
+  let waits: Bool
+
+  init(_ arguments: some Arguments) throws {
+    isLearner = arguments[Command.isLearner]
+    waits = arguments[Command.waitsForMember]
+    if !waits, arguments[RollingOperation.dryRun] || arguments.isGiven(RollingOperation.timeout) {
+      let flag = arguments[RollingOperation.dryRun] ? RollingOperation.dryRun.flag : RollingOperation.timeout.flag
+      throw ShellError.badArguments("--\(flag.name) needs --wait", at: arguments.word(of: flag))
+    }
+    peerURLs = try arguments.peerURLs()
+  }
+}
+
+private struct MemberUpdateOptions: CommandOptions {
+  let peerURLs: [String]
+
+  init(_ arguments: some Arguments) throws { peerURLs = try arguments.peerURLs() }
 }
 
 extension Etcd {
@@ -242,7 +260,9 @@ extension Invocation {
     }
     throw error
   }
+}
 
+extension Arguments {
   /// The addresses from `--peer-urls`, or from the second word.
   func peerURLs() throws(ShellError) -> [String] {
     let argument = words.count > 1 ? words[1].text : ""

@@ -29,15 +29,14 @@ extension Command {
       and a warning is printed.
       """,
     examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], effects: .connects, place: .session,
-    checkForm: { try $0.requireTarget() }
-  ) { invocation in
-    try invocation.requireTarget()
-    let endpoints = invocation.words.flatMap { Connection.endpoints(in: $0.text) }
+    checkForm: { _ = try ConnectOptions($0) }, options: ConnectOptions.self
+  ) { options, invocation in
+    let endpoints = options.endpoints
     if let word = invocation.words.first, endpoints.isEmpty {
       throw ShellError.badArguments("\"\(word.shown)\" does not contain an endpoint", at: word)
     }
     // In a script, a node's name is a host name like any other.
-    if let lab = invocation.session.node.lab, invocation.session.isAttended, !invocation.namesHost,
+    if let lab = invocation.session.node.lab, invocation.session.isAttended, !options.namesHost,
       Set(endpoints).isSubset(of: lab.members.map(\.name) + ["all", "leader"])
     {
       return try invocation.connect(toNodes: endpoints, of: lab)
@@ -60,16 +59,22 @@ extension Command {
   }
 }
 
-extension Invocation {
-  fileprivate var namesHost: Bool { GlobalFlags.host.contains { isGiven($0) } }
+private struct ConnectOptions: CommandOptions {
+  let endpoints: [String]
+  let namesHost: Bool
 
-  fileprivate func requireTarget() throws(ShellError) {
-    try Connection.rejectDetachedFile(words.first, after: flags)
-    guard words.isEmpty, !namesHost else { return }
-    throw .badArguments(
-      "connect needs <endpoint>...", plainly: "connect needs an endpoint, --local or --ssh", usage: command.usage)
+  init(_ arguments: some Arguments) throws {
+    try Connection.rejectDetachedFile(arguments.words.first, after: arguments.flags)
+    endpoints = arguments.words.flatMap { Connection.endpoints(in: $0.text) }
+    namesHost = GlobalFlags.host.contains { arguments.isGiven($0) }
+    guard arguments.words.isEmpty, !namesHost else { return }
+    throw ShellError.badArguments(
+      "connect needs <endpoint>...", plainly: "connect needs an endpoint, --local or --ssh",
+      usage: arguments.command.usage)
   }
+}
 
+extension Invocation {
   fileprivate func connect(toNodes names: [String], of lab: any Lab) throws(ShellError) {
     if let flag = GlobalFlags.identity.first(where: { isGiven($0) }) {
       throw .badArguments("--\(flag.name) does not apply to the nodes of an embedded cluster", at: word(of: flag))

@@ -38,11 +38,11 @@ extension Command {
       discarded. In an interactive session, etch asks for confirmation before any keys are lost.
       """,
     examples: ["context local --endpoints 127.0.0.1:2379", "use"], effects: .connects, place: .session,
-    checkForm: { if $0.words.isEmpty { try $0.show(Records([])) } }
-  ) { invocation in
+    checkForm: { _ = try UseOptions($0) }, options: UseOptions.self
+  ) { options, invocation in
     let session = invocation.session
     let contexts = try session.contexts()
-    guard let word = invocation.words.first else {
+    guard let word = options.context else {
       // Scripts may count the columns.
       let showsReadOnly = invocation.audience == .person
       var records = Records(["context", "endpoints", "user"] + (showsReadOnly ? ["read-only"] : []))
@@ -61,6 +61,19 @@ extension Command {
     try await invocation.confirmSwitching()
     try await session.connect(by: try await connection.completed(in: session))
     invocation.console.writeErrorLine("connected to \(word.shown) at \(session.node.name)")
+  }
+}
+
+private struct UseOptions: CommandOptions {
+  /// Nil to list the contexts, which not every format can do.
+  let context: Word?
+
+  init(_ arguments: some Arguments) throws {
+    context = arguments.words.first
+    guard context == nil else { return }
+    do { try arguments.format.check(canWrite: .records) } catch {
+      throw ShellError(error.message, status: ExitStatus.unsupported)
+    }
   }
 }
 

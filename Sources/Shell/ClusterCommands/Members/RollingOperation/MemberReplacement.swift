@@ -73,12 +73,12 @@ struct MemberReplacement {
       after: cluster)
   }
 
-  static func add(for invocation: Invocation) async throws {
+  static func add(_ options: MemberAddOptions, for invocation: Invocation) async throws {
     let name = invocation.words[0].text
-    let urls = try normalized(invocation.peerURLs())
+    let urls = try normalized(options.peerURLs)
     let cluster = try await RollingOperation.preflight(for: invocation, to: "add a member")
     try invocation.checkHasMemberProcesses()
-    let replacement = try Replacement(adding: name, at: urls, promoting: !invocation[Command.isLearner], in: cluster)
+    let replacement = try Replacement(adding: name, at: urls, promoting: !options.isLearner, in: cluster)
     let addition = MemberReplacement(invocation: invocation, replacement: replacement, original: replacement.addition)
     try await addition.run(after: cluster)
   }

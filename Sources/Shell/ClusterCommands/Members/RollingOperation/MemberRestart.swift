@@ -38,8 +38,26 @@ extension Command {
     examples: ["member restart --dry-run"], effects: [.administers, .runsPrograms],
     except: { .runsPrograms.when($0.wordsBeforeDashes == nil || $0.flags[RollingOperation.dryRun]) },
     syntax: .programAfterDashes,
-    checkForm: { _ = try MemberRestart(for: $0) }
-  ) { try await MemberRestart(for: $0).run() }
+    checkForm: { _ = try RestartOptions($0) }, options: RestartOptions.self
+  ) { try await MemberRestart(options: $0, invocation: $1).run() }
+}
+
+private struct RestartOptions: CommandOptions {
+  let nameCount: Int
+  let program: [String]
+
+  init(_ arguments: some Arguments) throws {
+    nameCount = arguments.wordsBeforeDashes ?? arguments.words.count
+    program = arguments.words[nameCount...].map(\.text)
+    if arguments.wordsBeforeDashes != nil, program.isEmpty {
+      throw ShellError.badArguments("expected a program to run after --")
+    }
+    if let word = arguments.words[nameCount...].first(where: { $0.text == "--dry-run" }) {
+      throw ShellError.badArguments(
+        "--dry-run after -- would be passed to the program instead of etch",
+        remedy: "move --dry-run before the -- separator", at: word)
+    }
+  }
 }
 
 private struct MemberRestart {
@@ -49,23 +67,9 @@ private struct MemberRestart {
   /// Short, so that a quick restart is not missed.
   private static let downtimePollInterval = Duration.milliseconds(20)
 
-  private let invocation: Invocation
-  private let nameCount: Int
-  private let program: [String]
-
-  init(for invocation: Invocation) throws(ShellError) {
-    self.invocation = invocation
-    nameCount = invocation.wordsBeforeDashes ?? invocation.words.count
-    program = invocation.words[nameCount...].map(\.text)
-    if invocation.wordsBeforeDashes != nil, program.isEmpty {
-      throw .badArguments("expected a program to run after --")
-    }
-    if let word = invocation.words[nameCount...].first(where: { $0.text == "--dry-run" }) {
-      throw .badArguments(
-        "--dry-run after -- would be passed to the program instead of etch",
-        remedy: "move --dry-run before the -- separator", at: word)
-    }
-  }
+  let options: RestartOptions
+  let invocation: Invocation
+  private var program: [String] { options.program }
 
   func run() async throws {
     let preflight = try await RollingOperation.preflight(for: invocation, to: "restart members")
@@ -140,7 +144,7 @@ private struct MemberRestart {
       }
       plan.steps.append(PlanStep(text).afterLeadershipTransfer(from: member, in: cluster))
     }
-    if nameCount == 0 {
+    if options.nameCount == 0 {
       plan.warnings = cluster.members.filter(\.name.isEmpty).map {
         "\($0.title) is skipped because it has never been started"
       }
@@ -161,14 +165,14 @@ private struct MemberRestart {
 
   /// The members to restart, in order.
   private func selectedMembers(in cluster: Observation) throws -> [Member] {
-    if nameCount == 0 {
+    if options.nameCount == 0 {
       // Longest uptime first, so that repeating an interrupted command begins with the members not yet restarted.
       let startTime = { (member: Member) in cluster.probe(of: member)?.startTime ?? 0 }
       let started = cluster.members.filter { !$0.name.isEmpty }
       return cluster.inRollingOrder(started.sorted { (startTime($0), $0.name) < (startTime($1), $1.name) })
     }
     var members: [Member] = []
-    for word in invocation.words[..<nameCount] {
+    for word in invocation.words[..<options.nameCount] {
       var named = cluster.members.filter { $0.id == UInt64(word.text, radix: 16) }
       if named.isEmpty { named = cluster.members.filter { $0.title == word.text } }
       guard named.count == 1 else {
