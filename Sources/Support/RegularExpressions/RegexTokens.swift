@@ -31,7 +31,9 @@ package struct RegexTokens {
   }
 
   /// True for `.*?` and the like, which ask for the shortest match.
-  var hasLazyQuantifier: Bool { zip(all, all.dropFirst()).contains { ["*", "+", "?", "}"].contains($0) && $1 == "?" } }
+  package var hasLazyQuantifier: Bool {
+    zip(all, all.dropFirst()).contains { ["*", "+", "?", "}"].contains($0) && $1 == "?" }
+  }
 
   /// The pattern for `Regex`, which has no anchors for the start and the end of a word.
   package var swiftPattern: String {

@@ -71,9 +71,7 @@ private struct UseOptions: CommandOptions {
   init(_ arguments: some Arguments) throws {
     context = arguments.words.first
     guard context == nil else { return }
-    do { try arguments.format.check(canWrite: .records) } catch {
-      throw ShellError(error.message, status: ExitStatus.unsupported)
-    }
+    do { try arguments.format.check(canWrite: .records) } catch { throw ShellError(error) }
   }
 }
 

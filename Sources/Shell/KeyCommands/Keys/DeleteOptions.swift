@@ -7,15 +7,15 @@ import ShellLanguage
 struct DeleteOptions: CommandOptions {
   /// True for two keys without `--range`, which is accepted only under the name etcdctl.
   let isRangeImplied: Bool
-  private let selection: KeySelection
+  private let scope: KeyScope
   private let printsPrevious: Bool
 
   init(_ arguments: some Arguments) throws {
-    selection = try KeySelection(arguments, isFromKey: arguments[DeleteFlags.fromKey])
+    scope = try KeyScope(arguments, isFromKey: arguments[DeleteFlags.fromKey])
     printsPrevious = arguments[DeleteFlags.previous]
-    isRangeImplied = selection == .range && !arguments[DeleteFlags.range]
+    isRangeImplied = scope == .range && !arguments[DeleteFlags.range]
     if isRangeImplied, !arguments.conventions.deletesBetweenTwoKeys { throw Self.secondKeyError(in: arguments) }
-    if selection != .range, arguments[DeleteFlags.range] {
+    if scope != .range, arguments[DeleteFlags.range] {
       throw ShellError.badArguments(
         "--range needs two keys: the start of the range and its exclusive end",
         at: arguments.word(of: DeleteFlags.range))
@@ -24,7 +24,7 @@ struct DeleteOptions: CommandOptions {
 
   func request(for invocation: Invocation) -> DeleteRangeRequest {
     var request = DeleteRangeRequest()
-    request.range = invocation.keyRange(selection)
+    request.range = invocation.keyRange(scope)
     request.prevKv = printsPrevious
     return request
   }

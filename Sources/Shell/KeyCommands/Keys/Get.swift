@@ -36,10 +36,10 @@ extension Command {
       if !options.allowsMissingKey {
         try await invocation.failIfKeyIsRequired(by: request, at: response.header.revision)
       }
-      if printer.form != .count { await invocation.hintAtEmptyRange(of: request, options.selection) }
+      if printer.form != .count { await invocation.hintAtEmptyRange(of: request, options.scope) }
     }
     try await printer.finish(with: response)
-    if options.selection == .range, printer.form == .response { try await invocation.informOfExcludedEnd(of: request) }
+    if options.scope == .range, printer.form == .response { try await invocation.informOfExcludedEnd(of: request) }
   }
 }
 
@@ -56,10 +56,10 @@ extension Invocation {
   }
 
   /// Says what was searched, since an empty result prints nothing.
-  fileprivate func hintAtEmptyRange(of request: RangeRequest, _ selection: KeySelection) async {
+  fileprivate func hintAtEmptyRange(of request: RangeRequest, _ scope: KeyScope) async {
     guard !request.rangeEnd.isEmpty else { return }
     let first = quoted(words[0].bytes)
-    switch selection {
+    switch scope {
     case .range: hint("no keys found from \(first) up to, but not including, \(quoted(words[1].bytes))")
     case .fromKey: hint("no keys found at or after \(first)")
     case .key, .prefix: hint("no keys found with the prefix \(first)")

@@ -8,7 +8,7 @@ struct GetOptions: CommandOptions {
   /// What the server is asked to send.
   enum Content { case keysAndValues, keys, count }
 
-  let selection: KeySelection
+  let scope: KeyScope
   let content: Content
   let printsValueOnly: Bool
   let allowsMissingKey: Bool
@@ -21,7 +21,7 @@ struct GetOptions: CommandOptions {
   private let order: GetFlags.Order?
 
   init(_ arguments: some Arguments) throws {
-    selection = try KeySelection(arguments, isFromKey: arguments[GetFlags.fromKey])
+    scope = try KeyScope(arguments, isFromKey: arguments[GetFlags.fromKey])
     switch (arguments[GetFlags.keysOnly], arguments[GetFlags.countOnly]) {
     case (false, false): content = .keysAndValues
     case (true, false): content = .keys
@@ -43,7 +43,7 @@ struct GetOptions: CommandOptions {
 
   func request(for invocation: Invocation) -> RangeRequest {
     var request = RangeRequest()
-    request.range = invocation.keyRange(selection)
+    request.range = invocation.keyRange(scope)
     request.revision = invocation.viewpoint.revision
     request.limit = limit
     request.keysOnly = content == .keys

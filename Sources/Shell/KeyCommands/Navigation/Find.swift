@@ -6,6 +6,7 @@ import ShellFlags
 import ShellLanguage
 
 extension Command {
+  static let ignoresCase = Flag.bool("ignore-case", short: "i", "treat upper and lower case as the same")
   package static let find = Command(
     "find", group: .navigation, summary: "Finds keys by name",
     parameters: [

@@ -29,13 +29,13 @@ struct WatchOptions {
 
   let action: Action
   let showsProgress: Bool
-  private let selection: KeySelection
+  private let scope: KeyScope
   private let printsPrevious: Bool
 
   init(_ arguments: some Arguments) throws {
     let keyCount = arguments.wordsBeforeDashes ?? arguments.words.count
     action = try Self.action(running: arguments.words[keyCount...].map(\.text), in: arguments)
-    selection = try Self.selection(byKeyCount: keyCount, in: arguments)
+    scope = try Self.scope(byKeyCount: keyCount, in: arguments)
     showsProgress = arguments[WatchFlags.progress]
     printsPrevious = arguments[WatchFlags.previous]
   }
@@ -50,7 +50,7 @@ struct WatchOptions {
 
   func request(for invocation: Invocation) -> WatchCreateRequest {
     var request = WatchCreateRequest()
-    request.range = invocation.keyRange(selection)
+    request.range = invocation.keyRange(scope)
     request.startRevision = invocation[Revision.start]
     request.prevKv = printsPrevious || invocation.showsChanges
     request.progressNotify = showsProgress
@@ -73,7 +73,7 @@ struct WatchOptions {
   }
 
   /// etcdctl's messages differ from those for `get` and `del`.
-  private static func selection(byKeyCount count: Int, in arguments: some Arguments) throws -> KeySelection {
+  private static func scope(byKeyCount count: Int, in arguments: some Arguments) throws -> KeyScope {
     switch (count, arguments[Scope.prefix]) {
     case (1, false): return .key
     case (1, true): return .prefix

@@ -143,5 +143,5 @@ extension Invocation {
 }
 
 extension ShellError {
-  fileprivate init(_ error: UnsupportedFormat) { self.init(error.message, status: ExitStatus.unsupported) }
+  package init(_ error: UnsupportedFormat) { self.init(error.message, status: ExitStatus.unsupported) }
 }

@@ -49,7 +49,7 @@ struct ValueSearch {
     }
   }
 
-  private var isInverted: Bool { selection?.isInverted == true }
+  var isInverted: Bool { selection?.isInverted == true }
 
   private func result(for value: Data, matching pattern: LinePattern) -> Result {
     let mayBeObject = decodes && KubernetesObject.mayBe(value)

@@ -3,7 +3,7 @@ import ShellFlags
 import ShellLanguage
 
 /// How the first words name keys, by the rules that etcdctl's `get` and `del` share.
-package enum KeySelection: Sendable {
+package enum KeyScope: Sendable {
   case key
   case prefix
   /// The key, and all that sort after it.
@@ -33,10 +33,10 @@ package enum KeySelection: Sendable {
 
 extension Invocation {
   /// The range that the first words name. For a pattern, it holds all keys that could match.
-  package func keyRange(_ selection: KeySelection) -> KeyRange {
+  package func keyRange(_ scope: KeyScope) -> KeyRange {
     if isPattern(at: 0) { return KeyRange(prefix: prefix(at: 0)) }
     let key = words[0].data
-    return switch selection {
+    return switch scope {
     case .key: KeyRange(key: key)
     case .prefix: KeyRange(prefix: key)
     case .fromKey: KeyRange(from: key)
@@ -45,5 +45,5 @@ extension Invocation {
   }
 
   /// The same for a command without `--from-key`.
-  package func keyRange() throws(ShellError) -> KeyRange { keyRange(try KeySelection(self)) }
+  package func keyRange() throws(ShellError) -> KeyRange { keyRange(try KeyScope(self)) }
 }

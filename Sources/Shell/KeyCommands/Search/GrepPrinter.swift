@@ -1,27 +1,24 @@
 import Essentials
 import ShellCore
-import ShellFlags
 import ShellLanguage
 import ShellOutput
 
 /// Prints the results of `grep`.
 struct GrepPrinter {
-  enum Form { case lines, counts, keys, otherKeys, nothing }
-
-  let form: Form
-  private(set) var listing: Listing
+  private let form: GrepOptions.Form
+  private var listing: Listing
   private let invocation: Invocation
   private let showsKeys: Bool
   private let showsNumbers: Bool
   private let hasContext: Bool
   private var hasGroup = false
 
-  init(_ invocation: Invocation) {
+  init(_ options: GrepOptions, _ invocation: Invocation) {
     self.invocation = invocation
-    form = Self.form(for: invocation)
-    showsKeys = !invocation[GrepFlags.withoutKey]
-    showsNumbers = invocation[GrepFlags.lineNumber]
-    hasContext = GrepFlags.context.contains { invocation.isGiven($0) }
+    form = options.form
+    showsKeys = options.showsKeys
+    showsNumbers = options.showsNumbers
+    hasContext = options.hasContext
     var names = ["key"]
     if form == .counts { names.append("count") }
     if form == .lines {
@@ -30,16 +27,6 @@ struct GrepPrinter {
       if hasContext { names.append("context") }
     }
     listing = Listing(names, by: invocation, hasLinesInYAML: true)
-  }
-
-  /// The precedence is that of GNU grep.
-  private static func form(for invocation: Invocation) -> Form {
-    if invocation[GrepFlags.quiet] { return .nothing }
-    let lists = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { invocation[$0] }.map(\.flag)
-    if let last = invocation.flags.inOrder(lists).last {
-      return last.name == GrepFlags.otherKeys.flag.name ? .otherKeys : .keys
-    }
-    return invocation[GrepFlags.count] ? .counts : .lines
   }
 
   mutating func add(_ lines: [FoundLine], of key: Data) {
@@ -51,6 +38,10 @@ struct GrepPrinter {
     case .lines: for line in lines { add(line, of: key) }
     }
   }
+
+  var isEmpty: Bool { listing.isEmpty }
+
+  func finish() async throws { if form != .nothing { try await listing.end() } }
 
   private mutating func add(_ line: FoundLine, of key: Data) {
     if line.kind == .groupStart {

@@ -1,0 +1,143 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import RegularExpressions
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let grep = Command(
+    "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
+    parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .reads, optional: true)],
+    flags: GrepFlags.all,
+    details: """
+      Prints key:line for every line that matches the pattern. The search reads the named key and every value under it.
+      The flags are those of GNU grep, with keys in the place of files.
+
+      At a terminal, long JSON is searched as `get` shows it, and then as it is stored. Kubernetes objects are searched
+      both as YAML and in their stored form. A script gets the stored lines if they match and are text; -w yaml always
+      prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched.
+
+      The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
+      `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
+      brackets, escape `[` and `\\` with a backslash.
+
+      Rare syntax, such as back references, lookahead, or `.*?` with -o, can be very slow, and may keep one core busy
+      even after Ctrl-C.
+      """,
+    examples: [
+      "put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app", "grep -o '[0-9]+' /app",
+    ], effects: .readsKeys,
+    output: .records, options: GrepOptions.self
+  ) { options, invocation in
+    var search = options.search
+    search.chooseTexts(for: invocation, printing: options.form)
+    var printer = GrepPrinter(options, invocation)
+    var tally = GrepTally()
+    // If -q stopped early, an exclusion of later keys would be reported as unused.
+    let stopsAtMatch = options.form == .nothing && !invocation.isGiven(Scope.exclusions)
+
+    var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
+    var page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
+    if let named = try await invocation.namedKey(hasChildren: !page.isEmpty) { page.insert(named, at: 0) }
+    while !page.isEmpty {
+      for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
+        tally.add(result, of: kv.key)
+        if !result.isUnknown { printer.add(result.lines, of: kv.key) }
+      }
+      if stopsAtMatch, tally.hasMatch { return }
+      page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
+    }
+
+    try await printer.finish()
+    try await invocation.explain(tally, of: options, isOutputEmpty: printer.isEmpty)
+    if options.form == .nothing, !tally.hasMatch {
+      throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "no values match")
+    }
+  }
+}
+
+/// What a search has met, beyond the lines that it prints.
+private struct GrepTally {
+  private(set) var hasKeys = false
+  private(set) var hasMatch = false
+  private(set) var encryptedCount = 0
+  private(set) var matchingOnlyAsStored = ChangeSet.Sample()
+
+  mutating func add(_ result: ValueSearch.Result, of key: Data) {
+    hasKeys = true
+    if !result.lines.isEmpty { hasMatch = true }
+    if result.isUnknown { encryptedCount += 1 }
+    if result.hasHiddenMatch { matchingOnlyAsStored.add(key) }
+  }
+}
+
+extension ValueSearch {
+  /// A person searches the text that `get` shows, and a script the stored text where it can.
+  fileprivate mutating func chooseTexts(for invocation: Invocation, printing form: GrepOptions.Form) {
+    decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
+    if form == .keys {
+      objectLines = .any
+    } else if invocation.format != .yaml, !invocation.audience.hasPerson {
+      objectLines = .storedIfText
+    }
+    // The status of a script's `grep -q` must not depend on a terminal.
+    if invocation.audience == .person, invocation.format == .simple, form != .nothing {
+      jsonOrder = .shownFirst
+    } else if invocation.session.isAttended {
+      jsonOrder = .storedFirst
+    }
+  }
+}
+
+extension Invocation {
+  /// The argument may name a key, as it would name a file.
+  fileprivate func namedKey(hasChildren: Bool) async throws -> KeyValue? {
+    guard words.count == 2, !isPattern(at: 1), words[1].data != prefix(at: 1) else { return nil }
+    // `.` and `..` have been resolved, and name only a directory.
+    if viewpoint.directory.starts(with: prefix(at: 1)), hasChildren { return nil }
+    do throws(EtcdError) {
+      let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).0
+      return kv.flatMap { filter.contains($0.key) ? $0 : nil }
+    } catch {
+      // A permission for /app/ doesn't include /app.
+      let isDirectory = hasChildren || self[Scope.directory]
+      guard error.code == .permissionDenied, isDirectory || audience.hasPerson else { throw error }
+      return nil
+    }
+  }
+
+  /// Says why the result may be empty or incomplete. Throws if a pattern has selected no key to search.
+  fileprivate func explain(_ tally: GrepTally, of options: GrepOptions, isOutputEmpty: Bool) async throws {
+    guard tally.hasKeys else {
+      if isPattern(at: 1) { throw noMatch(for: words[1]) }
+      hintAtEmptyResult("there are no keys to search", under: prefix(at: 1))
+      return await hintAtWildcard(in: directory(at: 1))
+    }
+    let hidden = tally.matchingOnlyAsStored
+    if options.form != .nothing, hidden.count == 0 {
+      if isOutputEmpty { hintAtEmptyOutput(of: options) }
+      if !tally.hasMatch || options.search.isInverted { informOfEscapedBar(in: options) }
+    }
+    if tally.encryptedCount > 0 { inform("could not search \(keyCount(tally.encryptedCount)) encrypted by Kubernetes") }
+    if hidden.count > 0 {
+      inform("\(keyCount(hidden.count)) matched only as stored, but these flags search the YAML: \(hidden.listed)")
+    }
+  }
+
+  private func hintAtEmptyOutput(of options: GrepOptions) {
+    let patterns = options.patterns.map(\.shown).joined(separator: " or ")
+    let isNegated = options.search.isInverted || options.form == .otherKeys
+    hintAtEmptyResult(isNegated ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
+  }
+
+  /// Without -E, GNU grep takes `a\|b` for two alternatives.
+  private func informOfEscapedBar(in options: GrepOptions) {
+    guard session.console.isErrorTerminal, !options.isFixed,
+      options.patterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) })
+    else { return }
+    inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
+  }
+}

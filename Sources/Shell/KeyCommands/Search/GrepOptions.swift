@@ -1,0 +1,111 @@
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// The arguments of `grep`.
+struct GrepOptions: CommandOptions {
+  /// What is printed.
+  enum Form { case lines, counts, keys, otherKeys, nothing }
+
+  let form: Form
+  let patterns: [Word]
+  let isFixed: Bool
+  let showsKeys: Bool
+  let showsNumbers: Bool
+  /// Has the compiled patterns, and the selection of lines.
+  let search: ValueSearch
+
+  init(_ arguments: some Arguments) throws {
+    isFixed = arguments[GrepFlags.fixed]
+    if isFixed, arguments[GrepFlags.extended] {
+      throw ShellError.badArguments("-E and -F cannot be combined", at: arguments.word(of: GrepFlags.fixed))
+    }
+    form = Self.form(in: arguments)
+    patterns = Self.patterns(in: arguments)
+    showsKeys = !arguments[GrepFlags.withoutKey]
+    showsNumbers = arguments[GrepFlags.lineNumber]
+    var search = try ValueSearch { [patterns, isFixed] in
+      try LinePattern(
+        patterns, ignoresCase: arguments[Command.ignoresCase], isFixed: isFixed,
+        isWholeWord: arguments[GrepFlags.wholeWords], findsParts: arguments[GrepFlags.onlyMatching])
+    }
+    search.selection = try Self.selection(for: form, in: arguments)
+    self.search = search
+  }
+
+  var hasContext: Bool { search.selection?.context != nil }
+
+  /// The precedence is that of GNU grep.
+  private static func form(in arguments: some Arguments) -> Form {
+    if arguments[GrepFlags.quiet] { return .nothing }
+    let lists = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { arguments[$0] }
+    if let last = arguments.flags.inOrder(lists.map(\.flag)).last {
+      return last.name == GrepFlags.otherKeys.flag.name ? .otherKeys : .keys
+    }
+    return arguments[GrepFlags.count] ? .counts : .lines
+  }
+
+  private static func patterns(in arguments: some Arguments) -> [Word] {
+    // With -e, the parser has put that flag's word here.
+    let first = arguments.words[0]
+    var texts = arguments.isGiven(GrepFlags.pattern) ? arguments.flags.all(GrepFlags.pattern) : [first.bytes]
+    // Each line is a pattern, as in `grep -F "$(cat names)"`.
+    if arguments[GrepFlags.fixed] {
+      let lines = texts.flatMap { $0.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) }
+      texts = lines.map(Array.init)
+    }
+    return texts.map { $0 == first.bytes ? first : Word($0, line: first.line, column: first.column) }
+  }
+
+  /// Nil for a plain search, which may take its lines from both forms of a Kubernetes object.
+  private static func selection(for form: Form, in arguments: some Arguments) throws -> LineSelection? {
+    let hasContext = GrepFlags.context.contains { arguments.isGiven($0) }
+    guard hasContext || GrepFlags.forOneText.contains(where: { arguments[$0] }) else { return nil }
+    func lineCount(_ flag: TypedFlag<Int64>) throws -> Int {
+      Int(try arguments.count(arguments.isGiven(flag) ? flag : GrepFlags.around))
+    }
+    let context = (before: try lineCount(GrepFlags.before), after: try lineCount(GrepFlags.after))
+    var selection = LineSelection(isInverted: arguments[GrepFlags.inverted])
+    if form == .lines {
+      selection.isOnlyMatching = arguments[GrepFlags.onlyMatching]
+      if hasContext { selection.context = context }
+    }
+    return selection
+  }
+}
+
+/// The flags of `grep`, in which a key stands for a file.
+package enum GrepFlags {
+  static let pattern = Flag.bytes(
+    "regexp", short: "e", "use this pattern instead of the first argument; may be repeated"
+  )
+  .withPlaceholder("PATTERN").asFirstArgument
+  static let extended = Flag.bool(
+    "extended-regexp", short: "E", "treat the pattern as a regular expression (the default)")
+  static let fixed = Flag.bool("fixed-strings", short: "F", "treat the pattern as plain text")
+  static let wholeWords = Flag.bool("word-regexp", "match only whole words")
+  static let inverted = Flag.bool("invert-match", short: "v", "select the lines that do not match")
+  static let keysOnly = Flag.bool("keys-only", short: "l", "print only the keys whose values match")
+  static let matchingKeys = Flag.bool("files-with-matches", "the same as -l")
+  static let otherKeys = Flag.bool("files-without-match", short: "L", "print only the keys whose values do not match")
+  static let count = Flag.bool("count", short: "c", "print the number of selected lines for each key")
+  package static let quiet = Flag.bool(
+    "quiet", short: "q", "print nothing, and exit with status 4 if no line is selected")
+  static let onlyMatching = Flag.bool("only-matching", short: "o", "print only the matching parts, one on each line")
+  static let lineNumber = Flag.bool("line-number", short: "n", "print the number of each line")
+  static let withoutKey = Flag.bool("no-filename", "do not print the key before each line")
+  static let after = Flag.integer("after-context", short: "A", "also print this many lines after each selected line")
+  static let before = Flag.integer("before-context", short: "B", "also print this many lines before each selected line")
+  /// GNU's name, --context, selects a cluster in etch.
+  static let around = Flag.integer("context-lines", short: "C", "the same as both -A and -B")
+
+  static let context = Flag.list(after, before, around)
+  /// These would make no sense on a mix of an object's YAML and its stored lines.
+  fileprivate static let forOneText = [inverted, otherKeys, count, quiet, onlyMatching, lineNumber, withoutKey]
+
+  // With a -r of its own, grep sees whether the user has typed the directory's slash.
+  static let all =
+    Flag.list(Command.ignoresCase, pattern, extended, fixed, wholeWords, keysOnly, matchingKeys)
+    + forOneText.map(\.flag) + context
+    + Flag.list(Scope.prefix, Scope.directory)
+}
