@@ -80,6 +80,9 @@ struct GrepTests {
     ("grep -n host", "/json:3:  \"host\": \"db\",\n"), (#"grep -L '"debug":true' /json"#, ""),
     ("grep -vc traefik /json", "/json:5\n"), ("grep -A 1 /path /k", "/k/sub:/path\n"),
     ("grep -h -e needle -e other /k /kk", "needle\nother\nneedle\n"),
+    ("grep -l needle /kk -o ndjson", #"{"key":"/kk"}"# + "\n"),
+    ("grep -ondjson -l needle /kk", #"{"key":"/kk"}"# + "\n"),
+    ("grep -h -o json", ""),
     ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
