@@ -17,7 +17,7 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "check v2store --data-dir restored.etcd",
-    ], place: .offline, checkForm: { _ = try V2StoreOptions($0) }, options: V2StoreOptions.self
+    ], place: .offline, options: V2StoreOptions.self
   ) { options, invocation in
     let content = try invocation.session.localNodes.v2Content(options.directory, options.walDirectory)
     let message =

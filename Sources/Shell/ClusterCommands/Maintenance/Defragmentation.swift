@@ -37,7 +37,7 @@ extension Command {
       endpoints without checking quorum.
       """,
     examples: ["defrag", "defrag --rolling"], effects: [.administers, .maintains], output: .list, place: .nodeOrFile,
-    checkForm: { _ = try DefragOptions($0) }, options: DefragOptions.self
+    options: DefragOptions.self
   ) { options, invocation in
     if invocation.session.conventions.needsDataDirectory { try invocation.require(offlineDirectory) }
     if case .offline(let directory) = options.mode {

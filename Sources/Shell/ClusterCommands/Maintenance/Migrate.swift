@@ -22,7 +22,7 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "migrate --data-dir restored.etcd --target-version 3.6",
-    ], effects: .writesFiles, place: .offline, checkForm: { _ = try MigrateOptions($0) }, options: MigrateOptions.self
+    ], effects: .writesFiles, place: .offline, options: MigrateOptions.self
   ) { options, invocation in
     let typed = options.typedTarget
     do {

@@ -32,7 +32,7 @@ extension Command {
     examples: ["snapshot save backup.db", "snapshot restore backup.db --member default --data-dir restored.etcd"],
     effects: .writesFiles, except: { .writesFiles.when($0.flags[RestoreFlags.dryRun]) }, place: .offline,
     wordsMessage: "snapshot restore requires exactly one argument",
-    checkForm: { _ = try RestoreOptions($0) }
+    optionsType: RestoreOptions.self
   ) { invocation in
     let installation = await invocation.session.connection.installationOnThisMachine()
     try await invocation.accountingForSignals { try await restoreSnapshot(on: installation, invocation) }

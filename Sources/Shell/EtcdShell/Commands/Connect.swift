@@ -29,7 +29,7 @@ extension Command {
       and a warning is printed.
       """,
     examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], effects: .connects, place: .session,
-    checkForm: { _ = try ConnectOptions($0) }, options: ConnectOptions.self
+    options: ConnectOptions.self
   ) { options, invocation in
     let endpoints = options.endpoints
     if let word = invocation.words.first, endpoints.isEmpty {

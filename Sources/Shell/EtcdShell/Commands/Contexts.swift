@@ -38,7 +38,7 @@ extension Command {
       discarded. In an interactive session, etch asks for confirmation before any keys are lost.
       """,
     examples: ["context local --endpoints 127.0.0.1:2379", "use"], effects: .connects, place: .session,
-    checkForm: { _ = try UseOptions($0) }, options: UseOptions.self
+    options: UseOptions.self
   ) { options, invocation in
     let session = invocation.session
     let contexts = try session.contexts()

@@ -7,8 +7,8 @@ import ShellTerminal
 
 /// `--check`: finds the mistakes in a script without a cluster.
 ///
-/// Each line is read. Its command then runs as far as its first request, because only the command knows which of its flags
-/// go together, and how it reads its files and further lines. A command that would write a file or run a program doesn't run.
+/// Each line is read. Its command then runs as far as its first request, because only the command knows how it reads its
+/// files and further lines. A command that would write a file or run a program only has its options read.
 struct ScriptCheck {
   private let session: Session
   private let etcd = CallRecorder(imitating: nil, limit: 1)
@@ -138,7 +138,7 @@ struct ScriptCheck {
     }
     let invocation = Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: etcd)
     try invocation.checkFormat()
-    try parsed.command.checkForm?(invocation)
+    try invocation.checkOptions()
     if effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
     if effects.contains(.readsInput), input == nil, let data = try? await session.input.data(), data.scriptName != nil {
       // The rest of the script is the command's data.

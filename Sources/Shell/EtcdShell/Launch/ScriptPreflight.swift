@@ -1,3 +1,4 @@
+import KeyCommands
 import ShellCore
 import ShellInput
 import ShellLanguage
@@ -14,11 +15,14 @@ struct ScriptPreflight {
   private var isConnectionKnown = true
   /// True after a command such as `txn`, which reads some of the following lines.
   private var mayBeData = false
+  /// False after `cd`, which changes the keys that the script's own lines name.
+  private var isAtTopLevel: Bool
   private var isOver = false
   private var status = ExitStatus.success
 
   init(for real: Session) {
     self.real = real
+    isAtTopLevel = real.viewpoint.directory.isEmpty
     var settings = real.settings
     // `use` may leave a read-only context.
     settings.isReadOnly = false
@@ -63,7 +67,10 @@ struct ScriptPreflight {
   }
 
   private mutating func check(_ statement: Statement, _ runbook: inout Runbook) async throws {
-    if case .success? = session.plainLine(statement)?.command { return }
+    // Most lines are a plain `put` or `del`, which means nothing for the lines after it.
+    if case .success(let parsed)? = session.plainLine(statement)?.command, (try? checkOptions(of: parsed)) != nil {
+      return
+    }
     let (line, kind) = runbook.read(statement)
     if kind.pasted != nil { mayBeData = false }
     let usesResults = !session.wordsWithResults(in: statement).isEmpty
@@ -79,9 +86,17 @@ struct ScriptPreflight {
       let parsed = try session.review(line)
       try Guards(of: session).checkForm(of: parsed, isKept: false)
       for layer in parsed.layers { try await follow(layer, isOwn: kind.pasted == nil, usesResults: usesResults) }
+      if !usesResults, kind.pasted != nil || isAtTopLevel { try checkOptions(of: parsed) }
     } catch {
       throw line.masked(error, in: session)
     }
+  }
+
+  /// A command inside `assert` may be meant to fail.
+  private func checkOptions(of parsed: CommandTable.Parsed) throws {
+    try Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: session.etcd)
+      .checkOptions()
+    if parsed.command.wraps, let inner = parsed.inner { try checkOptions(of: inner) }
   }
 
   /// Takes account of what a command means for the lines after it.
@@ -95,6 +110,7 @@ struct ScriptPreflight {
       // `import -` may read all that is left.
       if effects.contains(.readsFiles) { isOver = true }
     }
+    if command === Command.changeDirectory { isAtTopLevel = false }
     if command === Command.exit {
       isOver = true
     } else if effects.contains(.configures), parsed.redirection == nil {

@@ -19,7 +19,7 @@ extension Command {
       a second during an interactive session, and uses these records to convert times to revisions.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "at -1", "get /app/port", "at now"], place: .session,
-    checkForm: { _ = try AtOptions($0) }, options: AtOptions.self
+    options: AtOptions.self
   ) { options, invocation in
     let etcd = invocation.etcd
     guard let (typed, word) = options.target else {

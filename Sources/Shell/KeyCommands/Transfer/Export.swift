@@ -60,7 +60,7 @@ extension Command {
     effects: [.readsKeys, .backsUp, .writesFiles],
     except: {
       .writesFiles.when($0.flags[DryRun.flag] || $0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text))
-    }, checkForm: { _ = try ExportOptions($0) }, options: ExportOptions.self
+    }, options: ExportOptions.self
   ) { options, invocation in
     do {
       // A signal must not leave a partial export that looks complete.

@@ -44,7 +44,7 @@ extension Command {
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
     effects: [.writesKeys, .readsInput],
     except: { .readsInput.when($0.words[0].text != "-" || $0.words.contains { $0.origin == .hereDocument }) },
-    checkForm: { _ = try ImportOptions($0) }, options: ImportOptions.self
+    options: ImportOptions.self
   ) { options, invocation in
     let document = options.document
     if let document { invocation.session.push(ScriptReader(name: "-", text: document.bytes, line: document.line + 1)) }

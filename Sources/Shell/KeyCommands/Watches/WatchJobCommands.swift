@@ -52,7 +52,7 @@ extension Command {
     ], flags: [allJobs],
     details: "Takes the job numbers that `watches` lists. You can omit the number if only one job is running.",
     examples: ["watch --prefix /app/ &", "unwatch 1"],
-    place: .session, checkForm: { _ = try UnwatchOptions($0) }, options: UnwatchOptions.self
+    place: .session, options: UnwatchOptions.self
   ) { options, invocation in
     let jobs = invocation.session.jobs
     var stopping = invocation.words.isEmpty ? jobs.all : []

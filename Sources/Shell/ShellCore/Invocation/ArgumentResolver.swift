@@ -27,22 +27,26 @@ struct ArgumentResolver: Sendable {
 
   func resolve(_ typed: Invocation, isNested: Bool = false) async throws -> Invocation {
     var invocation = typed
-    if typed.flags[Scope.directory], typed.flags[Scope.prefix] {
-      throw ShellError.badArguments("--prefix and --recursive cannot be combined", at: typed.word(of: Scope.directory))
-    }
+    try checkScope(of: typed)
     if takesRevision, let (revision, word) = try await takeRevision(from: &invocation) {
       if typed.command.effects.contains(.readsKeys) { invocation.viewpoint.revision = revision }
       try invocation.flags.replace(Revision.start.flag, with: Array("\(revision)".utf8), word: word)
-    }
-    if typed.flags.all(Scope.exclusions).contains(where: \.isEmpty) {
-      throw ShellError.badArguments(
-        "--exclude needs a pattern, but its value is empty", at: typed.word(of: Scope.exclusions))
     }
     if typed.isGiven(Scope.exclusions) {
       invocation.exclusions = Exclusions(typed.flags.all(Scope.exclusions), from: typed.viewpoint)
     }
     if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
     return resolvingDirectories(in: invocation)
+  }
+
+  func checkScope(of typed: Invocation) throws {
+    if typed.flags[Scope.directory], typed.flags[Scope.prefix] {
+      throw ShellError.badArguments("--prefix and --recursive cannot be combined", at: typed.word(of: Scope.directory))
+    }
+    if typed.flags.all(Scope.exclusions).contains(where: \.isEmpty) {
+      throw ShellError.badArguments(
+        "--exclude needs a pattern, but its value is empty", at: typed.word(of: Scope.exclusions))
+    }
   }
 
   func resolvingDirectories(in typed: Invocation) -> Invocation {

@@ -34,8 +34,8 @@ package final class Command: Sendable {
   package let wordsMessage: String?
   /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
   let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
-  /// Checks the words and flags of a command that `--check` can't begin to run, because it uses files or the session.
-  package let checkForm: (@Sendable (Invocation) throws -> Void)?
+  /// The options that the body reads, for the checks of a script; nil for a command without any.
+  let optionsType: (any CommandOptions.Type)?
   package let run: @Sendable (Invocation) async throws -> Void
 
   /// Names what a command takes away that `undo` can't bring back, as a question; nil if this line takes nothing.
@@ -110,7 +110,7 @@ package final class Command: Sendable {
     place: Place = .anywhere,
     syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
-    checkForm: (@Sendable (Invocation) throws -> Void)? = nil, asking loss: Loss? = nil,
+    optionsType: (any CommandOptions.Type)? = nil, asking loss: Loss? = nil,
     run body: @escaping @Sendable (Invocation) async throws -> Void
   ) {
     var run = body
@@ -139,7 +139,7 @@ package final class Command: Sendable {
     self.syntax = syntax
     self.runsInBackground = runsInBackground
     self.wordsMessage = wordsMessage
-    self.checkForm = checkForm
+    self.optionsType = optionsType
     let resolver = ArgumentResolver(own: ownFlags, all: self.flags)
     self.resolver = resolver
     self.run = run
@@ -161,7 +161,7 @@ package final class Command: Sendable {
   package var needsNode: Bool { group != .session && place != .offline }
 
   /// True if the command runs the one in its last words.
-  var wraps: Bool { syntax == .wrapper || syntax == .assignment }
+  package var wraps: Bool { syntax == .wrapper || syntax == .assignment }
 
   /// True for `log` and `diff`, which start at `--rev` and end at the revision of `at`.
   var readsHistory: Bool { effects.isEmpty && parameters.contains { $0.kind == .revision } }

@@ -18,15 +18,22 @@ extension Command {
     effects: Effects = [], except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil,
     output: CommandOutput.Kind = .any, place: Place = .anywhere, syntax: Syntax = .usual,
     runsInBackground: Bool = false, wordsMessage: String? = nil,
-    plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
-    checkForm: (@Sendable (Invocation) throws -> Void)? = nil, asking loss: Loss? = nil,
+    plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil, asking loss: Loss? = nil,
     options: Options.Type, run body: @escaping @Sendable (Options, Invocation) async throws -> Void
   ) {
     self.init(
       name, aliases: aliases, group: group, summary: summary, parameters: parameters, flags: flags,
       promptFlags: promptFlags, details: details, examples: examples, effects: effects, except: exceptions,
       output: output, place: place, syntax: syntax, runsInBackground: runsInBackground, wordsMessage: wordsMessage,
-      plainWrite: plainWrite, checkForm: checkForm, asking: loss
+      plainWrite: plainWrite, optionsType: options, asking: loss
     ) { invocation in try await body(try Options(invocation), invocation) }
+  }
+}
+
+extension Invocation {
+  /// Throws the usage errors of a line that is not run.
+  package func checkOptions() throws {
+    if command.resolver.hasFlagsToResolve { try command.resolver.checkScope(of: self) }
+    _ = try command.optionsType?.init(command.resolver.resolvingDirectories(in: self))
   }
 }

@@ -38,7 +38,7 @@ extension Command {
     examples: ["member restart --dry-run"], effects: [.administers, .runsPrograms],
     except: { .runsPrograms.when($0.wordsBeforeDashes == nil || $0.flags[RollingOperation.dryRun]) },
     syntax: .programAfterDashes,
-    checkForm: { _ = try RestartOptions($0) }, options: RestartOptions.self
+    options: RestartOptions.self
   ) { try await MemberRestart(options: $0, invocation: $1).run() }
 }
 
