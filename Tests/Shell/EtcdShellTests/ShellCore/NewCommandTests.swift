@@ -11,16 +11,24 @@ import Testing
 @testable import ShellOutput
 @testable import ShellTerminal
 
+struct NewestOptions: CommandOptions {
+  static let after = Flag.integer("after", "ignore changes up to this revision")
+  let revision: Int64
+
+  init(_ arguments: some Arguments) throws { revision = try arguments.count(Self.after) }
+}
+
 extension Command {
   static let newest = Command(
     "newest", group: .navigation, summary: "Names the key that was changed last",
-    parameters: [Parameter("directory", .directory, .reads, optional: true)], flags: [Scope.prefix],
-    examples: ["put /app/port 8080", "newest /app"], effects: .readsKeys
-  ) { invocation in
+    parameters: [Parameter("directory", .directory, .reads, optional: true)],
+    flags: [Scope.prefix, NewestOptions.after],
+    examples: ["put /app/port 8080", "newest /app"], effects: .readsKeys, options: NewestOptions.self
+  ) { options, invocation in
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 0)), keysOnly: true)
     var newest: KeyValue?
     while let page = try await pages.next() {
-      for kv in page where kv.modRevision > newest?.modRevision ?? 0 { newest = kv }
+      for kv in page where kv.modRevision > newest?.modRevision ?? options.revision { newest = kv }
     }
     guard let newest else { throw ShellError("there is no key here", status: ExitStatus.conditionFailed) }
     invocation.report(Quoting.quoted(newest.key), ["key": .key(newest.key), "revision": .count(newest.modRevision)])
@@ -41,6 +49,7 @@ extension Command {
       ("cd /app\nnewest", "/app/b"), ("at 2\nnewest", "/app/a"), ("newest --rev -1", "/app/b"),
       ("newest | tr a-z A-Z", "/APPLE"), ("let key = newest\necho $key", "/apple"),
       ("newest -w json", #"{"key":"/apple","revision":4,"text":"/apple"}"#),
+      ("assert --fails newest --after 4\nnewest --after 3", "/apple"),
       ("help newest | grep -c -e --rev -e 'changed last'", "2"),
     ])
   func run(lines: String, expected: String) async throws {
