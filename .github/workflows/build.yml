@@ -1,5 +1,5 @@
-# Runs the README's commands on each system, and lint and the tests against real etcd on one. For a tag, it also keeps the
-# packages as artifacts. It publishes nothing.
+# Runs the README's commands on each system. On one, it runs the merge tier, and builds and starts the optimised program.
+# For a tag, it also keeps the packages as artifacts. It publishes nothing.
 name: Build
 
 on:
@@ -54,7 +54,19 @@ jobs:
           apt-get update && apt-get install -y python3-venv
           python3 -m venv "$RUNNER_TEMP/python" && echo "$RUNNER_TEMP/python/bin" >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run install lint build interop
+      - run: .ci/run
+
+  # The optimiser can crash on code that a debug build accepts.
+  optimised:
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - run: apt-get update && apt-get install -y libedit-dev
+      - run: swift build -c release --product etch --static-swift-stdlib
+      - run: .build/release/etch --nodes 3 -c 'put one uno' -c 'assert value(one) = uno'
 
   macos:
     runs-on: macos-26
