@@ -15,7 +15,7 @@ struct CompletionScriptTests {
   func current(script: CompletionScript) async throws {
     let kept = try String(contentsOf: Self.folder.appending(path: script.fileName), encoding: .utf8)
     let isCurrent = try await Program.run(Program.etch, ["completion", script.rawValue]).text == kept
-    #expect(isCurrent, "run: swift run etch completion \(script.rawValue) > completions/\(script.fileName)")
+    #expect(isCurrent, "run: .ci/regenerate")
   }
 
   @Test("etch --help names every shell")

@@ -16,7 +16,7 @@ struct ReferenceTests {
       try text.write(to: file, atomically: true, encoding: .utf8)
     }
     let isCurrent = try String(contentsOf: file, encoding: .utf8) == text
-    #expect(isCurrent, "run: ETCH_TEST_RECORD=output swift test --filter ReferenceTests")
+    #expect(isCurrent, "run: .ci/regenerate")
   }
 
   @Test("Every metric of a server explains itself, and the server has those that metrics.md names")
