@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Measures etch beside etcd, and writes the manual's benchmarks page and the README's figures. Takes about 45 minutes on 2 cores.
+"""Measures etch beside etcd, and writes benchmarks.md, server.md and the README's figures. Takes about 45 minutes on 2 cores.
 
     for product in etch LoadBench; do .ci/build-release --product $product; done
     Tests/Benchmarks/figures.py --etcd "$(.ci/newest-etcd)"
 
-With PATTERN, a regular expression, it only prints the rows that match: `^watches:`, `export`, `'put, 1 x 1$'`. The page and
+With PATTERN, a regular expression, it only prints the rows that match: `^watches:`, `export`, `'put, 1 x 1$'`. The pages and
 the README are written by a run of all rows at full scale. A row that fails says so, there too, and the status is then 1.
 
 The results are saved after each row. --resume goes on with them, and measures only the rows that failed or are missing.
@@ -119,10 +119,12 @@ def main() -> None:
     if not results:
         sys.exit("no row has such a name; --list prints them")
     target = PAGE if is_whole else SAVED / "trial.md"
+    server_target = ROOT / page.SERVER_FILE if is_whole else SAVED / "trial-server.md"
     target.write_text(page.markdown(conditions, results))
+    server_target.write_text(page.server_markdown(results))
     if is_whole:
         readme.write(conditions, results)
-    print(f"{conditions.minutes:.1f} minutes; wrote {target}, and every round to {file}")
+    print(f"{conditions.minutes:.1f} minutes; wrote {target} and {server_target}, and every round to {file}")
     if failed := [result.name for result in results if result.failure]:
         sys.exit("failed: " + "; ".join(failed))
 

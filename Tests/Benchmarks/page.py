@@ -1,4 +1,4 @@
-"""The benchmarks page of the manual, made from the results of a run."""
+"""The benchmarks page of the manual and the server's tables, made from the results of a run."""
 
 import statistics
 import textwrap
@@ -65,6 +65,24 @@ TABLES = {
     DISK: "The disk's sync rate limits the throughput of a single writer. Concurrent writers can exceed it by sharing a sync.",
 }
 
+# The manual has the shell's tables. Few of its readers need the others, which go to SERVER_FILE.
+SHELL_TABLES = [SHELL, MANY_KEYS, WORST_LAYOUT, KUBERNETES, FAR, HEALTH]
+SERVER_FILE = "Tests/Benchmarks/server.md"
+
+# The rows that open the page: a title and a unit, then the figure's table, the beginning of its row's name, and its column.
+SUMMARY = [
+    ("`get` of one key, from start to exit", " ms", SHELL, "`get k` from start to exit", MILLISECONDS),
+    ("`get --prefix` of 1,000,000 keys", " s", MANY_KEYS, "`get --prefix` of 1,000,000 keys vs. etcdctl", SECONDS),
+    ("The client's memory for that read", " MB", MANY_KEYS, "`get --prefix` of 1,000,000 keys vs. etcdctl", PEAK),
+    ("`status` vs. `etcdctl endpoint status`", " s", HEALTH, "`status` vs.", SECONDS),
+    ("Reading Kubernetes objects as YAML vs. undecoded", " s", KUBERNETES, "`get --prefix -w yaml`", SECONDS),
+    ("Puts per second from 100 clients to three members", "", THREE_MEMBERS, "put, 100 x 1", RATE),
+    ("The server's memory with 1,000,000 keys", " MB", MEMORY, "Memory with 1,000,000 keys", MEGABYTES),
+    ("Restart with 1,000,000 keys", " s", RECOVERY, "Restart with 1,000,000 keys", SECONDS),
+    ("The next write after the leader is killed", " ms", RECOVERY, "The next write after", MILLISECONDS),
+    ("Slowest `/livez` during `snapshot save`", " ms", LONG_OPERATIONS, "`snapshot save`", "Slowest `/livez`, ms"),
+]
+
 
 @dataclass
 class Conditions:
@@ -123,13 +141,50 @@ def paragraph(text: str) -> str:
     return textwrap.fill(text, 128, break_on_hyphens=False, break_long_words=False)
 
 
-def markdown(conditions: Conditions, results: list[Result]) -> str:
-    run = (f"Measured on {conditions.date} with {conditions.versions}, on {conditions.machine}. "
-           f"These commands generated this page in {conditions.minutes:.0f} minutes:")
-    parts = ["# Benchmarks", "Performance measurements, and how to reproduce them.", paragraph(run), COMMANDS,
-             paragraph(METHOD.format(rounds=conditions.rounds)), paragraph(NOTATION)]
-    for title, text in TABLES.items():
+def sides(result: Result, units: dict[str, str]) -> list[str]:
+    """A cell for etch and one for the baseline, each with the given columns and their units."""
+    if result.failure:
+        return ["failed", "failed"]
+    return [", ".join(number(median(rounds, column)) + unit for column, unit in units.items())
+            for rounds in (result.ours, result.theirs)]
+
+
+def matching(results: list[Result], title: str, beginning: str) -> list[Result]:
+    return [result for result in results if result.table == title and result.name.startswith(beginning)]
+
+
+def summary(results: list[Result]) -> str:
+    """Leaves out the rows that a partial run has not measured."""
+    rows = []
+    for name, unit, title, beginning, column in SUMMARY:
+        if found := matching(results, title, beginning):
+            rows.append([name, *sides(found[0], {column: unit})])
+    return grid(["", "etch", "etcdctl or etcd"], rows) if rows else ""
+
+
+def sections(titles: list[str], results: list[Result]) -> list[str]:
+    parts = []
+    for title in titles:
         if rows := [result for result in results if result.table == title]:
-            parts += [f"## {title}", paragraph(text), table(rows)]
-    parts.append(paragraph(generator_limit(results)))
+            parts += [f"## {title}", paragraph(TABLES[title]), table(rows)]
+    return parts
+
+
+def document(parts: list[str]) -> str:
     return "\n\n".join(filter(None, parts)) + "\n"
+
+
+def markdown(conditions: Conditions, results: list[Result]) -> str:
+    contents = f"The shell's figures follow. The server's are in the repository, in `{SERVER_FILE}`."
+    run = (f"Measured on {conditions.date} with {conditions.versions}, on {conditions.machine}. "
+           f"These commands generated both pages in {conditions.minutes:.0f} minutes:")
+    return document(["# Benchmarks", "Performance measurements, and how to reproduce them.", summary(results), contents,
+                     "## Method", paragraph(run), COMMANDS, paragraph(METHOD.format(rounds=conditions.rounds)),
+                     paragraph(NOTATION), *sections(SHELL_TABLES, results)])
+
+
+def server_markdown(results: list[Result]) -> str:
+    method = ("`figures.py` generates this page. [Benchmarks](../../Sources/etch/etch.docc/benchmarks.md#method) gives the "
+              "machine, the commands and the notation.")
+    titles = [title for title in TABLES if title not in SHELL_TABLES]
+    return document(["# Server benchmarks", paragraph(method), *sections(titles, results), paragraph(generator_limit(results))])

@@ -18,17 +18,9 @@ LINES = [
 ]
 
 
-def cells(result: Result, units: dict[str, str]) -> list[str]:
-    if result.failure:
-        return ["failed", "failed"]
-    return [", ".join(page.number(page.median(rounds, column)) + unit for column, unit in units.items())
-            for rounds in (result.ours, result.theirs)]
-
-
 def write(conditions: page.Conditions, results: list[Result]) -> None:
-    lines = [[title, *cells(next(result for result in results if result.table == table and result.name.startswith(name)), units)]
-             for title, table, name, units in LINES]
+    lines = [[title, *page.sides(page.matching(results, table, name)[0], units)] for title, table, name, units in LINES]
     run = page.paragraph(f"Measured with {conditions.versions} on {conditions.machine}.")
-    run += "\n[Benchmarks](Sources/etch/etch.docc/benchmarks.md) has all figures and the method."
+    run += "\n[Benchmarks](Sources/etch/etch.docc/benchmarks.md) has more figures and the method."
     before = FILE.read_text().partition(TITLE)[0]
     FILE.write_text(f"{before}{TITLE}\n{run}\n\n{page.grid(['', 'etch', 'etcd'], lines)}\n")
