@@ -1,4 +1,5 @@
 import EtcdAPI
+import Keyspace
 import ShellFlags
 import ShellLanguage
 
