@@ -16,4 +16,7 @@ import Testing
   func fish() async throws {
     try await CompletionScriptTests().complete(in: "fish --no-config", after: "source $SCRIPTS/etch.fish")
   }
+
+  @Test("A line that is typed on after Tab means what it does in fish", .needsProgram("fish"))
+  func typingOn() async throws { try await EveryCompletionTests().typingOn(like: ["fish", "--no-config"]) }
 }

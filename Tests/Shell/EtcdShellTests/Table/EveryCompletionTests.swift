@@ -108,8 +108,10 @@ struct EveryCompletionTests {
     }
   }
 
-  @Test("Typing goes on after Tab in the same quotes, and the line means what it does in a Unix shell")
-  func typingOn() async throws {
+  @Test(
+    "Typing goes on after Tab in the same quotes, and the line means what it does in a Unix shell",
+    arguments: [["bash"]])
+  func typingOn(like shell: [String]) async throws {
     var random = SeededGenerator(seed: TestSeed.make())
     for segment in Self.segments {
       let leaf = Self.segments.randomElement(using: &random)!
@@ -127,9 +129,10 @@ struct EveryCompletionTests {
         ] {
           let words = try Tokenizer.firstStatement(in: line + " 'team a'")?.words
           #expect(words?.map(\.text) == ["put", name, "team a"] && words?[1].mayHaveVariables == false, "\(line)")
-          // Outside quotes, Bash has more special characters.
+          // Outside quotes, a Unix shell has more special characters.
           if style == .backslashes { continue }
-          #expect(try await Program.run("bash", ["-c", "printf %s, \(line)"]).text == "put,\(name),")
+          #expect(
+            try await Program.run(shell[0], shell.dropFirst() + ["-c", "printf %s, \(line)"]).text == "put,\(name),")
         }
       }
       await stage.session.end()
