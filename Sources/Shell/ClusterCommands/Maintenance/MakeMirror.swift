@@ -43,7 +43,7 @@ extension Command {
     } catch {
       failure = error
     }
-    await checkThatCopiesRemain(of: mirror)
+    await forgetResumePointIfDestinationWasReset(of: mirror)
     await destination.close()
     try MirrorEnding(mirror: mirror, invocation: invocation).report(failure)
   }
@@ -110,7 +110,7 @@ private func follow(_ mirror: Mirror, _ invocation: Invocation) async throws {
 }
 
 /// A mirror that finds its destination wiped or restored no longer offers a revision to resume from.
-private func checkThatCopiesRemain(of mirror: Mirror) async {
+private func forgetResumePointIfDestinationWasReset(of mirror: Mirror) async {
   guard mirror.count > 0 else { return }
   // In its own task, because this one may have been cancelled.
   await Task { await CommandTimeout.$current.withValue(.seconds(1)) { _ = try? await mirror.checkDestination() } }.value

@@ -11,7 +11,7 @@ struct MirrorEnding {
   /// - Parameter failure: nil if a signal has stopped the mirror.
   func report(_ failure: (any Error)?) throws {
     // The error of an interrupted command isn't shown, so it can't carry the advice.
-    if let failure, !Task.isCancelled { throw addingAdvice(to: namingDestination(in: failure)) }
+    if let failure, !Task.isCancelled { throw explained(failure) }
     if let advice {
       // The terminal has echoed ^C.
       let lineBreak = invocation.audience.hasPerson ? "\n" : ""
@@ -20,19 +20,20 @@ struct MirrorEnding {
     try Task.checkCancellation()
   }
 
-  private func addingAdvice(to failure: any Error) -> any Error {
-    guard let advice else { return failure }
-    var error = ShellError(any: failure)
+  private func explained(_ failure: any Error) -> any Error {
+    let destinationError = (failure as? Mirror.DestinationError).map { explained(atDestination: $0.reason) }
+    guard let advice else { return destinationError ?? failure }
+    var error = destinationError ?? ShellError(any: failure)
     // The source's remedies, such as a later revision, don't help a mirror that cannot resume.
-    if advice.commands.isEmpty, failure is EtcdError { error.remedy = nil }
+    let isFromSource = failure is EtcdError
+    if isFromSource, mirror.resumeRevision == nil { error.remedy = nil }
     error.remedy = [error.remedy, advice.text].compactMap(\.self).joined(separator: "; ")
     error.commands += advice.commands
     return error
   }
 
   /// Replaces the usual remedy for an error of the destination, since its flags and commands would apply to the source.
-  private func namingDestination(in failure: any Error) -> any Error {
-    guard let reason = (failure as? Mirror.DestinationError)?.reason else { return failure }
+  private func explained(atDestination reason: EtcdError) -> ShellError {
     var error = ShellError(reason)
     let problem = "cannot write to the destination \(invocation.words[0].shown)"
     error.cause = [problem, reason.cause].compactMap(\.self).joined(separator: ": ")

@@ -25,6 +25,7 @@ struct MirrorOptions: CommandOptions {
         "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one",
         at: arguments.word(of: MirrorFlags.noDestinationPrefix))
     }
+    // With --no-dest-prefix, the empty replacement applies.
     let keepsPrefix = replacement.isEmpty && !removesPrefix
     destinationPrefix = keepsPrefix ? prefix : replacement
     startRevision = try arguments.count(MirrorFlags.revision)

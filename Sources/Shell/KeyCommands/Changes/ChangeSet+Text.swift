@@ -17,7 +17,7 @@ extension ChangeSet.Sample {
   var detachmentNote: String { "these keys are detached from their leases and will no longer expire: \(listed)" }
 
   /// The item that ends a list of the first keys; none if that has them all.
-  var rest: [String] { count > first.count ? ["… and \(count - first.count) more"] : [] }
+  var overflowNote: [String] { count > first.count ? ["… and \(count - first.count) more"] : [] }
 }
 
 extension ChangeSet.Summary {
@@ -31,7 +31,7 @@ extension ChangeSet.Summary {
       }
       let sample = self[kind]
       for key in sample.first { announce(invocation.label(ofKey: key), ["key": .key(key)]) }
-      for text in sample.rest { announce(text, ["more": .count(sample.count - sample.first.count)]) }
+      for text in sample.overflowNote { announce(text, ["more": .count(sample.count - sample.first.count)]) }
     }
   }
 

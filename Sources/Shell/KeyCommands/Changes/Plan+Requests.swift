@@ -27,17 +27,10 @@ extension Plan {
   /// The same for a deletion, which becomes a transaction only if it needs the condition.
   func carryOut(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
     guard isPreviewed || isWide else { return try await invocation.etcd.deleteRange(request) }
-    let response = try await carryOut(.with { $0.success = [.with { $0.requestDeleteRange = request }] }) {
-      let deleted = try await invocation.etcd.deleteRange(request)
-      return .with {
-        $0.header = deleted.header
-        $0.responses = [.with { $0.responseDeleteRange = deleted }]
-      }
+    let response = try await carryOut(TxnRequest(deleting: request)) {
+      TxnResponse(wrapping: try await invocation.etcd.deleteRange(request))
     }
-    guard let response else { return nil }
-    var deleted = response.responses[0].responseDeleteRange
-    deleted.header = response.header
-    return deleted
+    return response?.onlyDeletion
   }
 
   /// The dry run and the question for a request that can have no condition. Its keys are read again after a yes.
@@ -99,6 +92,27 @@ extension Plan {
       if try await preview.changedKey() == nil { return try await send() }
     }
     throw ShellError.changedMeanwhile(try? await preview.changedKey())
+  }
+}
+
+extension TxnRequest {
+  fileprivate init(deleting request: DeleteRangeRequest) {
+    self.init()
+    success = [.with { $0.requestDeleteRange = request }]
+  }
+}
+
+extension TxnResponse {
+  fileprivate init(wrapping deletion: DeleteRangeResponse) {
+    self.init()
+    header = deletion.header
+    responses = [.with { $0.responseDeleteRange = deletion }]
+  }
+
+  fileprivate var onlyDeletion: DeleteRangeResponse {
+    var deletion = responses[0].responseDeleteRange
+    deletion.header = header
+    return deletion
   }
 }
 

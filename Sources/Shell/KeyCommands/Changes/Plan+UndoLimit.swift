@@ -15,17 +15,17 @@ extension Plan {
 
   /// The changes must be safe to compute twice.
   func informOfUndoLimit(before changes: ChangeSet) async throws {
-    try await informOfUndoLimit { try await exceedsUndoLimit(try await survey(changes)) }
+    try await informIfExceeded { try await exceedsUndoLimit(try await survey(changes)) }
   }
 
   func informOfUndoLimit(before request: TxnRequest) async throws {
-    try await informOfUndoLimit {
+    try await informIfExceeded {
       let preview = try await TransactionPreview(of: request, on: invocation.etcd)
       return try await exceedsUndoLimit(try await survey(preview.changes), of: preview)
     }
   }
 
-  private func informOfUndoLimit(if isExceeded: () async throws -> Bool) async throws {
+  private func informIfExceeded(_ isExceeded: () async throws -> Bool) async throws {
     let skipsQuestion = isWide && mode == .direct && invocation.isAttended
     guard skipsQuestion, await invocation.etcd.mayBeLarger(than: undoLimit) else { return }
     // A user may be permitted to write keys but not to read them.

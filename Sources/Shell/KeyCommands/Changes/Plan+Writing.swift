@@ -34,7 +34,8 @@ extension Plan {
         }
         try await writer.flush()
       } catch {
-        throw await failure(blaming(largest, ifTooLarge: error), of: writer, done)
+        let cause = blaming(largest, ifTooLarge: error)
+        throw await failure(cause, of: writer, done)
       }
 
       // An atomic script or a dry run has written nothing yet.

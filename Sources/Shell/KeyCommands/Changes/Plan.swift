@@ -110,7 +110,7 @@ struct Plan: Sendable {
   /// Names the keys that have lost their lease or were skipped.
   func showRemarks(of summary: ChangeSet.Summary) {
     func show(_ keys: ChangeSet.Sample, after remark: String) {
-      let names = keys.first.map { invocation.quoted($0) } + keys.rest
+      let names = keys.first.map { invocation.quoted($0) } + keys.overflowNote
       if keys.count > 0 { invocation.inform("\(remark): \(names.joined(separator: " "))") }
     }
     let verb = isDryRun ? "would be" : "were"

@@ -27,6 +27,7 @@ extension Command {
     plainWrite: plainDelete, options: DeleteOptions.self
   ) { options, invocation in
     let request = options.request(for: invocation)
+    // At the prompt, `del /app/` must not delete only a key of that name, and leave the directory.
     if request.range.isSingleKey { try await invocation.refusePlaceholder() }
     if options.isRangeImplied { try invocation.warnOfImpliedRange() }
 

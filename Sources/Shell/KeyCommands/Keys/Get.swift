@@ -35,6 +35,8 @@ extension Command {
 
     if response.count == 0 {
       if !options.allowsMissingKey {
+        // At the prompt, this starts the command again if the name only lacked a slash.
+        try await invocation.retryAfterMiss()
         try await invocation.failIfKeyIsRequired(by: request, at: response.header.revision)
       }
       if printer.form != .count { await invocation.hintAtEmptyRange(of: request, options.scope) }
@@ -47,8 +49,6 @@ extension Command {
 extension Invocation {
   /// Finding nothing is an error for a pattern, and for a single key in the formats that would print nothing.
   fileprivate func failIfKeyIsRequired(by request: RangeRequest, at revision: Int64) async throws {
-    // At the prompt, this starts the command again if the name only lacked a slash.
-    try await retryAfterMiss()
     if isPattern(at: 0) { throw noMatch(for: words[0]) }
     let printsNothing = !request.countOnly && (format == .simple || format == .yaml)
     if request.rangeEnd.isEmpty, printsNothing, session.failsOnMissingKey {

@@ -32,7 +32,9 @@ struct GetPrinter {
     let isSimple = invocation.format == .simple
     let printsKeysAndValues = isSimple && options.content != .keys && !options.printsValueOnly
 
-    if options.content == .count, invocation.printsFields || (isSimple && invocation.audience.hasPerson) {
+    // etcdctl has the count only in -w fields, as a part of the response. etch also reports it alone.
+    let reportsInJSON = invocation.printsFields
+    if options.content == .count, reportsInJSON || (isSimple && invocation.audience.hasPerson) {
       form = .count
     } else if invocation.format == .table, invocation.conventions.extendsArguments {
       form = .table

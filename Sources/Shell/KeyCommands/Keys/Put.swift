@@ -28,11 +28,12 @@ extension Command {
       "put /app/port 8080", "put /app/lock me --ttl 30s", "put /app/once 1 --if-absent",
       "put /app/motd <<EOF\ntwo\nlines\nEOF",
     ], effects: [.writesKeys, .readsInput],
+    // With a value or --ignore-value, standard input is not read.
     except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
     output: .plain, wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments",
     plainWrite: plainPut, options: PutOptions.self
   ) { options, invocation in
-    if invocation.isAttended { return try await TypedPut(options: options, invocation: invocation).run() }
+    if invocation.isAttended { return try await PromptPut(options: options, invocation: invocation).run() }
     let request = try await options.request(for: invocation)
     switch try await invocation.put(request, when: options.writeCondition, leasedFor: options.timeToLive) {
     case .done(let response): try await invocation.show(.put(response))

@@ -12,17 +12,17 @@ struct PutOptions: CommandOptions {
 
   private(set) var condition = Condition.always
   private(set) var lease = Lease.none
-  private(set) var keepsValue = false
-  private(set) var keepsLease = false
+  private(set) var ignoresValue = false
+  private(set) var ignoresLease = false
   private(set) var printsPrevious = false
 
   init(_ arguments: some Arguments) throws {
     // A script may have millions of puts, and few of them have flags.
     if arguments.flags.isEmpty { return }
-    keepsValue = arguments[PutFlags.ignoresValue]
-    keepsLease = arguments[PutFlags.ignoresLease]
+    ignoresValue = arguments[PutFlags.ignoresValue]
+    ignoresLease = arguments[PutFlags.ignoresLease]
     printsPrevious = arguments[PutFlags.previous]
-    if keepsValue, arguments.words.count > 1 {
+    if ignoresValue, arguments.words.count > 1 {
       throw ShellError.badArguments(
         "put command needs only 1 argument when 'ignore-value' is set", at: arguments.words[1])
     }
@@ -56,9 +56,9 @@ struct PutOptions: CommandOptions {
     var request = requestWithoutValue(for: invocation)
     if invocation.words.count > 1 {
       request.value = invocation.words[1].data
-      // Asking first saves a copy of the word in every put.
+      // This check avoids copying the word in every put.
       if invocation.words[1].hasSecretVariable { invocation.markSecret(request.key, ifIn: invocation.words[1]) }
-    } else if !keepsValue {
+    } else if !ignoresValue {
       request.value = try await invocation.valueFromInput()
     }
     return request
@@ -67,8 +67,8 @@ struct PutOptions: CommandOptions {
   func requestWithoutValue(for invocation: Invocation) -> PutRequest {
     var request = PutRequest()
     request.key = invocation.words[0].data
-    request.ignoreValue = keepsValue
-    request.ignoreLease = keepsLease
+    request.ignoreValue = ignoresValue
+    request.ignoreLease = ignoresLease
     request.prevKv = printsPrevious
     if case .existing(let id) = lease { request.lease = id }
     return request

@@ -21,7 +21,8 @@ struct RangeReader {
   /// False with an order, a limit or another setting that applies to the range as a whole.
   private func canReadInPages(_ request: RangeRequest) -> Bool {
     guard !request.rangeEnd.isEmpty, invocation.conventions.readsInPages else { return false }
-    return request == RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
+    let plainRequest = RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
+    return request == plainRequest
   }
 
   /// Each page has its own time limit, so a range of any size can be read.

@@ -96,8 +96,9 @@ extension Invocation {
   /// The argument may name a key, as it would name a file.
   fileprivate func namedKey(hasChildren: Bool) async throws -> KeyValue? {
     guard words.count == 2, !isPattern(at: 1), words[1].data != prefix(at: 1) else { return nil }
-    // `.` and `..` have been resolved, and name only a directory.
-    if viewpoint.directory.starts(with: prefix(at: 1)), hasChildren { return nil }
+    // Such a name was probably typed as `.` or `..`, which stand only for directories.
+    let isCurrentDirectoryOrAncestor = viewpoint.directory.starts(with: prefix(at: 1))
+    if isCurrentDirectoryOrAncestor, hasChildren { return nil }
     do throws(EtcdError) {
       let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).0
       return kv.flatMap { filter.contains($0.key) ? $0 : nil }

@@ -103,7 +103,7 @@ package enum GrepFlags {
   /// These would make no sense on a mix of an object's YAML and its stored lines.
   fileprivate static let forOneText = [inverted, otherKeys, count, quiet, onlyMatching, lineNumber, withoutKey]
 
-  // With a -r of its own, grep sees whether the user has typed the directory's slash.
+  // `Scope.directory` is -r. Listing it keeps the resolver from adding a slash, which would skip the named key.
   static let all =
     Flag.list(Command.ignoresCase, pattern, extended, fixed, wholeWords, keysOnly, matchingKeys)
     + forOneText.map(\.flag) + context

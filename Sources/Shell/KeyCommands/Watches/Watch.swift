@@ -1,6 +1,7 @@
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 extension Command {
@@ -36,7 +37,7 @@ extension Command {
       """,
     examples: ["watch --prefix /app/ &", "watch --prefix /app/ --settle 1s -- true &"],
     effects: [.keepsRunning, .runsPrograms, .readsInput],
-    except: { $0.flags[WatchFlags.interactive] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
+    except: unusedEffectsOfWatch,
     output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments",
     options: WatchMode.self
   ) { mode, invocation in
@@ -61,6 +62,12 @@ extension Command {
       invocation.announceWait(title)
       try await watch.follow()
     }
+  }
+
+  private static func unusedEffectsOfWatch(in line: CommandTable.Parsed) -> Effects {
+    if line.flags[WatchFlags.interactive] { return [] }
+    let hasProgram = line.wordsBeforeDashes != nil
+    return hasProgram ? .readsInput : [.readsInput, .runsPrograms]
   }
 }
 

@@ -112,16 +112,18 @@ struct FlagTranslator {
   private func combinedShorthands(_ word: Word, before later: ArraySlice<Word>) -> [Translation]? {
     guard word.bytes.count <= Self.combinedFlagLimit else { return nil }
     var found: [Translation] = []
+    var unread = later
     for index in word.bytes.indices.dropFirst() {
       let name = "-\(Unicode.Scalar(word.bytes[index]))"
       let restOfWord = index + 1 < word.bytes.count ? word.part(index + 1..<word.bytes.count) : nil
-      let next = later.dropFirst(found.count(where: \.usesNextWord)).first
-      if let other = otherMeaningOfFormatFlag(name, next: restOfWord ?? next) {
+      if let other = otherMeaningOfFormatFlag(name, next: restOfWord ?? unread.first) {
         found.append(other)
       } else if let restOfWord, let last = anyFlag(name, value: restOfWord, next: nil) {
+        // The rest of the word is this flag's value.
         return found + [last]
-      } else if let flag = anyFlag(name, value: nil, next: next) {
+      } else if let flag = anyFlag(name, value: nil, next: unread.first) {
         found.append(flag)
+        if flag.usesNextWord { unread.removeFirst() }
       } else {
         return nil
       }

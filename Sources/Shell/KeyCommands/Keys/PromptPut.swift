@@ -11,7 +11,7 @@ import ShellOutput
 import ShellTerminal
 
 /// A `put` that was typed at the prompt. It says what it has changed, and may take its value from a pipeline.
-struct TypedPut {
+struct PromptPut {
   let options: PutOptions
   let invocation: Invocation
 
@@ -25,6 +25,7 @@ struct TypedPut {
     var request = request
     // The result says what has changed, so it needs the previous value.
     if !invocation[DryRun.flag] { request.prevKv = true }
+    // A condition that the user has typed takes the place of the pipeline's.
     let condition = options.writeCondition ?? revisionBeforePipeline.map { .modified($0) }
     switch try await invocation.put(request, when: condition, leasedFor: options.timeToLive) {
     case .done(let response): try await show(response, to: request)
@@ -64,7 +65,8 @@ struct TypedPut {
       throw ShellError("the pipeline's output is null, so nothing was written", remedy: "check the field's name")
     }
     guard let old else { return (request, 0) }
-    if invocation.inner?.redirection != nil { request.value = try inStoredForm(request.value, of: old) }
+    let wentThroughProgram = invocation.inner?.redirection != nil
+    if wentThroughProgram { request.value = try inStoredForm(request.value, of: old) }
     try await confirmRounding(in: KeyChange(key: old.key, old: old, new: KeyValue(old.key, request.value, lease: 0)))
     if old.lease != 0, options.lease == .none { request.ignoreLease = true }
     return (request, old.modRevision)
