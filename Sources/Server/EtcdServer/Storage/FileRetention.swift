@@ -6,8 +6,10 @@ public struct FileRetention: Sendable {
 
   public init() {}
 
-  var minimumSegmentCount: Int {
-    if keepsEverything || walCount == 0 { return .max }
-    return walCount ?? 1
+  /// - Parameter hasRoom: false if the disk is nearly full. History is then worth less than the next write.
+  func minimumSegmentCount(hasRoom: Bool) -> Int {
+    if keepsEverything { return .max }
+    guard hasRoom, let walCount else { return 1 }
+    return walCount == 0 ? .max : walCount
   }
 }

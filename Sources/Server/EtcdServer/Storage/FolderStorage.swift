@@ -228,7 +228,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   private func release(from writer: LogWriter) -> ReleasedSegments? {
-    writer.release(upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount)
+    writer.release(
+      upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount(hasRoom: hasRoomForHistory))
   }
 
   private func noteCheckpoint(of state: ClusterState, at position: LogPosition) {

@@ -28,16 +28,21 @@ final class GuardedDisk: Disk {
     guard let displaced else { return nil }
     return EtcdError(
       .failedPrecondition, StorageFailure.lostDirectory, cause: describe(displaced),
-      remedy: "the keys are still in memory; save them before you stop the node", run: ["snapshot save rescued.db"])
+      remedy: "the keys are still in memory; save them before you exit", run: ["snapshot save rescued.db"])
   }
 
   /// If the WAL is gone, only a checkpoint can save its writes. But one must neither end up beside another WAL,
   /// nor replace the checkpoint of a restore that is under way.
   var allowsCheckpoints: Bool {
     let (tail, snapshots) = pins.withLock { $0 }
-    if snapshots?.isDisplaced == true { return false }
+    var isOwnOrMissing: Bool {
+      checkpoint.withLock { $0 }?.isDisplaced == false || (try? exists(checkpointPath)) == false
+    }
+    if snapshots?.isDisplaced == true {
+      // The node's own WAL may be of no use without a checkpoint in the recreated directory.
+      return tail?.isDisplaced == false && (try? exists(snapshotPath)) == true && isOwnOrMissing
+    }
     guard let tail, tail.isDisplaced else { return true }
-    let isOwnOrMissing = checkpoint.withLock { $0 }?.isDisplaced == false || (try? exists(checkpointPath)) == false
     return isOwnOrMissing && (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
   }
 

@@ -80,7 +80,7 @@ enum FlagTable {
       .none(because: "etch keeps only the latest snapshot")),
     ServerFlag(
       "max-wals", \.node.retention.walCount, .countIfGiven,
-      "the number of WAL files to keep, or 0 for all; by default, only those that recovery needs"),
+      "the number of WAL files to keep if the disk has room, or 0 for all; by default, only those that recovery needs"),
     ServerFlag(
       "quota-backend-bytes", \.node.quotaBackendBytes, .integer(),
       "the database size in bytes at which writes are rejected; 0 means 2 GiB, and a negative number means no limit"),
