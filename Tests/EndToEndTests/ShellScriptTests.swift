@@ -8,13 +8,13 @@ struct ShellScriptTests {
 
   private func run(_ script: String, as command: String = "job -f seed.sh") async throws -> Program.Output {
     try folder.write(script + "\n", to: "seed.sh")
-    return try await folder.bash("job() { etch --nodes 1 -v LOG=log -v 'TWO=a b' \"$@\"; }; \(command)")
+    return try await folder.bash("job() { etch --nodes 1 -v LOG=log -v 'TWO=a b' -v NONE= \"$@\"; }; \(command)")
   }
 
   private static let foreignLines = [
     #"etcdctl del /a >>"$LOG""#, #"etcdctl del /a 2>"err.log""#, "etcdctl del /a; date", "etcdctl del /a <<E\nz\nE",
     #"etcdctl put /k "`cat f`""#, #"etcdctl put /k "$1""#, #"etcdctl put /k "$(cat f)""#, "etch put /k {a,b}",
-    "etcdctl put /k ~/a", "etcdctl del $TWO", "etcdctl put /k /bi*",
+    "etcdctl put /k ~/a", "etcdctl del $TWO", "etcdctl put /a $NONE", "etcdctl put /k /bi*",
     "etcdctl del /a > /dev/null --prefix", "echo v | etcdctl put /k", "etcdctl put /k <<E\n`date`\nE",
   ]
 
@@ -163,7 +163,7 @@ struct ShellScriptTests {
     ("get /d/", "job -f seed.sh", ":set patterns on"), ("get /d/a@2", "job -f seed.sh", ":set patterns on"),
     (#"etcdctl put /k {"a":1}"#, "job --warnings-as-errors=all -f seed.sh", "single quotes"),
     ("etcdctl put /k << E\nv\nE", "job -f seed.sh", "no line of seed.sh was run"),
-    ("", "etch --check seed.etch", "-f"),
+    ("", "etch --check seed.etch", "-f"), ("import $SECRETS", "job -v SECRETS=prod.yaml -f seed.sh", "prod.yaml"),
     ("etcdctl --endpoints=127.0.0.1:1 get a", "job -f seed.sh -- true", "--listen"),
   ])
   func remedy(line: String, command: String, expected: String) async throws {

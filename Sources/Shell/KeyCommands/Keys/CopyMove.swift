@@ -126,6 +126,8 @@ private struct Transfer {
     let moved = outcome.summary.stepCount
     let place = invocation.showsExtras && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
     invocation.report("\(keyCount(moved)) \(done)\(place)", ["keys": .count(moved)] + outcome.fields)
+    // JSON has the count, and a script may parse both streams together.
+    if invocation.printsFields, !invocation.isAttended { return }
     if !plan.isPreviewed { reportOverwritten(outcome.summary[.overwrite]) }
     if outcome.summary.detached.count > 0 { invocation.note(outcome.summary.detached.detachmentNote) }
   }

@@ -13,7 +13,9 @@ extension Command {
     parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .reads, optional: true)],
     flags: GrepFlags.all,
     details: """
-      Prints key:line for every line that matches the pattern. The search reads the named key and every value under it.
+      Prints key:line for every line that matches the pattern. The search reads every value under the directory, or a
+      single key. The prompt searches both if they have the same name.
+
       The flags are those of GNU grep, with keys in the place of files.
 
       At a terminal, long JSON is searched as `get` shows it, and then as it is stored. Kubernetes objects are searched
@@ -96,15 +98,15 @@ extension Invocation {
   /// The argument may name a key, as it would name a file.
   fileprivate func namedKey(hasChildren: Bool) async throws -> KeyValue? {
     guard words.count == 2, !isPattern(at: 1), words[1].data != prefix(at: 1) else { return nil }
-    // Such a name was probably typed as `.` or `..`, which stand only for directories.
+    let isDirectory = hasChildren || self[Scope.directory]
+    // A script may delete what it finds in a directory, and `.` and `..` stand only for directories.
     let isCurrentDirectoryOrAncestor = viewpoint.directory.starts(with: prefix(at: 1))
-    if isCurrentDirectoryOrAncestor, hasChildren { return nil }
+    if isDirectory, !isAttended || isCurrentDirectoryOrAncestor { return nil }
     do throws(EtcdError) {
       let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).0
       return kv.flatMap { filter.contains($0.key) ? $0 : nil }
     } catch {
       // A permission for /app/ doesn't include /app.
-      let isDirectory = hasChildren || self[Scope.directory]
       guard error.code == .permissionDenied, isDirectory || audience.hasPerson else { throw error }
       return nil
     }

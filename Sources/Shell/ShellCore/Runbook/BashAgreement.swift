@@ -131,7 +131,7 @@ struct BashAgreement {
     return nil
   }
 
-  /// A value may be the result of an earlier line, so a refusal of its content would stop the script halfway.
+  /// A value may be the result of an earlier line, so a refusal of its spaces would stop the script halfway.
   private func check(
     value word: Word, _ text: BashText, at argument: Int, of parsed: CommandTable.Parsed
   ) throws(Difference) -> Difference? {
@@ -144,6 +144,8 @@ struct BashAgreement {
       throw .flagInVariable(word)
     }
     var difference = splitting(of: word, text, into: value)
+    // etcdctl would get no value and fail, whereas an empty one would wipe the key.
+    if let difference, value.bytes.isEmpty { throw difference }
     difference?.remedy = "put the variable in double quotes"
     return difference
   }

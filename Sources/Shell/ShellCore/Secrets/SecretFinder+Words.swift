@@ -139,11 +139,11 @@ extension SecretFinder {
     return item.word.hasSecretVariable || Secrets.isSecret(item.word.data, named: name) ? item.secret() : []
   }
 
-  /// The words that were built from a secret variable, except for the names of keys.
+  /// The words that were built from a secret variable, except for the names of keys and files.
   func secretVariables(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
     let built = items.filter(\.word.hasSecretVariable)
     if showsValues || built.isEmpty { return [] }
-    var keys = zip(names, command.parameters).filter { $1.isKey || $1.kind == .directory }.map(\.0)
+    var keys = zip(names, command.parameters).filter { $1.isKey || $1.kind == .directory || $1.kind == .file }.map(\.0)
     if command.syntax == .requests || command.syntax == .comparisons {
       keys = zip(names, names.dropFirst()).filter { table.beginsCommand($0.0.text) }.map(\.1)
       keys += names.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }

@@ -83,6 +83,8 @@ struct GrepTests {
     ("grep -l needle /kk -o ndjson", #"{"key":"/kk"}"# + "\n"),
     ("grep -ondjson -l needle /kk", #"{"key":"/kk"}"# + "\n"),
     ("grep -h -o json", ""),
+    ("grep needle /k", "/k:needle\n"), ("grep -r needle /k", "/k:needle\n"), ("grep needle /k/", ""),
+    ("cd /k\ngrep needle .", ""),
     ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
@@ -94,11 +96,11 @@ struct GrepTests {
     ("grep nodeName", "/r/pod:  nodeName: node-2\n"), ("grep 'port 2'", "/r/map:port 2\n"),
     ("grep port", "/r/map:    port 1\n/r/map:port 2\n"), ("grep -l hunter2", "/r/secret\n"),
     ("grep login", "/r/secret:\u{5}login\u{12}\u{7}hunter2\n/r/secret:  login: aHVudGVyMg==\n"),
-    ("grep needle /k", "/k:needle\n"), ("grep -r needle /k", "/k:needle\n"), ("grep needle /k/", ""),
+    ("grep needle /k", ""), ("grep -r needle /k", ""), ("grep needle /kk", "/kk:needle\n"),
     ("grep --prefix needle /k", "/k:needle\n/kk:needle\n"), ("cd /k\ngrep -e other sub", "/k/sub:other\n"),
     ("grep -L Secret /r", "/r/map\n/r/pod\n"), ("grep -v x /r/encrypted", ""), ("grep -o key1", "/r/encrypted:key1\n"),
-    (#"grep -lF $'needle\nother' /k"#, "/k\n/k/sub\n"),
-    (#"grep -o '"host":".*?"'"#, "/json:\"host\":\"db\"\n"), ("cd /k\ngrep needle .", ""),
+    (#"grep -lF $'needle\nother'"#, "/k\n/k/sub\n/kk\n"),
+    (#"grep -o '"host":".*?"'"#, "/json:\"host\":\"db\"\n"),
     ("grep --files-with-matches other", "/k/sub\n"),
     ("grep -c --hex --no-filename needle /kk", "1\n"),
     ("grep -c needle /kk -w ndjson", #"{"key":"/kk","count":1}"# + "\n"),
