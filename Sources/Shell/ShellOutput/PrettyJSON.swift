@@ -5,7 +5,7 @@ import JSONSyntax
 /// unchanged, so that no digits are lost.
 public struct PrettyJSON {
   /// A value that fits into this many columns is left unchanged.
-  static let shortEnough = 80
+  package static let shortEnough = 80
   private static let maximumDepth = 100
 
   package enum Spacing: Sendable {

@@ -32,7 +32,8 @@ package struct RegexTokens {
 
   /// True for `.*?` and the like, which ask for the shortest match.
   package var hasLazyQuantifier: Bool {
-    zip(all, all.dropFirst()).contains { ["*", "+", "?", "}"].contains($0) && $1 == "?" }
+    let withoutEscapesAndBrackets = all.map { $0.count == 1 ? $0 : "x" }.joined()
+    return withoutEscapesAndBrackets.contains(/(?:[*+?]|\{[\d,]+\})\?/)
   }
 
   /// The pattern for `Regex`, which has no anchors for the start and the end of a word.

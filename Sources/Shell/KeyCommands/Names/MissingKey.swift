@@ -52,6 +52,8 @@ extension Invocation {
       error.commands = hint.commands
     } else if !isDirectory, let other = await misspelledKey(for: key) {
       error.plainMessage? += "; did you mean \(quoted(other))?"
+    } else if isAttended, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {
+      error.remedy = "etch does not expand braces, so write out each name"
     }
     return error
   }

@@ -18,7 +18,7 @@ extension Command {
 
       The flags are those of GNU grep, with keys in the place of files.
 
-      At a terminal, long JSON is searched as `get` shows it, and then as it is stored. Kubernetes objects are searched
+      At the prompt, JSON matches either as it is stored or as `get` lays it out. Kubernetes objects are searched
       both as YAML and in their stored form. A script gets the stored lines if they match and are text; -w yaml always
       prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched.
 
@@ -126,7 +126,9 @@ extension Invocation {
     }
     if tally.encryptedCount > 0 { inform("could not search \(keyCount(tally.encryptedCount)) encrypted by Kubernetes") }
     if hidden.count > 0 {
-      inform("\(keyCount(hidden.count)) matched only as stored, but these flags search the YAML: \(hidden.listed)")
+      inform(
+        "\(keyCount(hidden.count)) matched as stored, but not in the YAML that these flags search: \(hidden.listed)")
+      hint("YAML has a Secret's data in Base64; a plain `grep` or `grep -l` searches both forms")
     }
   }
 
@@ -134,6 +136,10 @@ extension Invocation {
     let patterns = options.patterns.map(\.shown).joined(separator: " or ")
     let isNegated = options.search.isInverted || options.form == .otherKeys
     hintAtEmptyResult(isNegated ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
+    // kubectl selects labels in this form.
+    if !isNegated, Registry.contains(prefix(at: 1)), let label = patterns.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/) {
+      hint("objects are searched as YAML, so for a label, search for '\(label.1): \"?\(label.2)\"?$'")
+    }
   }
 
   /// Without -E, GNU grep takes `a\|b` for two alternatives.

@@ -123,7 +123,11 @@ final class LinePattern {
       return automaton.longestMatches(in: text).map { offsets[$0.lowerBound]..<offsets[$0.upperBound] }
     case .backtracking(let expressions):
       let (text, offsets) = line.decoded
-      func offset(_ index: String.Index) -> Int { offsets[text.distance(from: text.startIndex, to: index)] }
+      let offsetAt = Dictionary(uniqueKeysWithValues: zip(text.indices + [text.endIndex], offsets))
+      // Counting from the start is slow, and needed only for a match that ends inside a character.
+      func offset(_ index: String.Index) -> Int {
+        offsetAt[index] ?? offsets[text.distance(from: text.startIndex, to: index)]
+      }
       return expressions.flatMap { text.ranges(of: $0) }.map { offset($0.lowerBound)..<offset($0.upperBound) }
     }
   }

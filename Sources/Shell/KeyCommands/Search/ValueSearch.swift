@@ -13,7 +13,7 @@ struct ValueSearch {
     var hasHiddenMatch = false
   }
 
-  /// The texts of a long JSON value. The second is used if only it matches.
+  /// The texts of a JSON value. The second is used if only it matches.
   enum JSONOrder { case storedOnly, storedFirst, shownFirst }
 
   /// What to print for a Kubernetes object without a selection.
@@ -67,11 +67,11 @@ struct ValueSearch {
       result.hasHiddenMatch = selection != nil && shown.isEmpty && !stored.isEmpty
       return result
     }
-    if jsonOrder == .shownFirst || (jsonOrder == .storedFirst && stored.isEmpty), let json = laidOut(value) {
+    // Short JSON is shown as it is stored, but must still match a line that was copied from a long value.
+    let prefersLayout = jsonOrder == .shownFirst && value.count > PrettyJSON.shortEnough
+    if prefersLayout || (jsonOrder != .storedOnly && stored.isEmpty), let json = laidOut(value) {
       let shown = pattern.lines(in: json)
-      if !shown.isEmpty || (stored.isEmpty && jsonOrder == .shownFirst) {
-        return result(in: json, with: shown, of: pattern)
-      }
+      if !shown.isEmpty || (stored.isEmpty && prefersLayout) { return result(in: json, with: shown, of: pattern) }
     }
     return result(in: value, with: stored, of: pattern)
   }
@@ -88,10 +88,10 @@ struct ValueSearch {
     return objectLines == .any || (objectLines == .storedIfText && stored.allSatisfy(\.isText))
   }
 
-  /// Nil if the value is no long JSON, or its lines aren't needed.
+  /// Nil if the value is no JSON on one line, or its lines aren't needed.
   private func laidOut(_ value: Data) -> Data? {
     let mayMatch = value.withUnsafeBytes { bytes in jsonTraces.contains { bytes.contains(text: $0) } }
-    return mayMatch || isInverted ? PrettyJSON.layOut(value).map { Data($0.utf8) } : nil
+    return mayMatch || isInverted ? PrettyJSON.layOut(value, longerThan: 0).map { Data($0.utf8) } : nil
   }
 
   /// Chooses among an object's matching lines. kubectl leaves out the managed fields, and prints secrets in Base64.
@@ -99,12 +99,16 @@ struct ValueSearch {
     if stored.isEmpty { return shown }
     if objectLines == .shown { return shown.isEmpty ? [Data("(matches only as it is stored)".utf8)] : shown }
     let isSecret = yaml.withUnsafeBytes { $0.contains(text: Array("\nkind: Secret\n".utf8)) }
-    if shown.isEmpty || isSecret { return stored + shown }
+    if shown.isEmpty || isSecret {
+      let known = Set(stored.map { Array($0.trimmed) })
+      return stored + shown.filter { !known.contains(Array($0.trimmed)) }
+    }
     // The YAML has the lines of a ConfigMap's file too, but indented. Scripts get them unchanged, and in their order.
     var plain = stored.filter(\.isText)[...]
     let lines = shown.reversed().map { line in
       plain.last?.trimmed.elementsEqual(line.trimmed) == true ? plain.removeLast() : line
     }
+    // YAML has some files on one line, in quotes, which would be of no use in their place.
     return plain.isEmpty ? lines.reversed() : stored
   }
 }

@@ -60,6 +60,7 @@ struct GrepTests {
 
   private static let values: KeyValuePairs<String, Data> = [
     "/json": json.data, "/k": "needle".data, "/k/sub": "other\n/path".data, "/kk": "needle".data,
+    "/short": #"{"on":1}"#.data, "/registry/a": "app: web".data,
     "/r/encrypted": "k8s:enc:aescbc:v1:key1:x".data,
     "/r/map": object("ConfigMap", field(2, field(1, "f".data), field(2, "port 1\nport 2\n".data))),
     "/r/pod": object(
@@ -85,6 +86,8 @@ struct GrepTests {
     ("grep -h -o json", ""),
     ("grep needle /k", "/k:needle\n"), ("grep -r needle /k", "/k:needle\n"), ("grep needle /k/", ""),
     ("cd /k\ngrep needle .", ""),
+    (#"grep -l '"on": 1'"#, "/short\n"), ("grep on /short", "/short:{\"on\":1}\n"),
+    ("grep -o '(nee|needle)}?' /kk", "/kk:needle\n"),
     ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
@@ -112,12 +115,17 @@ struct GrepTests {
   }
 
   @Test(arguments: [
-    ("grep -L Pod /r", "could not search 1 key"), ("grep -n hunter2", "search the YAML: /r/secret"),
+    ("grep -L Pod /r", "could not search 1 key"), ("grep -n hunter2", "flags search: /r/secret"),
     ("grep -EF x", "cannot be combined"), ("grep -A -1 x", "from 0 on"),
     (":set patterns on\ngrep x /a[0]", "quote it"),
   ])
   func notesAndErrors(line: String, text: String) async throws {
     #expect(try await run(line, in: .script).errors.contains(text))
+  }
+
+  @Test(arguments: [("grep -l app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces")])
+  func habitsAtThePrompt(line: String, advice: String) async throws {
+    #expect(try await run(line, in: .prompt).errors.contains(advice))
   }
 
   @Test(
