@@ -18,6 +18,8 @@ public struct Completion: Sendable {
   public var note: String?
   /// The text to insert when there are several candidates. Nil for the common start of their insertions.
   public var shared: String?
+  /// The quote that stays open after a directory. If Enter is the next key, the editor closes it.
+  public var openQuote: String?
 
   public init(
     replacing: Range<Int>, candidates: [Candidate], isPartial: Bool = false, failure: String? = nil, note: String? = nil

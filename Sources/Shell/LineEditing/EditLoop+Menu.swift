@@ -70,7 +70,10 @@ extension EditLoop {
   func insert(completed word: CompletedWord, for typed: CompletedWord) {
     lineState = word.line
     typedLength = lineLength
-    isAfterCompletedSlash = word.text.hasSuffix("/") && word.text != typed.text
+    let isDirectory = word.text.hasSuffix("/") && word.text != typed.text
+    // In a URL, the second slash belongs to the name.
+    isAfterCompletedSlash = isDirectory && !word.text.hasSuffix(":/")
+    quoteLeftOpen = isDirectory && word.endsLine ? menu?.completion.openQuote : nil
   }
 
   /// Narrows or closes the menu if libedit has changed the line.

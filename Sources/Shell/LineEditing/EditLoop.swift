@@ -47,6 +47,8 @@ final class EditLoop {
   var typedLength: Int?
   /// True until the next key if Tab has inserted a final slash.
   var isAfterCompletedSlash = false
+  /// Until the next key, the quote that is still open after such a slash.
+  var quoteLeftOpen: String?
   var undoStack = UndoStack()
   var historyWalk: HistoryWalk?
   var historySearch: HistorySearch?
@@ -263,6 +265,7 @@ final class EditLoop {
   private func finish(mark: String) {
     typedLength = nil
     isAfterCompletedSlash = false
+    quoteLeftOpen = nil
     var content = content()
     if content.line.last == "\n" { content.line.removeLast() }
     content.line += mark.unicodeScalars
@@ -309,6 +312,9 @@ final class EditLoop {
         if exchange(&isAfterCompletedSlash, with: false), key == .scalar("/") {
           closeMenu()
           continue
+        }
+        if let quote = quoteLeftOpen.take(), key == .scalar("\r") || key == .scalar("\n"), menu?.selection == nil {
+          insert(pasted: quote)
         }
         if isOffer, case .scalar(let scalar) = key, scalar.properties.isAlphabetic { replaceLine(with: []) }
         if !passToSearch(key), !passToMenu(key), let character = character(for: key) {

@@ -125,7 +125,9 @@ struct PromptPut {
     let head = "OK, created \(Quoting.name(kv.key, isKey: true))"
     let isLiteral = invocation.words.count > 1 && invocation.words[1].valueParts.isEmpty
     guard isLiteral, !invocation.secretPolicy.hides(kv.value, named: kv.key) else { return head }
-    return "\(head) = " + ValuePreview.text(of: kv.value, named: kv.key, under: invocation.secretPolicy)
+    let preview = ValuePreview.text(of: kv.value, named: kv.key, under: invocation.secretPolicy)
+    let isCut = kv.value.count > ValuePreview.length && preview.hasSuffix("…")
+    return "\(head) = \(preview)" + (isCut ? " (\(kv.value.count) bytes)" : "")
   }
 
   private func lines(forChangeFrom old: KeyValue, to new: KeyValue) -> [String] {

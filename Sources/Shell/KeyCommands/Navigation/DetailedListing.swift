@@ -131,7 +131,8 @@ struct DetailedListing {
       let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
       columns[heading] = .key(in: Quoting.name(directory))
     }
+    let remedy = entries.contains { $0.lease != 0 } ? "use `get` or `lease of KEY`" : nil
     // The other formats have no values.
-    return long.laidOut(showsValues ? TableLayout(columns, remedy: nil) : TableLayout(columns))
+    return long.laidOut(showsValues ? TableLayout(columns, remedy: remedy) : TableLayout(columns))
   }
 }

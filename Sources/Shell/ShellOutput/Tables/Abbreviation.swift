@@ -7,7 +7,7 @@ import ShellLanguage
 ///     https://10.0.12.34:2379             10.0.12.34:2379
 enum Abbreviation: Sendable, Equatable {
   case text, hostName, address
-  /// The start of a value, which need not differ from the others.
+  /// A value or its start, which need not differ from the others.
   case preview
   /// The user typed the directory, so it is the first part to go.
   case key(directory: String)
@@ -23,7 +23,11 @@ enum Abbreviation: Sendable, Equatable {
 
   /// Returns nil if the cells can't be told apart at this width.
   func shorten(_ cells: [String], to width: Int) -> [String]? {
-    if self == .preview { return cells.map { $0.truncated(to: width) } }
+    if self == .preview {
+      // A value that has lost its end already is not cut in a second place.
+      let cutOnce = cells.map { $0.hasSuffix("…") ? $0.truncated(to: width) : $0 }
+      return Self.text.shorten(cutOnce, to: width) ?? cells.map { $0.truncated(to: width) }
+    }
     if case .key(let directory) = self {
       return Self.text.shorten(cells.map { Self.key($0, without: directory) }, to: width)
     }

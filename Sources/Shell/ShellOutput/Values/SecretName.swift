@@ -39,7 +39,6 @@ enum SecretName {
   private static let properties: Set = [
     "algorithm", "count", "days", "enabled", "expiration", "expiry", "field", "host",
     "interval", "issuer", "length", "lifetime", "limit", "message", "method", "mode", "name", "policy", "port",
-
     "rate", "ratio", "regex", "replicas", "seconds", "size", "threshold", "timeout", "ttl", "type",
   ]
   private static let addresses: Set = ["endpoint", "uri", "url"]

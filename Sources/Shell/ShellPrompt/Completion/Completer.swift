@@ -104,6 +104,7 @@ final class Completer: Sendable {
     var completion = Completion(
       replacing: range, candidates: candidates, isPartial: found.isPartial, failure: found.failure, note: found.note)
     completion.isWorthWaitingFor = session.outage == nil
+    if !typed.closesQuote, found.words.allSatisfy({ $0.source == nil }) { completion.openQuote = quote?.mark }
     if let quote {
       completion.shared = Self.sharedStart(of: found).map { quote.open(flag.utf8 + $0) } ?? ""
     } else if found.words.allSatisfy({ $0.path != nil }) {

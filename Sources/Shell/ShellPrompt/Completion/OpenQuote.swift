@@ -4,7 +4,7 @@ import ShellLanguage
 /// A quote that the user has opened in the word at the cursor. Tab keeps it, because the user is going to close it.
 struct OpenQuote {
   private let line: TypedLine
-  private let mark: String
+  let mark: String
   /// The word's source up to and including the quote, and the bytes that it stands for.
   private var lead: (source: String, bytes: [UInt8]) = ("", [])
 

@@ -38,6 +38,14 @@ struct ExplorationTests {
     #expect(shown.contains(/# billing billing[ a-z]*…\s/) && !shown.contains("bytes") && !shown.contains("everything"))
   }
 
+  @Test("A listing keeps the end of a value that was not cut before")
+  func listingOfImages() throws {
+    let terminal = try PromptTests.start()
+    try terminal.wait(for: "etch:memory")
+    try terminal.run("put /images/api-canary images.eu-west.example.com/shop/backend/services/api:1.26.0")
+    #expect(try terminal.run("ls -l /images").contains(/…\S*api:1.26.0/))
+  }
+
   @Test("Tab tells the versions of a long value apart, but shows no secret", arguments: ["level", "password"])
   func revisions(field: String) async throws {
     let node = try EtcdNode.boot()

@@ -56,7 +56,7 @@ struct PromptTests {
     try terminal.run("put /prod/port 1")
     let cases: KeyValuePairs = [
       "put /pr\t/a 1": "/prod/a", "put /pr\t//b 1": "/prod//b", "put /pr\tc/d 1": "/prod/c/d",
-      "put /prod//e 1": "/prod//e",
+      "put /prod//e 1": "/prod//e", "put /http://a 1": "/http://a", "put /ht\t/b 1": "/http://b",
       "put '/pr\tf g' 'team a'": #"/prod/f\ g"#, "put '/pr' 1\u{2}\u{2}\u{2}\th i": #"/prod/h\ i"#,
     ]
     for (keys, name) in cases {
@@ -64,6 +64,15 @@ struct PromptTests {
       try terminal.wait(for: "created \(name) =")
       try terminal.wait(for: "etch:memory")
     }
+  }
+
+  @Test("Enter closes the quote that Tab has left open", arguments: ["ls '/pr\t", "ls \"/pr\t/", "ls '/pr\t'"])
+  func enterAfterTab(keys: String) throws {
+    let terminal = try Self.start()
+    try terminal.wait(for: "etch:memory")
+    try terminal.run("put /prod/port 1")
+    terminal.type(keys + "\r")
+    try terminal.wait(for: "/prod/port")
   }
 
   @Test("Ctrl-C ends the running command, but not the session")
