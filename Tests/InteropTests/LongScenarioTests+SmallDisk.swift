@@ -4,12 +4,13 @@ import Testing
 extension LongScenarioTests {
   @Test(
     "A store of 3 MB takes 1 GB of writes on a small disk", .needsUserNamespaces,
-    arguments: [(1, 200), (125, 200), (200, 80)])
-  func smallDisk(runs: Int, megabytes: Int) async throws {
+    arguments: [(1, 200, ""), (125, 200, ""), (200, 80, ""), (1, 200, "--config-file five-wals.yaml")])
+  func smallDisk(runs: Int, megabytes: Int, flags: String) async throws {
     let folder = TemporaryFolder()
     let script = """
       cd "$1"; mkdir disk; mount -t tmpfs -o size=\(megabytes)000000 tmpfs disk
       head -c 1000000 /dev/zero | tr '\\0' x >value
+      echo 'max-wals: 5' >five-wals.yaml
       revision=1
       for run in $(seq \(runs)); do
         for write in $(seq \(1000 / runs)); do
@@ -17,7 +18,7 @@ extension LongScenarioTests {
           echo "put k$((revision % 3)) < value"
           echo "compaction $revision"
         done >writes.etch
-        "$0" --data-dir disk/d -f writes.etch >/dev/null
+        "$0" --data-dir disk/d \(flags) -f writes.etch >/dev/null
       done
       "$0" --from-snapshot disk/d/member/snap/db get k1 --keys-only -w json
       """

@@ -58,6 +58,16 @@ import Testing
     #expect(try Checkpoint(disk.open(folder.file("d/member/snap/db"), .read)).state.store.revision == 2)
   }
 
+  @Test("An empty snap directory beside the node's own WAL gets the last checkpoint")
+  func recreatedSnapshotDirectory() async throws {
+    let node = try boot("d")
+    _ = try await node.put(PutRequest("k", "v"))
+    try FileManager.default.removeItem(atPath: folder.file("d/member/snap"))
+    try disk.createDirectory(folder.file("d/member/snap"))
+    await node.close()
+    #expect(try Checkpoint(disk.open(folder.file("d/member/snap/db"), .read)).state.store.revision == 2)
+  }
+
   @Test("A checkpoint that is restored before its WAL is not overwritten")
   func partialRestore() async throws {
     let node = try boot("d")
