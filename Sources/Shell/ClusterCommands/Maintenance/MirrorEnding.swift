@@ -32,19 +32,22 @@ struct MirrorEnding {
     return error
   }
 
-  /// Replaces the usual remedy for an error of the destination, since its flags and commands would apply to the source.
+  /// Replaces the usual remedy for an error of the destination, if its flags and commands would apply to the source.
   private func explained(atDestination reason: EtcdError) -> ShellError {
     var error = ShellError(reason)
     let problem = "cannot write to the destination \(invocation.words[0].shown)"
     error.cause = [problem, reason.cause].compactMap(\.self).joined(separator: ": ")
+    let namesFlagOrCommand = !error.commands.isEmpty || error.remedy?.contains(/--|`/) == true
     error.commands = []
     if reason.is(.noSpace) {
       error.remedy = "connect to the destination, and free space there with `fix nospace`"
     } else if reason.is(.userEmpty, .authFailed, .permissionDenied) {
       error.remedy = "check --dest-user and --dest-password, and that this user may write the keys in the destination"
+    } else if !namesFlagOrCommand || reason.isTooLarge {
+      return error
     } else if reason.connectionProblem == .certificate || reason.connectionProblem == .protocolMismatch {
-      error.remedy = "check the destination's scheme and port, and --dest-cacert, --dest-cert and --dest-key"
-    } else if !reason.isTooLarge {
+      error.remedy = "check the destination's scheme, host name and port, and --dest-cacert, --dest-cert and --dest-key"
+    } else {
       error.remedy = "check the destination's address, and run `status` there"
     }
     return error

@@ -42,6 +42,9 @@ final class MissedChangeCheck: Sendable {
     }
   }
 
+  /// To find the latest put, etcd loads every value of the range. For more keys, only their number is compared.
+  private static let sortedKeysMax = 1000
+
   private let keys: Selection
   private let start: Int64
   /// Read at once, because its revision may have been compacted by the end of the wait.
@@ -72,7 +75,7 @@ final class MissedChangeCheck: Sendable {
     var before = try await initial.value
     let first = start > 0 ? start : before.revision + 1
     let oldestPut = min(first, before.revision + 1)
-    let now = try await keys.summary(oldestPut: oldestPut)
+    let now = try await keys.summary(oldestPut: before.keyCount <= Self.sortedKeysMax ? oldestPut : nil)
     let isUnchanged = now.keyCount == before.keyCount && now.lastModRevision < oldestPut
     if now.revision < first || (isUnchanged && countChanges.withLock({ $0.isEmpty })) { return }
     try await catchUp()
