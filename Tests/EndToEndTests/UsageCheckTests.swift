@@ -13,7 +13,7 @@ struct UsageCheckTests {
   @Test(
     "Both checks give the error of a real run",
     arguments: [
-      "etcdctl del /a /b --prefix", "del /a /b", "time get -r /a /b", "etcdctl watch /a /b --prefix -- true",
+      "etcdctl del /a /b --prefix", "del /a /b", "get -r /a /b", "etcdctl watch /a /b --prefix -- true",
       "etcdctl put /a 1 --ignore-value", "put /a 1 --if-absent --if-rev 2", "etcdctl lease grant soon", "grep 'a('",
       "etcdctl elect e", "ls -r --prefix /a", "etcdctl snapshot restore a.db --mark-compacted",
       "cd /ran\netcdctl get /a --keys-only --count-only",
@@ -34,7 +34,8 @@ struct UsageCheckTests {
   @Test(arguments: [
     "let n = echo 9\nget /ran --min-mod-rev 2 --max-mod-rev $n", "exit 0\ndel /a /b", "watch /a --rev now &",
     "assert --fails put /ran 2 --if-absent", "put /ran 2\ndiff /ran 2 3\nlog /ran 2",
-    "etcdctl get /ran --count-only -w fields", "etcdctl del /a /b --range",
+    "etcdctl get /ran --count-only -w fields", "etcdctl del /a /b --range", "repeat 0 put /b 1 --ttl 0",
+    "alias g get /ran --min-mod-rev 2 --max-mod-rev $n\nlet n = echo 9\nrepeat 2 g",
   ])
   func letThrough(lines: String) async throws {
     let output = try await run(lines)

@@ -92,11 +92,10 @@ struct ScriptPreflight {
     }
   }
 
-  /// A command inside `assert` may be meant to fail.
+  /// Skips a command inside another, which may be meant to fail, never run, or be an alias that uses a `let`.
   private func checkOptions(of parsed: CommandTable.Parsed) throws {
     try Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: session.etcd)
       .checkOptions()
-    if parsed.command.wraps, let inner = parsed.inner { try checkOptions(of: inner) }
   }
 
   /// Takes account of what a command means for the lines after it.

@@ -98,7 +98,6 @@ extension Invocation {
   }
 
   fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {
-    guard request.lacksPrefix else { return }
     try session.warnUnlessEtcdctl(
       Warning(
         "only the key \(Quoting.quoted(request.key)) itself is watched",

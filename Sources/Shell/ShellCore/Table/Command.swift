@@ -161,7 +161,7 @@ package final class Command: Sendable {
   package var needsNode: Bool { group != .session && place != .offline }
 
   /// True if the command runs the one in its last words.
-  package var wraps: Bool { syntax == .wrapper || syntax == .assignment }
+  var wraps: Bool { syntax == .wrapper || syntax == .assignment }
 
   /// True for `log` and `diff`, which start at `--rev` and end at the revision of `at`.
   var readsHistory: Bool { effects.isEmpty && parameters.contains { $0.kind == .revision } }

@@ -64,25 +64,18 @@ struct FlagTranslator {
   private func translations(of word: Word, after earlier: [Word], before later: ArraySlice<Word>) -> [Translation] {
     let unchanged = [Translation(words: [word])]
     guard word.looksLikeFlag else { return unchanged }
-    if let format = outputFormat(word, after: earlier, before: later) { return [format] }
+    if let format = outputFormat(word) { return [format] }
     if let flag = singleFlag(word, next: later.first) { return [flag] }
     if let limit = logLimit(word, after: earlier) { return [limit] }
     return combinedShorthands(word, before: later) ?? unchanged
   }
 
-  /// Reads kubectl's `-ojson` and a final `-o json` in `grep`, whose own -o takes no value.
-  private func outputFormat(_ word: Word, after earlier: [Word], before later: ArraySlice<Word>) -> Translation? {
-    guard word.text.hasPrefix("-o"), command.flags.contains(where: { $0.shorthand == "o" }) else { return nil }
-    let usesNextWord = word.text == "-o" && later.count == 1 && hasArgument(earlier)
-    let format = usesNextWord ? later[later.startIndex].text : String(word.text.dropFirst(2).trimmingPrefix("="))
-    guard OutputFormat(rawValue: format) != nil else { return nil }
-    return Translation(
-      words: [Word(Self.formatFlag), Word(format)], usesNextWord: usesNextWord, reason: "etch uses `-w` instead of `-o`"
-    )
-  }
-
-  private func hasArgument(_ line: [Word]) -> Bool {
-    line.dropFirst().contains { !$0.looksLikeFlag && !$0.bytes.isEmpty }
+  /// Reads kubectl's `-ojson` in `grep`, whose own -o takes no value.
+  private func outputFormat(_ word: Word) -> Translation? {
+    guard word.text.hasPrefix("-o"), command.flags.contains(where: { $0.shorthand == "o" }),
+      let format = OutputFormat(rawValue: String(word.text.dropFirst(2).trimmingPrefix("=")))
+    else { return nil }
+    return Translation(words: [Word(Self.formatFlag), Word(format.rawValue)], reason: "etch uses `-w` instead of `-o`")
   }
 
   /// Reads `-x`, `--name` or Go's `-name`, with an optional `=VALUE`.
@@ -104,7 +97,8 @@ struct FlagTranslator {
 
   /// Reads the number in `git log -3 KEY`. After a key, it is a relative revision.
   private func logLimit(_ word: Word, after earlier: [Word]) -> Translation? {
-    guard command.name == "log", !hasArgument(earlier), UInt(word.text.dropFirst()) != nil else { return nil }
+    let followsKey = earlier.dropFirst().contains { !$0.looksLikeFlag && !$0.bytes.isEmpty }
+    guard command.name == "log", !followsKey, UInt(word.text.dropFirst()) != nil else { return nil }
     return foreignFlag("-n", value: word.part(1..<word.bytes.count), next: nil)
   }
 
