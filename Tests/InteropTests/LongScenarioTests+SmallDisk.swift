@@ -27,4 +27,24 @@ extension LongScenarioTests {
       timeout: .seconds(1500))
     #expect(output.status == 0 && output.text.contains(#""revision":1001"#), "\(output)")
   }
+
+  @Test("The files that --max-wals keeps give way when another file fills the disk", .needsUserNamespaces)
+  func diskFilledByAnotherFile() async throws {
+    let folder = TemporaryFolder()
+    let script = """
+      cd "$1"; mkdir disk; mount -t tmpfs -o size=300m tmpfs disk
+      head -c 1000000 /dev/zero | tr '\\0' x >value
+      echo 'max-wals: 5' >five-wals.yaml
+      for revision in $(seq 2 300); do
+        echo "put k$((revision % 3)) < value"
+        echo "compaction $revision"
+        if ((revision == 140)); then echo '!cat /dev/zero >disk/backup; truncate -s -500K disk/backup'; fi
+      done >writes.etch
+      "$0" --data-dir disk/d --config-file five-wals.yaml -f writes.etch >/dev/null
+      """
+    let output = try await Program.run(
+      "unshare", ["--map-root-user", "--mount", "bash", "-ec", script, Program.etch, folder.path],
+      timeout: .seconds(600))
+    #expect(output.status == 0, "\(output)")
+  }
 }

@@ -212,6 +212,10 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       bytesSinceCheckpoint = 0
       checkpoints.allowRelease(upTo: position.index)
     }
+    // The files that --max-wals has kept so far may take the room for this checkpoint.
+    if !hasRoomForHistory, let released = release(from: writer) {
+      runtime.run(on: .checkpoint) { try? released.remove() }
+    }
     let isTimed = !isDue && failure == nil
     if !isTimed { noteCheckpoint(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
