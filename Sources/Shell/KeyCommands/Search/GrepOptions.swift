@@ -30,6 +30,7 @@ struct GrepOptions: CommandOptions {
         isWholeWord: arguments[GrepFlags.wholeWords], findsParts: arguments[GrepFlags.onlyMatching])
     }
     search.selection = try Self.selection(for: form, in: arguments)
+    search.laysOutShortJSON = patterns.contains { $0.bytes.contains(UInt8(ascii: ":")) }
     self.search = search
   }
 

@@ -21,6 +21,8 @@ struct ValueSearch {
 
   var decodes = true
   var jsonOrder = JSONOrder.storedOnly
+  /// Short JSON is shown as it is stored, but must still match a field that was copied from a long value.
+  var laysOutShortJSON = false
   var objectLines = ObjectLines.shown
   /// If set, all lines of a value come from one text, which for an object is its YAML.
   var selection: LineSelection?
@@ -67,7 +69,6 @@ struct ValueSearch {
       result.hasHiddenMatch = selection != nil && shown.isEmpty && !stored.isEmpty
       return result
     }
-    // Short JSON is shown as it is stored, but must still match a line that was copied from a long value.
     let prefersLayout = jsonOrder == .shownFirst && value.count > PrettyJSON.shortEnough
     if prefersLayout || (jsonOrder != .storedOnly && stored.isEmpty), let json = laidOut(value) {
       let shown = pattern.lines(in: json)
@@ -90,6 +91,7 @@ struct ValueSearch {
 
   /// Nil if the value is no JSON on one line, or its lines aren't needed.
   private func laidOut(_ value: Data) -> Data? {
+    guard laysOutShortJSON || value.count > PrettyJSON.shortEnough else { return nil }
     let mayMatch = value.withUnsafeBytes { bytes in jsonTraces.contains { bytes.contains(text: $0) } }
     return mayMatch || isInverted ? PrettyJSON.layOut(value, longerThan: 0).map { Data($0.utf8) } : nil
   }

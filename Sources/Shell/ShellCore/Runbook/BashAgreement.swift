@@ -145,7 +145,10 @@ struct BashAgreement {
     }
     var difference = splitting(of: word, text, into: value)
     // etcdctl would get no value and fail, whereas an empty one would wipe the key.
-    if let difference, value.bytes.isEmpty { throw difference }
+    if var difference, value.bytes.isEmpty {
+      difference.remedy = "give the variable a value, or put it in double quotes to store an empty one"
+      throw difference
+    }
     difference?.remedy = "put the variable in double quotes"
     return difference
   }

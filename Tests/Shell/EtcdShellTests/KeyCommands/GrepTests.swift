@@ -87,6 +87,7 @@ struct GrepTests {
     ("cd /k\ngrep needle .", ""),
     (#"grep -l '"on": 1'"#, "/short\n"), ("grep on /short", "/short:{\"on\":1}\n"),
     ("grep -o '(nee|needle)}?' /kk", "/kk:needle\n"),
+    ("grep ' ' /short", ""),
     ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
