@@ -20,7 +20,8 @@ extension Command {
 
       At the prompt, JSON matches either as it is stored or as `get` lays it out. Kubernetes objects are searched
       both as YAML and in their stored form. A script gets the stored lines if they match and are text; -w yaml always
-      prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched.
+      prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched, and
+      a pipe or a script gets the lines of a single key without its name.
 
       The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
       `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
@@ -36,14 +37,15 @@ extension Command {
   ) { options, invocation in
     var search = options.search
     search.chooseTexts(for: invocation, printing: options.form)
-    var printer = GrepPrinter(options, invocation)
     var tally = GrepTally()
     // If -q stopped early, an exclusion of later keys would be reported as unused.
     let stopsAtMatch = options.form == .nothing && !invocation.isGiven(Scope.exclusions)
 
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
     var page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
-    if let named = try await invocation.namedKey(hasChildren: !page.isEmpty) { page.insert(named, at: 0) }
+    let hasChildren = !page.isEmpty
+    if let named = try await invocation.namedKey(hasChildren: hasChildren) { page.insert(named, at: 0) }
+    var printer = GrepPrinter(options, invocation, isOneKey: !hasChildren)
     while !page.isEmpty {
       for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
         tally.add(result, of: kv.key)
@@ -122,13 +124,13 @@ extension Invocation {
     let hidden = tally.matchingOnlyAsStored
     if options.form != .nothing, hidden.count == 0 {
       if isOutputEmpty { hintAtEmptyOutput(of: options) }
-      if !tally.hasMatch || options.search.isInverted { informOfEscapedBar(in: options) }
+      if !tally.hasMatch || options.search.isInverted { informOfOtherSyntax(in: options) }
     }
     if tally.encryptedCount > 0 { inform("could not search \(keyCount(tally.encryptedCount)) encrypted by Kubernetes") }
     if hidden.count > 0 {
       inform(
         "\(keyCount(hidden.count)) matched as stored, but not in the YAML that these flags search: \(hidden.listed)")
-      hint("YAML has a Secret's data in Base64; a plain `grep` or `grep -l` searches both forms")
+      hint("a plain `grep` or `grep -l` also searches the stored form, such as JSON or a Secret's decoded data")
     }
   }
 
@@ -136,17 +138,16 @@ extension Invocation {
     let patterns = options.patterns.map(\.shown).joined(separator: " or ")
     let isNegated = options.search.isInverted || options.form == .otherKeys
     hintAtEmptyResult(isNegated ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
-    // kubectl selects labels in this form.
-    if !isNegated, Registry.contains(prefix(at: 1)), let label = patterns.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/) {
-      hint("objects are searched as YAML, so for a label, search for '\(label.1): \"?\(label.2)\"?$'")
-    }
   }
 
-  /// Without -E, GNU grep takes `a\|b` for two alternatives.
-  private func informOfEscapedBar(in options: GrepOptions) {
-    guard session.console.isErrorTerminal, !options.isFixed,
-      options.patterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) })
-    else { return }
-    inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
+  /// Without -E, GNU grep takes `a\|b` for two alternatives, and kubectl takes `a=b` for a label.
+  private func informOfOtherSyntax(in options: GrepOptions) {
+    guard session.console.isErrorTerminal, !options.isFixed else { return }
+    if options.patterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) }) {
+      inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
+    }
+    if Registry.contains(prefix(at: 1)), let label = options.patterns[0].text.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/) {
+      inform("objects are searched as YAML, so for a label, search for '\(label.1): \"?\(label.2)\"?$'")
+    }
   }
 }

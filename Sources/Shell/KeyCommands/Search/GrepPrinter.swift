@@ -13,10 +13,12 @@ struct GrepPrinter {
   private let hasContext: Bool
   private var hasGroup = false
 
-  init(_ options: GrepOptions, _ invocation: Invocation) {
+  init(_ options: GrepOptions, _ invocation: Invocation, isOneKey: Bool) {
     self.invocation = invocation
     form = options.form
-    showsKeys = options.showsKeys
+    // GNU grep doesn't name a single file. Scripts rely on the name only in a plain search.
+    let isLikeOneFile = isOneKey && options.search.selection != nil && invocation.audience != .person
+    showsKeys = options.showsKeys && !isLikeOneFile
     showsNumbers = options.showsNumbers
     hasContext = options.hasContext
     var names = ["key"]

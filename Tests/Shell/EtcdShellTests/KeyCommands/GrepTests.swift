@@ -105,6 +105,7 @@ struct GrepTests {
     (#"grep -lF $'needle\nother'"#, "/k\n/k/sub\n/kk\n"),
     (#"grep -o '"host":".*?"'"#, "/json:\"host\":\"db\"\n"),
     ("grep --files-with-matches other", "/k/sub\n"),
+    ("grep -nv other /k/sub", "2:/path\n"), ("grep -c other /k", "/k/sub:1\n"),
     ("grep -c --hex --no-filename needle /kk", "1\n"),
     ("grep -c needle /kk -w ndjson", #"{"key":"/kk","count":1}"# + "\n"),
     ("grep -nC1 needle /kk -w ndjson", #"{"key":"/kk","line":"needle","number":1,"context":false}"# + "\n"),
@@ -123,7 +124,7 @@ struct GrepTests {
     #expect(try await run(line, in: .script).errors.contains(text))
   }
 
-  @Test(arguments: [("grep -l app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces")])
+  @Test(arguments: [("grep -L app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces")])
   func habitsAtThePrompt(line: String, advice: String) async throws {
     #expect(try await run(line, in: .prompt).errors.contains(advice))
   }
