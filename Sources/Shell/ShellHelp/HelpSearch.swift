@@ -16,9 +16,9 @@ struct HelpSearch {
     let matchesAllWords: Bool
     fileprivate let score: Double
 
-    /// The section of the manual, if it has every word of the query.
+    /// The section of the manual, if it has every word of the query. A numbered step makes no sense alone.
     var section: ManualPage? {
-      guard matchesAllWords, let heading else { return nil }
+      guard matchesAllWords, let heading, heading.first?.isNumber == false else { return nil }
       return ManualPage.named(name)?.section(matching: SearchText(heading))
     }
   }

@@ -86,6 +86,8 @@ struct HelpLookupTests {
   func bestSection() throws {
     #expect(try help("backup").hasPrefix("Related commands"))
     #expect(try help("systemd").contains("systemctl enable"))
+    #expect(try !help("add node").contains("start_node"))
+    #expect(try help("expire").contains("help leases keys that expire"))
   }
 
   @Test("Every page of a release still exists")
