@@ -15,10 +15,14 @@ extension Invocation {
     _ request: PutRequest, when condition: WriteCondition?, leasedFor timeToLive: Duration?
   ) async throws -> WriteOutcome<PutResponse>? {
     try await checkObjectStays(in: request)
-    let isPlain = condition == nil && timeToLive == nil && !self[DryRun.flag]
-    if !self[DryRun.flag] { try await confirmValue(of: request) }
-    if let response = try await overwriteOrCheckName(with: isPlain ? request : nil) { return .done(response) }
-    if self[DryRun.flag] { return try await preview(request, when: condition) }
+    let isDryRun = self[DryRun.flag]
+    let isPlain = condition == nil && timeToLive == nil && !isDryRun
+    // The conditions spare each put of a script two asynchronous calls.
+    if asks, !isDryRun { try await confirmValue(of: request) }
+    if isAttended, let response = try await overwriteOrCheckName(with: isPlain ? request : nil) {
+      return .done(response)
+    }
+    if isDryRun { return try await preview(request, when: condition) }
     guard let timeToLive else { return try await send(request, when: condition) }
     var request = request
     request.lease = try await etcd.leaseGrant(.with { $0.ttl = timeToLive.wholeSeconds }).id
