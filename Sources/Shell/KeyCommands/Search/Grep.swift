@@ -20,8 +20,7 @@ extension Command {
 
       At the prompt, JSON matches either as it is stored or as `get` lays it out. Kubernetes objects are searched
       both as YAML and in their stored form. A script gets the stored lines if they match and are text; -w yaml always
-      prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched, and
-      a pipe or a script gets the lines of a single key without its name.
+      prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched.
 
       The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
       `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
@@ -37,15 +36,17 @@ extension Command {
   ) { options, invocation in
     var search = options.search
     search.chooseTexts(for: invocation, printing: options.form)
+    var printer = GrepPrinter(options, invocation)
     var tally = GrepTally()
     // If -q stopped early, an exclusion of later keys would be reported as unused.
     let stopsAtMatch = options.form == .nothing && !invocation.isGiven(Scope.exclusions)
 
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
     var page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
-    let hasChildren = !page.isEmpty
-    if let named = try await invocation.namedKey(hasChildren: hasChildren) { page.insert(named, at: 0) }
-    var printer = GrepPrinter(options, invocation, isOneKey: !hasChildren)
+    if let named = try await invocation.namedKey(hasChildren: !page.isEmpty) {
+      if page.isEmpty { invocation.informOfKeyInPipe(options) }
+      page.insert(named, at: 0)
+    }
     while !page.isEmpty {
       for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
         tally.add(result, of: kv.key)
@@ -114,6 +115,12 @@ extension Invocation {
     }
   }
 
+  /// GNU grep doesn't name a single file, and a person who pipes the lines can't see that etch does.
+  fileprivate func informOfKeyInPipe(_ options: GrepOptions) {
+    guard typedPipeline != nil, format == .simple, options.showsKeys, options.form == .lines else { return }
+    inform("each line begins with the key; add -h to omit it")
+  }
+
   /// Says why the result may be empty or incomplete. Throws if a pattern has selected no key to search.
   fileprivate func explain(_ tally: GrepTally, of options: GrepOptions, isOutputEmpty: Bool) async throws {
     guard tally.hasKeys else {
@@ -142,12 +149,12 @@ extension Invocation {
 
   /// Without -E, GNU grep takes `a\|b` for two alternatives, and kubectl takes `a=b` for a label.
   private func informOfOtherSyntax(in options: GrepOptions) {
-    guard session.console.isErrorTerminal, !options.isFixed else { return }
-    if options.patterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) }) {
+    guard session.console.isErrorTerminal else { return }
+    if !options.isFixed, options.patterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) }) {
       inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
     }
     if Registry.contains(prefix(at: 1)), let label = options.patterns[0].text.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/) {
-      inform("objects are searched as YAML, so for a label, search for '\(label.1): \"?\(label.2)\"?$'")
+      inform("objects are searched as YAML, so for a label, use the regular expression '\(label.1): \"?\(label.2)\"?$'")
     }
   }
 }

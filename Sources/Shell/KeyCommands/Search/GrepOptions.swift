@@ -30,11 +30,16 @@ struct GrepOptions: CommandOptions {
         isWholeWord: arguments[GrepFlags.wholeWords], findsParts: arguments[GrepFlags.onlyMatching])
     }
     search.selection = try Self.selection(for: form, in: arguments)
-    search.laysOutShortJSON = patterns.contains { $0.bytes.contains(UInt8(ascii: ":")) }
+    search.laysOutShortJSON = patterns.contains(where: Self.mayMatchField)
     self.search = search
   }
 
   var hasContext: Bool { search.selection?.context != nil }
+
+  /// True if the pattern has a colon, other than those of `[[:space:]]` and `(?:a|b)`.
+  private static func mayMatchField(_ pattern: Word) -> Bool {
+    pattern.text.contains(":") && pattern.text.replacing(/\[:\w+:\]|\(\?:/, with: "").contains(":")
+  }
 
   /// The precedence is that of GNU grep.
   private static func form(in arguments: some Arguments) -> Form {

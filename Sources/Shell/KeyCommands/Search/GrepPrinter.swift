@@ -13,12 +13,10 @@ struct GrepPrinter {
   private let hasContext: Bool
   private var hasGroup = false
 
-  init(_ options: GrepOptions, _ invocation: Invocation, isOneKey: Bool) {
+  init(_ options: GrepOptions, _ invocation: Invocation) {
     self.invocation = invocation
     form = options.form
-    // GNU grep doesn't name a single file. Scripts rely on the name only in a plain search.
-    let isLikeOneFile = isOneKey && options.search.selection != nil && invocation.audience != .person
-    showsKeys = options.showsKeys && !isLikeOneFile
+    showsKeys = options.showsKeys
     showsNumbers = options.showsNumbers
     hasContext = options.hasContext
     var names = ["key"]

@@ -87,7 +87,7 @@ struct GrepTests {
     ("cd /k\ngrep needle .", ""),
     (#"grep -l '"on": 1'"#, "/short\n"), ("grep on /short", "/short:{\"on\":1}\n"),
     ("grep -o '(nee|needle)}?' /kk", "/kk:needle\n"),
-    ("grep ' ' /short", ""),
+    ("grep ' |[[:space:]]' /short", ""),
     ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
@@ -105,7 +105,7 @@ struct GrepTests {
     (#"grep -lF $'needle\nother'"#, "/k\n/k/sub\n/kk\n"),
     (#"grep -o '"host":".*?"'"#, "/json:\"host\":\"db\"\n"),
     ("grep --files-with-matches other", "/k/sub\n"),
-    ("grep -nv other /k/sub", "2:/path\n"), ("grep -c other /k", "/k/sub:1\n"),
+    ("grep -nv other /k/sub", "/k/sub:2:/path\n"), ("grep -c other /k", "/k/sub:1\n"),
     ("grep -c --hex --no-filename needle /kk", "1\n"),
     ("grep -c needle /kk -w ndjson", #"{"key":"/kk","count":1}"# + "\n"),
     ("grep -nC1 needle /kk -w ndjson", #"{"key":"/kk","line":"needle","number":1,"context":false}"# + "\n"),
@@ -124,7 +124,10 @@ struct GrepTests {
     #expect(try await run(line, in: .script).errors.contains(text))
   }
 
-  @Test(arguments: [("grep -L app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces")])
+  @Test(arguments: [
+    ("grep -L app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces"),
+    ("grep -v x /kk | wc -l > count", "add -h"),
+  ])
   func habitsAtThePrompt(line: String, advice: String) async throws {
     #expect(try await run(line, in: .prompt).errors.contains(advice))
   }
