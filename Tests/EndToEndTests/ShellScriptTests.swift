@@ -56,7 +56,8 @@ struct ShellScriptTests {
 
   @Test("The prompt refuses the same syntax")
   func prompt() throws {
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["-v", "LOG=log", "-v", "TWO=a b"], columns: 200)
+    let terminal = try PseudoTerminal.run(
+      Program.etch, arguments: ["-v", "LOG=log", "-v", "TWO=a b", "-v", "NONE="], columns: 200)
     for line in Self.foreignLines where !line.contains("\n") {
       #expect(try terminal.run(line).contains("etch does not support"), "\(line)")
     }

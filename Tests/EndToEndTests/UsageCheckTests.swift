@@ -22,7 +22,7 @@ struct UsageCheckTests {
     let script = "put /ran/a 1\n\(lines)"
     // A pipe can't be read twice, so it runs without a check.
     let real = try await run(script, as: "cat job | etch --nodes 1")
-    let message = try #require(real.errorText.firstMatch(of: /(?m)^\S+:\d+:\d+: .*/)).0.drop { $0 != ":" }
+    let message = try #require(real.errorText.firstMatch(of: /(?m)^\S+:\d+:\d+(: .*)/)).1
     #expect(real.text.hasPrefix("OK\n"))
     for command in ["etch --nodes 1 -f job", "etch --check -f job"] {
       let checked = try await run(script, as: command)
