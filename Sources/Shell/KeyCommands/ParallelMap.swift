@@ -16,26 +16,29 @@ enum ParallelMap {
   ) async throws -> [Output] {
     // Otherwise each large value is rendered into fresh pages from the system.
     Heap.keepFreedBuffers()
-    let count = min(threadCount, elements.count)
-    let isAbandoned = Atomic(false)
-    defer { isAbandoned.store(true, ordering: .relaxed) }
-    var parts: [AsyncStream<[Output]>] = []
-    for thread in 0..<count {
-      let share = elements[(elements.count * thread / count)..<(elements.count * (thread + 1) / count)]
-      let (part, continuation) = AsyncStream<[Output]>.makeStream()
+    // Each thread takes the next element, so that none waits for another that has larger values or a busier core.
+    let next = Atomic(0)
+    defer { next.store(elements.count, ordering: .relaxed) }
+    var parts: [AsyncStream<[(index: Int, output: Output)]>] = []
+    for thread in 0..<min(threadCount, elements.count) {
+      let (part, continuation) = AsyncStream<[(index: Int, output: Output)]>.makeStream()
       parts.append(part)
       startThread { @Sendable in
-        var outputs: [Output] = []
-        for element in share where !isAbandoned.load(ordering: .relaxed) { outputs.append(transform(element, thread)) }
+        var outputs: [(index: Int, output: Output)] = []
+        while case let index = next.add(1, ordering: .relaxed).oldValue, index < elements.count {
+          outputs.append((index, transform(elements[index], thread)))
+        }
         continuation.yield(outputs)
         continuation.finish()
       }
     }
-    var results: [Output] = []
+    var results = [Output?](repeating: nil, count: elements.count)
     for part in parts {
-      for await outputs in part { results += outputs }
+      for await outputs in part {
+        for (index, output) in outputs { results[index] = output }
+      }
     }
     try Task.checkCancellation()
-    return results
+    return results.compactMap(\.self)
   }
 }

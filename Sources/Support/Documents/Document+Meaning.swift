@@ -36,8 +36,19 @@ extension Document.Meaning {
   /// A quick test that rules out what often begins with a digit: UIDs, IP addresses, quantities and Base64.
   static func mayBeNumber(_ word: some Collection<UInt8>) -> Bool {
     guard let first = word.first, first.isDigit || "+-.".utf8.contains(first) else { return false }
-    return word.count { $0 == UInt8(ascii: "-") } <= 2 && word.count { $0 == UInt8(ascii: ".") } <= 1
-      && word.allSatisfy { $0.hexValue != nil || "+-._xXoO".utf8.contains($0) }
+    var isHexadecimal = false
+    var dashCount = 0
+    var pointCount = 0
+    for byte in word {
+      switch Unicode.Scalar(byte) {
+      case "0"..."9", "+", "_", "b", "B", "e", "E", "o", "O": break
+      case "-": dashCount += 1
+      case ".": pointCount += 1
+      case "x", "X": isHexadecimal = true
+      default: if !isHexadecimal || byte.hexValue == nil { return false }
+      }
+    }
+    return dashCount <= 2 && pointCount <= 1
   }
 
   private static func number(_ word: String) -> Self? {

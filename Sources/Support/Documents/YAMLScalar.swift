@@ -76,12 +76,14 @@ struct YAMLScalar {
       let isDate = rest.prefix(4).allSatisfy(\.isDigit) && rest.dropFirst(4).first == UInt8(ascii: "-")
       let isBase60 = rest.allSatisfy { $0.isDigit || ":._".utf8.contains($0) } && rest.contains(UInt8(ascii: ":"))
       if isDate || isBase60 || bytes.allSatisfy(\.isDigit) || rest.starts(with: "0x".utf8) { return true }
-      if bytes.count > "-.inf".utf8.count, !Document.Meaning.mayBeNumber(bytes) { return false }
+      let mayBeInfinityOrNaN = rest.count == ".inf".utf8.count && rest.first == UInt8(ascii: ".")
+      if !mayBeInfinityOrNaN, !Document.Meaning.mayBeNumber(bytes) { return false }
     case "<", "=": return bytes.elementsEqual("<<".utf8) || bytes.elementsEqual("=".utf8)
-    // Only null and the truth values remain. Their second letters rule out `name` and `type`, which are frequent.
-    case "n", "N", "t", "T":
-      if bytes.count > "null".utf8.count || (bytes.count > 1 && !"oOuUrR".utf8.contains(bytes[1])) { return false }
-    case "~", "f", "F", "y", "Y", "o", "O": if bytes.count > "false".utf8.count { return false }
+    // Only null and the truth values remain. None has an m or a p, unlike the frequent `name` and `type`.
+    case "~", "n", "N", "t", "T", "f", "F", "y", "Y", "o", "O":
+      if bytes.count > "false".utf8.count || bytes.contains(UInt8(ascii: "m")) || bytes.contains(UInt8(ascii: "p")) {
+        return false
+      }
     default: return false
     }
     return Document.Meaning(of: String(decoding: bytes, as: UTF8.self)) != .text

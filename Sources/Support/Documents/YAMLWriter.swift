@@ -3,14 +3,14 @@ import Essentials
 extension Document {
   /// The document as YAML in kubectl's style, with a newline at its end. Long lines aren't folded, so that they can be
   /// searched and compared. Bytes that aren't UTF-8 are written as `!!binary`.
-  package var yaml: [UInt8] { YAMLWriter(self, sortsMembers: false).output }
+  package var yaml: [UInt8] { YAMLWriter(self, sortsMembers: false).output.bytes }
 
   /// The same as `sorted.yaml`, without a copy of the document.
-  package var sortedYAML: [UInt8] { YAMLWriter(self, sortsMembers: true).output }
+  package var sortedYAML: [UInt8] { YAMLWriter(self, sortsMembers: true).output.bytes }
 }
 
 /// Writes the same text as the emitter of libyaml, which is several times slower.
-private struct YAMLWriter {
+private struct YAMLWriter: ~Copyable {
   /// What precedes a value on its line. An indicator is `-`, or the `?` or `:` of a long key.
   private enum Lead { case nothing, key, indicator }
 
@@ -20,11 +20,10 @@ private struct YAMLWriter {
   ]
 
   private let sortsMembers: Bool
-  private(set) var output: [UInt8] = []
+  private(set) var output = OutputBuffer()
 
   init(_ document: Document, sortsMembers: Bool) {
     self.sortsMembers = sortsMembers
-    output.reserveCapacity(1000)
     write(document, after: .nothing, indent: 0)
     startLine(indent: 0)
   }
@@ -35,7 +34,7 @@ private struct YAMLWriter {
     case .plain(var word): word.withUTF8 { write(YAMLScalar(word: $0), after: lead, indent: indent) }
     case .text(let bytes): bytes.withUnsafeBufferPointer { write(YAMLScalar(text: $0), after: lead, indent: indent) }
     case .list(let items):
-      if items.isEmpty { output += (lead == .nothing ? "[]" : " []").utf8 }
+      if items.isEmpty { output.append(lead == .nothing ? "[]" : " []") }
       let indent = lead == .indicator ? indent + 2 : indent
       for index in items.indices {
         startEntry(index, after: lead, indent: indent)
@@ -43,9 +42,15 @@ private struct YAMLWriter {
         write(items[index], after: .indicator, indent: indent)
       }
     case .map(let members):
-      if members.isEmpty { output += (lead == .nothing ? "{}" : " {}").utf8 }
-      let indent = lead == .nothing ? 0 : indent + 2
-      var order = Array(members.indices)
+      if members.isEmpty { output.append(lead == .nothing ? "{}" : " {}") }
+      members.withUnsafeBufferPointer { write($0, after: lead, indent: lead == .nothing ? 0 : indent + 2) }
+    }
+  }
+
+  private mutating func write(_ members: UnsafeBufferPointer<Document.Member>, after lead: Lead, indent: Int) {
+    withUnsafeTemporaryAllocation(of: Int.self, capacity: members.count) { space in
+      var order = space.extracting(..<members.count)
+      for index in members.indices { order[index] = index }
       if sortsMembers { order.sort { members[$0].key.lexicographicallyPrecedes(members[$1].key) } }
       for (position, index) in order.enumerated() {
         startEntry(position, after: lead, indent: indent)
@@ -72,8 +77,8 @@ private struct YAMLWriter {
     if scalar.style == .plain, scalar.bytes.isEmpty { return }
     if lead != .nothing { put(" ") }
     switch scalar.style {
-    case .plain: output += scalar.bytes
-    case .binary: output += "!!binary ".utf8 + Data(scalar.bytes).base64EncodedData()
+    case .plain: output.append(scalar.bytes)
+    case .binary: output.append("!!binary " + Data(scalar.bytes).base64EncodedString())
     case .singleQuoted: writeSingleQuoted(scalar.bytes, indent: indent + 2)
     case .doubleQuoted: writeDoubleQuoted(scalar.bytes)
     case .literal:
@@ -83,7 +88,7 @@ private struct YAMLWriter {
       for line in scalar.bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
         put("\n")
         if !line.isEmpty { pad(indent + 2) }
-        output += line
+        output.append(UnsafeBufferPointer(rebasing: line))
       }
     }
   }
@@ -105,12 +110,14 @@ private struct YAMLWriter {
 
   private mutating func writeDoubleQuoted(_ bytes: UnsafeBufferPointer<UInt8>) {
     put("\"")
-    for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
+    let simple = bytes.prefix { (0x20..<0x7f).contains($0) && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }
+    output.append(UnsafeBufferPointer(rebasing: simple))
+    for scalar in String(decoding: bytes[simple.endIndex...], as: UTF8.self).unicodeScalars {
       if scalar.isYAMLPrintable, !scalar.isYAMLBreak, scalar != "\"", scalar != "\\" {
         put(scalar)
       } else {
         put("\\")
-        output += (Self.escapes[scalar] ?? Self.hexEscape(scalar)).utf8
+        output.append(Self.escapes[scalar] ?? Self.hexEscape(scalar))
       }
     }
     put("\"")
@@ -139,9 +146,10 @@ private struct YAMLWriter {
     pad(indent)
   }
 
-  private mutating func pad(_ count: Int) { output += repeatElement(UInt8(ascii: " "), count: count) }
+  private mutating func pad(_ count: Int) { output.append(UInt8(ascii: " "), count: count) }
 
+  @inline(__always)
   private mutating func put(_ scalar: Unicode.Scalar) {
-    if scalar.isASCII { output.append(UInt8(ascii: scalar)) } else { output += scalar.utf8 }
+    if scalar.isASCII { output.append(UInt8(ascii: scalar)) } else { output.append(String(scalar)) }
   }
 }

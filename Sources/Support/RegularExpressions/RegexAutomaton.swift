@@ -27,6 +27,9 @@ package final class RegexAutomaton {
   private var states = [State(), State(), State()]
   private var numbers: [State: Int] = [:]
   private var table = [UInt16](repeating: 0, count: 3 * width)
+  /// True for two ASCII bytes that are known to lead from the start of a line to the same state as the second alone.
+  /// Most pairs do. A run of them is skipped quickly, because no lookup has to wait for the one before.
+  private let isIdlePair: UnsafeMutableBufferPointer<Bool>
   private var cacheBytesLeft = 4 << 20
   /// The result of the last move that wasn't in the table.
   private var current = State()
@@ -36,8 +39,12 @@ package final class RegexAutomaton {
     reversed = try RegexProgram(tree, reversing: program)
     atoms = try program.atoms.sorted { $0.value < $1.value }
       .map { try Regex(forLines: $0.key.text, ignoresCase: $0.key.ignoresCase) }
+    isIdlePair = .allocate(capacity: 1 << 16)
+    isIdlePair.initialize(repeating: false)
     classes[Self.lineEnd] = CharacterClass()
   }
+
+  deinit { isIdlePair.deallocate() }
 
   package func matches(_ line: UnsafeRawBufferPointer) -> Bool {
     var state = Self.lineStart
@@ -69,26 +76,34 @@ package final class RegexAutomaton {
 
   /// The fast path for ASCII. Stops before the last byte, a match, or a move that isn't cached.
   private func followTable(through line: UnsafeRawBufferPointer, from start: Int, in first: Int) -> (Int, state: Int) {
-    table.withUnsafeBufferPointer { table in
+    table.withUnsafeBufferPointer { [isIdlePair] table in
       var position = start
       var state = first
       let last = line.count - 1
       let bytes = line.baseAddress!
-      var isAtASCII: Bool {
-        position < last && bytes.loadUnaligned(fromByteOffset: position, as: UInt16.self) & 0x8080 == 0
-      }
-      func next(from state: Int) -> Int { Int(table[state &* Self.width &+ Int(line[position])]) }
-      while true {
-        // Most bytes lead to the same state as they would at the start of a line. Taking the state from there lets the
-        // processor work on several bytes at once, because no lookup has to wait for the one before.
-        while isAtASCII, case let usual = next(from: Self.lineStart), usual > Self.matched, usual == next(from: state) {
-          state = usual
-          position &+= 1
+      func pair(at offset: Int) -> Int { Int(bytes.loadUnaligned(fromByteOffset: offset, as: UInt16.self)) }
+      func next(from state: Int, at offset: Int) -> Int { Int(table[state &* Self.width &+ Int(line[offset])]) }
+      while position < last, pair(at: position) & 0x8080 == 0 {
+        let reached = next(from: state, at: position)
+        if reached <= Self.matched { break }
+        state = reached
+        if state == next(from: Self.lineStart, at: position) {
+          let fresh = next(from: Self.lineStart, at: position + 1)
+          if fresh > Self.matched, fresh == next(from: state, at: position + 1) {
+            isIdlePair[pair(at: position)] = true
+          }
+          var end = position
+          while end &+ 4 <= last, isIdlePair[pair(at: end)], isIdlePair[pair(at: end &+ 1)],
+            isIdlePair[pair(at: end &+ 2)], isIdlePair[pair(at: end &+ 3)]
+          { end &+= 4 }
+          while end < last, isIdlePair[pair(at: end)] { end &+= 1 }
+          // The byte at the end may belong to one character with those after it.
+          position = max(position, end - 1)
+          state = next(from: Self.lineStart, at: position)
         }
-        guard isAtASCII, next(from: state) > Self.matched else { return (position, state) }
-        state = next(from: state)
-        position &+= 1
+        position += 1
       }
+      return (position, state)
     }
   }
 

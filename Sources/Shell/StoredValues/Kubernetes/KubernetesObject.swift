@@ -33,22 +33,11 @@ package struct KubernetesObject {
   }
 
   /// Nil for any other value.
-  package init?(_ value: Data) { self.init(value, skipsManagers: false) }
-
-  /// The same as `KubernetesObject(value)?.yaml()`, without decoding what that leaves out.
-  package static func yaml(of value: Data) -> [UInt8]? {
-    guard let object = Self(value, skipsManagers: true) else { return nil }
-    if case .protobuf = object.encoding { return object.document.sortedYAML }
-    return object.yaml()
-  }
-
-  private init?(_ value: Data, skipsManagers: Bool) {
+  package init?(_ value: Data) {
     guard Self.mayBe(value) || value.withUnsafeBytes({ $0.contains(text: Self.versionField) }) else { return nil }
     if value.starts(with: Self.mark) {
       var decoder = ProtobufDecoder()
-      decoder.skipsManagers = skipsManagers
-      guard let envelope = ProtobufFields(Array(value).dropFirst(Self.mark.count)),
-        let document = decoder.object(in: envelope)
+      guard let envelope = Self.envelope(of: value), let document = decoder.object(in: envelope)
       else { return nil }
       encoding = .protobuf(envelope: envelope)
       self.document = document
@@ -66,6 +55,19 @@ package struct KubernetesObject {
       self.document = document
     }
   }
+
+  /// The same as `KubernetesObject(value)?.yaml()`, without decoding what that leaves out.
+  package static func yaml(of value: Data) -> [UInt8]? {
+    guard value.withUnsafeBytes({ $0.starts(with: mark) }) else { return Self(value)?.yaml() }
+    guard let envelope = envelope(of: value) else { return nil }
+    return KubernetesSchema.withOwnMessages { messages in
+      var decoder = ProtobufDecoder(messages: messages)
+      decoder.skipsManagers = true
+      return decoder.object(in: envelope)?.sortedYAML
+    }
+  }
+
+  private static func envelope(of value: Data) -> ProtobufFields? { ProtobufFields(Array(value).dropFirst(mark.count)) }
 
   package var kind: String { document["kind"]?.string ?? "" }
 

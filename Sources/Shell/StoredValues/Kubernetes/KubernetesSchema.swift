@@ -1,3 +1,5 @@
+import Synchronization
+
 /// The fields of Kubernetes' objects: their numbers in protobuf, and their form in JSON.
 ///
 ///     core.v1.Container                   a message
@@ -30,7 +32,7 @@ enum KubernetesSchema {
     private static let shapes: [String?: Layout.Shape] = ["list": .list, "map": .map, "inline": .inline]
 
     let name: String
-    let key: [UInt8]
+    private(set) var key: [UInt8]
     let type: String
     let layout: Layout
 
@@ -45,6 +47,12 @@ enum KubernetesSchema {
         number: number, valueType: KubernetesSchema.valueType(type), shape: Self.shapes[marks.first] ?? .single,
         omitsZero: marks.contains("omitempty"), isNullIfMissing: marks.contains("null"),
         isManagedFields: name == "managedFields")
+    }
+
+    fileprivate var withOwnKey: Field {
+      var copy = self
+      copy.key = Array(name.utf8)
+      return copy
     }
   }
 
@@ -67,6 +75,16 @@ enum KubernetesSchema {
   /// The fields of each message, in the order of their numbers. The first message stands for all that have no fields.
   static let messages: [[Field]] = lines.reduce(into: [[]]) { messages, line in
     if let field = Field(line) { messages[messages.count - 1].append(field) } else { messages.append([]) }
+  }
+
+  private static let unusedCopies = Mutex([messages])
+
+  /// Lends a copy of ``messages`` that no other thread uses. Cores that count references to the same names slow each
+  /// other down.
+  static func withOwnMessages<Result>(_ body: ([[Field]]) -> Result) -> Result {
+    let own = unusedCopies.withLock { $0.popLast() } ?? messages.map { $0.map(\.withOwnKey) }
+    defer { unusedCopies.withLock { $0.append(own) } }
+    return body(own)
   }
 
   private static let lines = Array(kubernetesFieldList.utf8).split(separator: UInt8(ascii: "\n"))

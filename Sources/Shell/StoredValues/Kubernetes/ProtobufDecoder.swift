@@ -25,12 +25,16 @@ struct ProtobufDecoder {
   private(set) var originals: [Original: [UInt8]]?
   /// Leaves out the object's managed fields. They are often half of its bytes.
   var skipsManagers = false
+  private let messages: [[KubernetesSchema.Field]]
   /// The fields of the messages that are being read, from the outermost on. One stack saves an allocation per message.
   private var stored: [UnsafeProtobufField] = []
   private var depth = 0
   private static let depthMax = 64
 
-  init(keepsOriginals: Bool = false) { originals = keepsOriginals ? [:] : nil }
+  init(keepsOriginals: Bool = false, messages: [[KubernetesSchema.Field]] = KubernetesSchema.messages) {
+    originals = keepsOriginals ? [:] : nil
+    self.messages = messages
+  }
 
   /// Nil if the bytes aren't a message.
   mutating func message(_ wire: ArraySlice<UInt8>, as type: String) -> [Document.Member]? {
@@ -68,7 +72,7 @@ struct ProtobufDecoder {
     members.reserveCapacity(positions.count)
     var unread: [UnsafeProtobufField] = []
     var end = positions.lowerBound
-    let fields = KubernetesSchema.messages[type]
+    let fields = messages[type]
     for index in fields.indices {
       let layout = fields[index].layout
       while end < positions.upperBound, stored[end].number < layout.number {
