@@ -43,10 +43,8 @@ extension Command {
 
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
     var page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
-    if let named = try await invocation.namedKey(hasChildren: !page.isEmpty) {
-      if page.isEmpty { invocation.informOfKeyInPipe(options) }
-      page.insert(named, at: 0)
-    }
+    let hasChildren = !page.isEmpty
+    if let named = try await invocation.namedKey(hasChildren: hasChildren) { page.insert(named, at: 0) }
     while !page.isEmpty {
       for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
         tally.add(result, of: kv.key)
@@ -57,6 +55,7 @@ extension Command {
     }
 
     try await printer.finish()
+    if !hasChildren, !printer.isEmpty { invocation.informOfKeyInPipe(options) }
     try await invocation.explain(tally, of: options, isOutputEmpty: printer.isEmpty)
     if options.form == .nothing, !tally.hasMatch {
       throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "no values match")
@@ -117,7 +116,9 @@ extension Invocation {
 
   /// GNU grep doesn't name a single file, and a person who pipes the lines can't see that etch does.
   fileprivate func informOfKeyInPipe(_ options: GrepOptions) {
-    guard typedPipeline != nil, format == .simple, options.showsKeys, options.form == .lines else { return }
+    guard typedPipeline != nil, format == .simple, options.showsKeys, [.lines, .counts].contains(options.form) else {
+      return
+    }
     inform("each line begins with the key; add -h to omit it")
   }
 
@@ -154,7 +155,8 @@ extension Invocation {
       inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
     }
     if Registry.contains(prefix(at: 1)), let label = options.patterns[0].text.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/) {
-      inform("objects are searched as YAML, so for a label, use the regular expression '\(label.1): \"?\(label.2)\"?$'")
+      let pattern = options.isFixed ? "\(label.1): \(label.2)" : "\(label.1): \"?\(label.2)\"?$"
+      inform("objects are searched as YAML, so for a label, search for '\(pattern)'")
     }
   }
 }
