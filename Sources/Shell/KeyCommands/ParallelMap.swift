@@ -10,9 +10,11 @@ enum ParallelMap {
   ///
   /// A cancellation takes effect at once, and leaves each thread to finish its current element alone. That may take
   /// forever, so these are not the threads that run tasks.
+  ///
+  /// - Parameter meanwhile: other work, which the caller does while the threads run.
   static func run<Element: Sendable, Output: Sendable>(
     _ elements: [Element], threadCount: Int = threadCount,
-    _ transform: @escaping @Sendable (Element, _ thread: Int) -> Output
+    _ transform: @escaping @Sendable (Element, _ thread: Int) -> Output, meanwhile: () -> Void = {}
   ) async throws -> [Output] {
     // Otherwise each large value is rendered into fresh pages from the system.
     Heap.keepFreedBuffers()
@@ -32,6 +34,7 @@ enum ParallelMap {
         continuation.finish()
       }
     }
+    meanwhile()
     var results = [Output?](repeating: nil, count: elements.count)
     for part in parts {
       for await outputs in part {

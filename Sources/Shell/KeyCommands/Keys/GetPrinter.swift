@@ -23,6 +23,7 @@ struct GetPrinter {
   private let isOneKey: Bool
   private var hasPrinted = false
   private var heldBack: [KeyValue] = []
+  private var unprintedYAML: [[UInt8]] = []
 
   /// Throws if the flags don't suit the format or the reader.
   init(for request: RangeRequest, _ options: GetOptions, _ invocation: Invocation) throws {
@@ -59,14 +60,12 @@ struct GetPrinter {
     }
   }
 
-  /// Prints a page of a range at once, unless a table or the variable of a `let` needs all keys together.
+  /// Prints the pages of a range as they come, unless a table or the variable of a `let` needs all keys together.
   mutating func add(page: RangeResponse) async throws {
     if form == .table || invocation.console.result != nil {
       heldBack += page.kvs
     } else if invocation.format == .yaml, options.content != .keys {
-      let documents = try await ParallelMap.run(page.kvs) { kv, _ in YAMLForm.text(of: kv) }
-      invocation.console.write { for document in documents { $0 += document } }
-      hasPrinted = true
+      try await renderYAML(of: page.kvs)
     } else {
       try await print(page, isLast: false)
     }
@@ -74,9 +73,27 @@ struct GetPrinter {
 
   /// Prints the response, or the end of one that came in pages.
   mutating func finish(with response: RangeResponse) async throws {
+    printYAML()
     var rest = response
     if !heldBack.isEmpty { rest.kvs = heldBack }
     try await print(rest, isLast: true)
+  }
+
+  /// Each page but the first is printed while the next one is rendered, so that a pipe's reader leaves no core idle.
+  private mutating func renderYAML(of kvs: [KeyValue]) async throws {
+    let documents = try await ParallelMap.run(kvs) { kv, _ in
+      YAMLForm.text(of: kv)
+    } meanwhile: {
+      printYAML()
+    }
+    unprintedYAML = documents
+    if !hasPrinted { printYAML() }
+    hasPrinted = true
+  }
+
+  private mutating func printYAML() {
+    let documents = exchange(&unprintedYAML, with: [])
+    if !documents.isEmpty { invocation.console.write { for document in documents { $0 += document } } }
   }
 
   private mutating func print(_ response: RangeResponse, isLast: Bool) async throws {
