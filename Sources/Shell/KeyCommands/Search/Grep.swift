@@ -155,8 +155,8 @@ extension Invocation {
       inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
     }
     if Registry.contains(prefix(at: 1)), let label = options.patterns[0].text.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/) {
-      let pattern = options.isFixed ? "\(label.1): \(label.2)" : "\(label.1): \"?\(label.2)\"?$"
-      inform("objects are searched as YAML, so for a label, search for '\(pattern)'")
+      let pattern = "'\(label.1): \"?\(label.2)\"?$'" + (options.isFixed ? " without -F" : "")
+      inform("objects are searched as YAML, so for a label, search for \(pattern)")
     }
   }
 }
