@@ -84,7 +84,7 @@ final class Completer: Sendable {
     // The requests that `txn` asks for are split as in etcdctl, which knows quotes but no backslashes.
     let takesEscapes = session.transactionPart == nil
     let quote = OpenQuote(in: line, typed, cursor: cursor)
-    // In `'/ap▏'`, the user goes on typing before the closing quote.
+    // In `'/ap▏'`, the user continues typing before the closing quote.
     let staysInQuote =
       quote != nil && typed.closesQuote && !typed.isInsideWord && found.words.allSatisfy { $0.source == nil }
     if staysInQuote { range = typed.start..<cursor }

@@ -85,6 +85,7 @@ struct HelpLookupTests {
   @Test("A section is printed only if it is the best answer")
   func bestSection() throws {
     #expect(try help("backup").hasPrefix("Related commands"))
+    #expect(try !help("backup").contains("help replay when"))
     #expect(try help("systemd").contains("systemctl enable"))
     #expect(try !help("add node").contains("start_node"))
     #expect(try help("expire").contains("help leases keys that expire"))
