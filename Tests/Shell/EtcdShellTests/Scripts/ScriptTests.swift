@@ -240,7 +240,8 @@ struct ScriptTests {
       "[1] watching /a/ from revision 3", "[2] watching /b from revision 3", "[3] watching 'a b' from revision 3\n",
     ].joined(separator: "\n")
     #expect(errors == jobs)
-    #expect(output.contains(jobs))
+    // An event may be printed between two rows of the list.
+    #expect(output.split(separator: "\n").filter { $0.hasPrefix("[") } == jobs.split(separator: "\n"))
     #expect(output.contains("PUT\n/a/1\none\n"))
     #expect(output.contains("DELETE\n/a/1\n"))
     #expect(!output.contains("three"))
