@@ -30,6 +30,8 @@ extension Command {
     // A table has sizes and leases. With `keysOnly`, no release sends the former, and etcd 3.7 not the latter.
     if printer.form == .table { request.keysOnly = false }
 
+    // A read that fails midway still prints what it has received. After Ctrl-C, nobody wants another page.
+    defer { if !Task.isCancelled { printer.printYAML() } }
     let reader = RangeReader(invocation: invocation, isStreamed: options.isStreamed)
     let response = try await reader.read(request) { page in try await printer.add(page: page) }
 

@@ -91,7 +91,8 @@ struct GetPrinter {
     hasPrinted = true
   }
 
-  private mutating func printYAML() {
+  /// Prints the page that is rendered but still waits for the next one.
+  mutating func printYAML() {
     let documents = exchange(&unprintedYAML, with: [])
     if !documents.isEmpty { invocation.console.write { for document in documents { $0 += document } } }
   }
