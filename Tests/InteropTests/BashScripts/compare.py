@@ -22,6 +22,8 @@ from grammar import FILES, KEYS, RESPELLED, VARIABLES, Grammar
 
 EVERYTHING = {"key": "AA==", "range_end": "AA=="}
 NOTES = ["this is etch's own", "`export` sets only", "a separate shell", "`||` does not apply", "Bash would store"]
+# etcdctl 3.5 announces this on stderr for `del KEY END`, so `2>&1` puts it into a file. It doesn't apply to etch.
+RANGE_NOTICE = b"In etcd v3.6, the operation will be suspended for a few seconds to provide the user time to verify range.\n"
 VARIABLE_FLAGS = [f"-v{name}" for name in VARIABLES]
 Result = collections.namedtuple("Result", "status state errors output")
 
@@ -74,7 +76,8 @@ class Stage:
             "keys": {base64.b64decode(kv["key"]): (base64.b64decode(kv.get("value", "")), kv.get("lease")) for kv in keys},
             "roles": {role: self.call("auth/role/get", role=role).get("perm") for role in self.names("role")},
             "users": {user: self.call("auth/user/get", name=user).get("roles") for user in self.names("user")},
-            "files": {str(path): path.is_file() and path.read_bytes() for path in self.home.rglob("*")},
+            "files": {str(path): path.is_file() and path.read_bytes().replace(RANGE_NOTICE, b"")
+                      for path in self.home.rglob("*")},
         }
 
     def run(self, command, piped=b""):
