@@ -53,9 +53,11 @@ struct HelpDocument: Sendable {
 extension HelpDocument {
   init(_ command: Command) {
     let flags = command.flags.map { "\($0.name) \($0.summary)" }
+    // etcd's commands say member where many people say node.
+    let group = command.name.hasPrefix("member ") ? "members nodes" : command.group.rawValue
     self.init(
       name: command.name, summary: command.summary, heading: nil, title: SearchText(command.name),
-      subtitle: SearchText("\(command.summary) \(command.group.rawValue)"),
+      subtitle: SearchText("\(command.summary) \(group)"),
       body: SearchText(([command.details] + command.aliases + flags).joined(separator: " ")))
   }
 }

@@ -49,7 +49,10 @@ package struct HelpPage {
       error.plainMessage = "there is no help on \"\(first.shown)\""
       throw error
     }
-    let section = table.program == .etch ? ManualPage.section(titled: query) ?? answers.first?.section : nil
+    var section: ManualPage?
+    if table.program == .etch {
+      section = ManualPage.section(titled: query) ?? answers.first?.section(about: SearchText(query))
+    }
     var parts = [finding, section.map(text(of:)), relatedFlags, related(answers)].compactMap(\.self)
     if section == nil, let advice = sectionAdvice(among: answers, for: SearchText(query)) { parts.append(advice) }
     return definition(of: query) + parts.joined(separator: "\n")
@@ -60,15 +63,12 @@ package struct HelpPage {
     return "Related commands and manual pages:\n" + layout.list(answers.map { ("help \($0.name)", $0.summary) })
   }
 
-  /// Names a section only if its heading is about the query. A section that just mentions the words may be about
-  /// anything.
   private func sectionAdvice(among answers: [HelpSearch.Answer], for query: SearchText) -> String? {
-    for answer in answers {
-      guard let heading = answer.heading, query.share(foundIn: SearchText(heading)) == 1 else { continue }
-      let headingWords = heading.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: " ")
-      return "To read only one section, add words from its heading:\nhelp \(answer.name) \(headingWords)\n"
+    guard let answer = answers.first(where: { $0.hasHeading(about: query) }), let heading = answer.heading else {
+      return nil
     }
-    return nil
+    let headingWords = heading.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: " ")
+    return "To read only one section, add words from its heading:\nhelp \(answer.name) \(headingWords)\n"
   }
 
   func overview() -> String {

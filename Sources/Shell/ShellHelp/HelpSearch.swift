@@ -16,9 +16,16 @@ struct HelpSearch {
     let matchesAllWords: Bool
     fileprivate let score: Double
 
-    /// The section of the manual, if it has every word of the query. A numbered step makes no sense alone.
-    var section: ManualPage? {
-      guard matchesAllWords, let heading, heading.first?.isNumber == false else { return nil }
+    /// True if the section's heading has every word of the query. A section that just mentions the words may be about
+    /// anything.
+    func hasHeading(about query: SearchText) -> Bool {
+      guard let heading else { return false }
+      return query.share(foundIn: SearchText(heading)) == 1
+    }
+
+    /// The section of the manual, if it is about the query. A numbered step makes no sense alone.
+    func section(about query: SearchText) -> ManualPage? {
+      guard hasHeading(about: query), let heading, heading.first?.isNumber == false else { return nil }
       return ManualPage.named(name)?.section(matching: SearchText(heading))
     }
   }

@@ -65,6 +65,23 @@ struct HelpSectionTests {
   ])
   func title(query: String, content: String) throws { #expect(try help(query).contains(content)) }
 
+  @Test(
+    "A section that only mentions the words is listed, and not printed",
+    arguments: [
+      ("remove node", "member remove"), ("delete node", "member remove"), ("keep data", "serving"),
+      ("license", "kubernetes"), ("colors", ":set"), ("multi line", "put"), ("vi mode", "shell"),
+    ])
+  func onlyListed(query: String, answer: String) throws {
+    let text = try help(query)
+    #expect(text.hasPrefix("Related ") && text.contains("\n  help \(answer) "), "\(text)")
+  }
+
+  @Test(arguments: [
+    ("exit codes", "Error handling and exit codes"), ("slow requests", "Slow requests and high latency"),
+    ("run script", "Running a script"), ("dry run", "Previewing changes with a dry run"),
+  ])
+  func wordsOfHeading(query: String, heading: String) throws { #expect(try help(query).hasPrefix(heading)) }
+
   @Test("A link to a section names the command that shows only that section")
   func link() throws {
     let text = try help("crc mismatch").split(whereSeparator: \.isWhitespace).joined(separator: " ")
