@@ -10,6 +10,10 @@ extension CommandSpelling {
   /// Words that are skipped before a command, as in `git log` and `consul kv get`.
   package static let ignoredPrefixes: Set = ["$", "sudo", "git", "consul", "kv", "redis-cli"]
 
+  /// For several keys, `get` also prints their names, which `wc` would count.
+  private static let countingSeveralKeys =
+    "use `du` for the number and size of several keys, or `grep -c '' DIRECTORY` for the lines of each value"
+
   private static let readingKeys: [Self] = [
     Self("cat|less|more|view|read|print|bat|open|fetch|value|dump|hgetall|json.get <key>", "get <key>"),
     Self("cat -n|-A|-v <key>", "get <key>"),
@@ -27,6 +31,8 @@ extension CommandSpelling {
     Self("tail <key>", "get <key>", pipe: "tail"),
     Self("tail -n <n> <key>", "get <key>", pipe: "tail -n <n>"),
     Self("tail <-n> <key>", "get <key>", pipe: "tail <-n>"),
+    Self("wc|strlen <keys>", advice: countingSeveralKeys),
+    Self("wc -l|-c <keys>", advice: countingSeveralKeys),
     Self("wc <key>", "get <key>", pipe: "wc"),
     Self("wc -l <key>", "get <key>", pipe: "wc -l"),
     Self("wc -c <key>", "get <key>", pipe: "wc -c"),

@@ -113,6 +113,7 @@ package struct CommandSpelling: Sendable {
     case "<n>": UInt(word.text) != nil
     case "<-n>": word.looksLikeFlag && Int(word.text) != nil
     case "<path>": word.bytes.first == UInt8(ascii: "/")
+    case "<keys>": word.hasActiveWildcard || (word.endsBare && word.bytes.last == UInt8(ascii: "/"))
     case "<file>": !word.looksLikeFlag && word.bytes.contains(UInt8(ascii: "."))
     case "<commit>": revision(forCommit: word) != nil
     case "<endpoint>": word.looksLikeEndpoint

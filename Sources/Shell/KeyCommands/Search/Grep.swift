@@ -18,9 +18,12 @@ extension Command {
 
       The flags are those of GNU grep, with keys in the place of files.
 
-      At the prompt, JSON matches either as it is stored or as `get` lays it out. Kubernetes objects are searched
-      both as YAML and in their stored form. A script gets the stored lines if they match and are text; -w yaml always
-      prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or --no-filename, only the YAML is searched.
+      JSON is searched as it is stored. At the prompt, a pattern with a space that `get` adds, such as
+      `'"port": 80'`, also matches JSON as `get` lays it out.
+
+      Kubernetes objects are searched both as YAML and in their stored form. A script gets the stored lines if they
+      match and are text; -w yaml always prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or
+      --no-filename, only the YAML is searched.
 
       The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
       `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square
@@ -36,6 +39,7 @@ extension Command {
   ) { options, invocation in
     var search = options.search
     search.chooseTexts(for: invocation, printing: options.form)
+    invocation.informOfFormatBeforePath()
     var printer = GrepPrinter(options, invocation)
     var tally = GrepTally()
     // If -q stopped early, an exclusion of later keys would be reported as unused.
@@ -79,7 +83,7 @@ private struct GrepTally {
 }
 
 extension ValueSearch {
-  /// A person searches the text that `get` shows, and a script the stored text where it can.
+  /// A person gets the text that `get` shows, and a script the stored text where it can.
   fileprivate mutating func chooseTexts(for invocation: Invocation, printing form: GrepOptions.Form) {
     decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     if form == .keys {
@@ -89,9 +93,9 @@ extension ValueSearch {
     }
     // The status of a script's `grep -q` must not depend on a terminal.
     if invocation.audience == .person, invocation.format == .simple, form != .nothing {
-      jsonOrder = .shownFirst
+      layoutUse = form == .lines ? .alsoForDisplay : .onRequest
     } else if invocation.session.isAttended {
-      jsonOrder = .storedFirst
+      layoutUse = .onRequest
     }
   }
 }
@@ -112,6 +116,19 @@ extension Invocation {
       guard error.code == .permissionDenied, isDirectory || audience.hasPerson else { throw error }
       return nil
     }
+  }
+
+  /// For GNU grep, `-w json /config` searches /config for the word json.
+  fileprivate func informOfFormatBeforePath() {
+    guard session.console.isErrorTerminal, words.count == 1, words[0].bytes.first == DirectoryPath.separator,
+      !isGiven(GrepFlags.pattern), let format = word(of: GlobalFlags.format), !format.looksLikeFlag,
+      (format.line, format.column) <= (words[0].line, words[0].column)
+    else { return }
+    note(
+      """
+      \(format.shown) is the output format here, and \(words[0].shown) is the pattern; to search for the word \
+      \(format.shown), use --word-regexp instead of -w
+      """)
   }
 
   /// GNU grep doesn't name a single file, and a person who pipes the lines can't see that etch does.

@@ -1,3 +1,4 @@
+import RegularExpressions
 import ShellCore
 import ShellFlags
 import ShellLanguage
@@ -30,15 +31,24 @@ struct GrepOptions: CommandOptions {
         isWholeWord: arguments[GrepFlags.wholeWords], findsParts: arguments[GrepFlags.onlyMatching])
     }
     search.selection = try Self.selection(for: form, in: arguments)
-    search.laysOutShortJSON = patterns.contains(where: Self.mayMatchField)
+    search.asksForLayout = patterns.contains { [isFixed] in Self.spellsOutLayoutSpace($0, isFixed: isFixed) }
     self.search = search
   }
 
   var hasContext: Bool { search.selection?.context != nil }
 
-  /// True if the pattern has a colon, other than those of `[[:space:]]` and `(?:a|b)`.
-  private static func mayMatchField(_ pattern: Word) -> Bool {
-    pattern.text.contains(":") && pattern.text.replacing(/\[:\w+:\]|\(\?:/, with: "").contains(":")
+  /// True if the pattern requires a space where `get` adds one to JSON: after a colon, or at the start of a line.
+  private static func spellsOutLayoutSpace(_ pattern: Word, isFixed: Bool) -> Bool {
+    if pattern.text.hasPrefix("  ") { return true }
+    if isFixed { return pattern.text.contains(": ") }
+    let spaces = [" ", #"\ "#, #"\s"#, "[ ]", #"[ \t]"#, "[[:space:]]", "[[:blank:]]"]
+    let tokens = RegexTokens(pattern.text).all
+    return tokens.indices.dropFirst().contains { index in
+      guard spaces.contains(tokens[index]), [":", "^"].contains(tokens[index - 1]) else { return false }
+      let rest = tokens[(index + 1)...].prefix(2).joined()
+      let isOptional = ["*", "?", "{0", "{,"].contains(where: rest.hasPrefix)
+      return !isOptional
+    }
   }
 
   /// The precedence is that of GNU grep.

@@ -13,16 +13,22 @@ struct ValueSearch {
     var hasHiddenMatch = false
   }
 
-  /// The texts of a JSON value. The second is used if only it matches.
-  enum JSONOrder { case storedOnly, storedFirst, shownFirst }
+  /// When JSON on one line is searched as `get` lays it out.
+  enum LayoutUse {
+    case never
+    /// Only for a pattern that asks for the layout, and that doesn't match the stored text.
+    case onRequest
+    /// Also to show just the matching lines of a long value.
+    case alsoForDisplay
+  }
 
   /// What to print for a Kubernetes object without a selection.
   enum ObjectLines { case shown, storedIfText, any }
 
   var decodes = true
-  var jsonOrder = JSONOrder.storedOnly
-  /// Short JSON is shown as it is stored, but must still match a field that was copied from a long value.
-  var laysOutShortJSON = false
+  var layoutUse = LayoutUse.never
+  /// True if the pattern spells out a space that the layout adds, as one that was copied from `get` does.
+  var asksForLayout = false
   var objectLines = ObjectLines.shown
   /// If set, all lines of a value come from one text, which for an object is its YAML.
   var selection: LineSelection?
@@ -69,12 +75,21 @@ struct ValueSearch {
       result.hasHiddenMatch = selection != nil && shown.isEmpty && !stored.isEmpty
       return result
     }
-    let prefersLayout = jsonOrder == .shownFirst && value.count > PrettyJSON.shortEnough
-    if prefersLayout || (jsonOrder != .storedOnly && stored.isEmpty), let json = laidOut(value) {
+    if stored.isEmpty, asksForLayout, layoutUse != .never, let json = laidOut(value) {
       let shown = pattern.lines(in: json)
-      if !shown.isEmpty || (stored.isEmpty && prefersLayout) { return result(in: json, with: shown, of: pattern) }
+      // The value is one line, and that line matches.
+      if !shown.isEmpty { return isInverted ? Result() : result(in: json, with: shown, of: pattern) }
+    } else if !stored.isEmpty, showsPartsOfLongJSON, value.count > PrettyJSON.shortEnough, let json = laidOut(value) {
+      let shown = pattern.lines(in: json)
+      let areRealMatches = asksForLayout || shown.allSatisfy { !pattern.lines(in: $0.withoutLayout).isEmpty }
+      if !shown.isEmpty, areRealMatches { return result(in: json, with: shown, of: pattern) }
     }
     return result(in: value, with: stored, of: pattern)
+  }
+
+  /// `-v` and `-o` would have other results on the laid-out lines.
+  private var showsPartsOfLongJSON: Bool {
+    layoutUse == .alsoForDisplay && !isInverted && selection?.isOnlyMatching != true
   }
 
   private func result(in text: Data, with matches: [Data], of pattern: LinePattern) -> Result {
@@ -89,11 +104,10 @@ struct ValueSearch {
     return objectLines == .any || (objectLines == .storedIfText && stored.allSatisfy(\.isText))
   }
 
-  /// Nil if the value is no JSON on one line, or its lines aren't needed.
+  /// Nil if the value is no JSON on one line, or its lines can't match.
   private func laidOut(_ value: Data) -> Data? {
-    guard laysOutShortJSON || value.count > PrettyJSON.shortEnough else { return nil }
     let mayMatch = value.withUnsafeBytes { bytes in jsonTraces.contains { bytes.contains(text: $0) } }
-    return mayMatch || isInverted ? PrettyJSON.layOut(value, longerThan: 0).map { Data($0.utf8) } : nil
+    return mayMatch ? PrettyJSON.layOut(value, longerThan: 0).map { Data($0.utf8) } : nil
   }
 
   /// Chooses among an object's matching lines. kubectl leaves out the managed fields, and prints secrets in Base64.
@@ -116,6 +130,12 @@ struct ValueSearch {
 }
 
 extension Data {
+  /// A line of laid-out JSON without its indentation, and without the space after a field's name.
+  fileprivate var withoutLayout: Data {
+    let line = String(decoding: drop { $0 == UInt8(ascii: " ") }, as: UTF8.self)
+    return Data(line.replacing(#"": "#, with: #"":"#, maxReplacements: 1).utf8)
+  }
+
   /// False for a line with the tags and lengths of protobuf or CBOR.
   fileprivate var isText: Bool {
     withUnsafeBytes { bytes in

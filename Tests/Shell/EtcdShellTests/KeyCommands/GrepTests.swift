@@ -46,6 +46,35 @@ struct GrepTests {
       }
       await stage.session.end()
     }
+
+    @Test("The prompt selects the JSON values that GNU grep and a script select, whatever their length")
+    mutating func storedJSON() async throws {
+      let folder = TemporaryFolder()
+      var pairs: [KeyValue] = []
+      for index in 100..<120 {
+        let fields = pick(
+          1...3, of: #""errors":0 "errors":51 "owner":null "owner":"ann" "s":"pending" "a":[1,{"b":2}]"#)
+        let padding = index.isMultiple(of: 2) ? [] : [#""note":"\#(String(repeating: "x", count: 80))""#]
+        let value = "{\((fields + padding).joined(separator: ","))}"
+        pairs.append(KeyValue(try folder.write(value, to: "\(index)").data, value.data))
+      }
+      let files = pairs.map { String(decoding: $0.key, as: UTF8.self) }
+      let node = try await EtcdNode.boot(with: pairs)
+      let stages = [try Stage(on: node), try Stage(on: node, mode: .prompt, isTerminal: true)]
+      let patterns = #""errors":[^0] "owner":[^n] "errors":[0-9]* pending :\s*[^0"n] ^.$ ,$ \s [^!-~] 1,. "s":."p"#
+      func keys(in output: String) -> Set<String> { Set(files.filter(output.contains)) }
+      for _ in 0..<TestTier.count(everyday: 60, merge: 300) {
+        let words = pick(0...2, of: "-v -o -c -l -L -n -i -A1") + ["-E"] + pick(1...1, of: patterns)
+        let expected = try await Program.run("grep", words + files, environment: ["LC_ALL": "C.UTF-8"]).text
+        for stage in stages {
+          let found = await stage.run("grep \(words.map { "'\($0)'" }.joined(separator: " ")) \(folder.path)").output
+          try #require(keys(in: found) == keys(in: expected), "\(words) in \(stage.session.mode)")
+          // Only plain lines are shown in the layout of `get`.
+          if words.contains(where: ["-v", "-o", "-c"].contains) { #expect(found == expected, "\(words)") }
+        }
+      }
+      for stage in stages { await stage.session.end() }
+    }
   #endif
 
   private static let json = #"{"debug":true,"host":"db","comment":"\#(String(repeating: "x", count: 70))"}"#
@@ -79,7 +108,7 @@ struct GrepTests {
   @Test(arguments: [
     (#"grep '"debug": true'"#, "/json:  \"debug\": true,\n"), (#"grep '"debug":true'"#, "/json:\(json)\n"),
     ("grep -n host", "/json:3:  \"host\": \"db\",\n"), (#"grep -L '"debug":true' /json"#, ""),
-    ("grep -vc traefik /json", "/json:5\n"), ("grep -A 1 /path /k", "/k/sub:/path\n"),
+    ("grep -vc traefik /json", "/json:1\n"), ("grep -A 1 /path /k", "/k/sub:/path\n"),
     ("grep -h -e needle -e other /k /kk", "needle\nother\nneedle\n"),
     ("grep -l needle /kk -o=ndjson", #"{"key":"/kk"}"# + "\n"),
     ("grep -ondjson -l needle /kk", #"{"key":"/kk"}"# + "\n"),
@@ -87,7 +116,9 @@ struct GrepTests {
     ("cd /k\ngrep needle .", ""),
     (#"grep -l '"on": 1'"#, "/short\n"), ("grep on /short", "/short:{\"on\":1}\n"),
     ("grep -o '(nee|needle)}?' /kk", "/kk:needle\n"),
-    ("grep ' |[[:space:]]' /short", ""),
+    ("grep ' |[[:space:]]' /short", ""), (#"grep -l '"on": *[^1]'"#, ""), (#"grep -l '"on":\s1'"#, "/short\n"),
+    (#"grep -lF '"on": 1'"#, "/short\n"), (#"grep -l '^ +"on"'"#, "/short\n"), (#"grep -v '"on": 1' /short"#, ""),
+    (#"grep -o '"host": "d.*"'"#, "/json:\"host\": \"db\"\n"), (#"grep 'debug|"host":[^"]'"#, "/json:\(json)\n"),
     ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
@@ -126,7 +157,8 @@ struct GrepTests {
 
   @Test(arguments: [
     ("grep -L app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces"),
-    ("grep -v x /kk | wc -l > count", "add -h"),
+    ("grep -v x /kk | wc -l > count", "add -h"), ("grep x /k -o json", "use `-w json`"),
+    ("grep -w json /k", "/k is the pattern"), ("wc -c /k/*", "use `du`"), ("wc -l /k/", "use `du`"),
   ])
   func habitsAtThePrompt(line: String, advice: String) async throws {
     #expect(try await run(line, in: .prompt).errors.contains(advice))
