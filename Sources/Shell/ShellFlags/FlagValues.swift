@@ -18,6 +18,8 @@ package struct FlagValues: Sendable {
   private struct Entry {
     let name: String
     var value: Value
+    /// Nil for a switch that was given alone.
+    let text: [UInt8]?
     let word: Word
   }
 
@@ -74,11 +76,14 @@ package struct FlagValues: Sendable {
     entries.filter { entry in flags.contains { $0.name == entry.name } }.map { ($0.name, $0.value) }
   }
 
+  /// All flags in their order, each with the text of its value, which is nil for a switch that was given alone.
+  package var typed: [(name: String, text: [UInt8]?, word: Word)] { entries.map { ($0.name, $0.text, $0.word) } }
+
   /// The same values under other flags; those without one are left out.
   func renamed(_ newFlag: (_ name: String) -> (any CommandFlag)?) -> FlagValues {
     var values = FlagValues()
     values.entries = entries.compactMap { entry in
-      newFlag(entry.name).map { Entry(name: $0.flag.name, value: entry.value, word: entry.word) }
+      newFlag(entry.name).map { Entry(name: $0.flag.name, value: entry.value, text: entry.text, word: entry.word) }
     }
     return values
   }
@@ -94,7 +99,9 @@ package struct FlagValues: Sendable {
   }
 
   package mutating func set(_ flag: Flag, to text: [UInt8], word: Word) throws(ShellError) {
-    entries.append(Entry(name: flag.name, value: try Self.read(text, for: flag, at: word), word: word))
+    let value = try Self.read(text, for: flag, at: word)
+    // Written out again, a `~` would be in quotes.
+    entries.append(Entry(name: flag.name, value: value, text: flag.kind == .file ? value.bytes : text, word: word))
   }
 
   /// Sets a flag in place of earlier values. Those of a flag given twice add up.
@@ -104,7 +111,7 @@ package struct FlagValues: Sendable {
   }
 
   package mutating func switchOn(_ flag: Flag, word: Word) {
-    entries.append(Entry(name: flag.name, value: .bool(true), word: word))
+    entries.append(Entry(name: flag.name, value: .bool(true), text: nil, word: word))
   }
 
   private static func read(_ bytes: [UInt8], for flag: Flag, at word: Word) throws(ShellError) -> Value {

@@ -52,11 +52,11 @@ extension Command {
       endpoints = [await invocation.etcd.mostRecentEndpoint() ?? endpoints[0]]
     }
     guard endpoints.count == 1 else {
-      var retry: SuggestedCommand = "snapshot save \(operands: [path.utf8])"
-      retry.endpoints = [endpoints[0]]
+      var retry = invocation.correctedLines()
+      for index in retry.indices { retry[index].endpoints = [endpoints[0]] }
       throw ShellError(
         "snapshot must be requested to one selected node, not multiple [\(endpoints.joined(separator: " "))]",
-        remedy: "a snapshot is taken from one member, so specify a single endpoint", run: [retry],
+        remedy: "a snapshot is taken from one member, so specify a single endpoint", run: retry,
         status: ExitStatus.interrupted)
     }
     if invocation.session.conventions.helpsWithMembers { try await invocation.checkSnapshotSource(endpoints[0]) }

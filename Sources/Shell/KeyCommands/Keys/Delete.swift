@@ -69,9 +69,7 @@ extension Invocation {
 
   fileprivate func warnOfImpliedRange() throws {
     if self[DryRun.flag] { return }
-    let first = quoted(words[0].bytes)
-    let end = quoted(words[1].bytes)
-    try warn("deleting every key from \(first) up to, but not including, \(end); pass --range to suppress this warning")
+    try warn(Warning.impliedRange(from: quoted(words[0].bytes), to: quoted(words[1].bytes)))
   }
 
   fileprivate func hintAtUndo(of response: DeleteRangeResponse, in range: KeyRange) async {
@@ -84,7 +82,7 @@ extension Invocation {
   /// A name that selected nothing may have been meant as a pattern or a directory.
   fileprivate func hintAtIntendedKeys(insteadOf range: KeyRange) async {
     if let found = await wildcardHint(for: range.key) {
-      hint(found.text, run: found.commands)
+      hint(found.textWithRemedy, run: found.commands)
     } else if range.isSingleKey {
       await hintAtDirectory(range.key)
     }

@@ -29,12 +29,14 @@ extension Invocation {
       return
     }
     guard keys.contains(word.data), keys.contains(where: { $0 != word.data }) else { return }
+    let advice = await adviceToSelect(directory: word.data)
     // -r would apply to the other names too.
-    let commands = command.takesSeveralNames && words.count > 1 ? [] : [await recursiveLine(for: word.data)]
+    let hasOtherNames = command.takesSeveralNames && words.count > 1
+    let flags = lacksRevision ? "-r and --rev" : "-r"
+    let key = Quoting.name(word.bytes, isKey: true)
     throw ShellError(
       "\(quoted(word.bytes)) is a directory",
-      remedy:
-        "add -r for all keys in the directory, or quote the name for only the key \(Quoting.name(word.bytes, isKey: true))",
-      run: commands, status: ExitStatus.conditionFailed, at: word)
+      remedy: "add \(flags) for all keys in the directory, or quote the name for only the key \(key)",
+      run: hasOtherNames ? [] : advice.commands, status: ExitStatus.conditionFailed, at: word)
   }
 }

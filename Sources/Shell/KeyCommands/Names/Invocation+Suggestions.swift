@@ -5,15 +5,13 @@ import ShellCore
 import ShellLanguage
 
 extension Invocation {
-  /// A command with these keys as its last arguments, spelled so that they mean the same in the current directory.
+  /// Another command than this one, with these keys as its last arguments. To correct this one, use `correctedLines`.
   ///
   /// - Parameter areKeys: true if a final slash belongs to a single key.
   func suggestion(_ start: SuggestedCommand, keys: [Data], areKeys: Bool = false) -> SuggestedCommand {
-    let names = keys.map(argument(forKey:))
-    // Elsewhere, the command may be for the system shell.
-    guard session.mode == .prompt else { return "\(start) \(operands: names)" }
-    let dashes = names.contains { $0.first == UInt8(ascii: "-") } ? ["--"] : []
-    return "\(start) \(syntax: (dashes + names.map { Quoting.name($0, isKey: areKeys) }).joined(separator: " "))"
+    let needsDashes = keys.contains { argument(forKey: $0).first == UInt8(ascii: "-") }
+    let names = keys.map { suggestedName($0, isKey: areKeys) }
+    return SuggestedCommand(joining: (needsDashes ? [start, "--"] : [start]) + names)
   }
 
   /// Tells a person what was not found, since an empty result prints nothing.
@@ -24,7 +22,7 @@ extension Invocation {
   /// Tells a person that the trailing `*` of a name was taken literally.
   func hintAtWildcard(in name: Data) async {
     await findHints {
-      if let found = await wildcardHint(for: name) { inform(found.text, run: found.commands) }
+      if let found = await wildcardHint(for: name) { inform(found.textWithRemedy, run: found.commands) }
     }
   }
 }

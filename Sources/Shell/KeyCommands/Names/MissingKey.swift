@@ -9,9 +9,12 @@ import ShellOutput
 /// What the user may have meant by a key that does not exist.
 struct KeyHint {
   var text: String
-  var commands: [SuggestedCommand] = []
+  var advice = ScopeAdvice()
   /// The hint as part of the error message, which `assert --fails-with` can match and which must not change.
   fileprivate var matchableText: String
+
+  var commands: [SuggestedCommand] { advice.commands }
+  var textWithRemedy: String { advice.remedy.map { "\(text); \($0)" } ?? text }
 }
 
 extension Invocation {
@@ -49,6 +52,7 @@ extension Invocation {
     if let hint = await similarKey(to: key) {
       error.message += "; \(hint.matchableText)"
       error.plainMessage? += "; \(hint.text)"
+      error.remedy = hint.advice.remedy
       error.commands = hint.commands
     } else if !isDirectory, let other = await misspelledKey(for: key) {
       error.plainMessage? += "; did you mean \(quoted(other))?"
@@ -89,47 +93,20 @@ extension Invocation {
     guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
     let verb = count == 1 ? "begins" : "begin"
     let fact = "\(keyCount(Int(count))) \(verb) with \(quoted(key.dropLast()))"
-    let line = line(forPrefix: key.dropLast())
     return KeyHint(
-      text: "* is not a wildcard here, but \(fact)", commands: [line.command], matchableText: "\(fact): \(line.text)")
+      text: "* is not a wildcard here, but \(fact)", advice: adviceToSelect(key.dropLast(), with: Scope.prefix),
+      matchableText: "\(fact): \(matchableLine(selecting: key.dropLast(), with: "--prefix"))")
   }
 
-  /// The line that applies this command to a prefix, or reads the prefix if the command takes none.
-  private func line(forPrefix prefix: Data, as flag: String = "--prefix") -> (command: SuggestedCommand, text: String) {
-    let index = command.parameters.firstIndex { [.key, .pastKey, .directory].contains($0.kind) }
-    guard command.flags.contains(where: { $0.role == .scope }), let index, index < words.count else {
-      return (suggestion("get --prefix", keys: [prefix]), "get --prefix \(Quoting.argument(prefix))")
-    }
+  /// The command in a released error message. It lacks most flags, so it is only matched, and not offered for pasting.
+  private func matchableLine(selecting name: Data, with flag: String) -> String {
+    guard let index = scopeIndex else { return "get --prefix \(Quoting.argument(name))" }
     var words = words
-    words[index].bytes = Array(prefix)
-    let needsRevision = command.parameters[index].kind == .pastKey && !isGiven(Revision.start)
-    let revision = flags.given(Revision.start) ?? (needsRevision ? -1 : nil)
-    var start: SuggestedCommand = "\(syntax: command.name) \(flag)"
-    if let revision { start = "\(start) --rev \(revision)" }
-    let text = "\(start.text) \(Quoting.arguments(words))"
-    if let limit = flags.given(Command.replacedRevision) { start = "\(start) --if-rev \(limit)" }
-    if flags[DryRun.flag] { start = "\(start) --dry-run" }
-    guard command.syntax == .programAfterDashes, let keyCount = wordsBeforeDashes else {
-      return (suggestion(start, keys: words.map(\.data)), text)
-    }
-    let watch = suggestion(start, keys: words[..<keyCount].map(\.data))
-    return ("\(watch) -- \(arguments: words[keyCount...].map(\.text))", text)
-  }
-
-  /// The line that applies this command to a directory. With -r, `cp` and `mv` need the directory's full new name.
-  func recursiveLine(for directory: Data) async -> SuggestedCommand {
-    let slash = DirectoryPath.separator
-    let asTyped = line(forPrefix: directory, as: "-r").command
-    guard command.parameters.last?.use == .receives, let destination = words.last?.data, destination.last == slash,
-      let name = directory.split(separator: slash).last, name != destination.split(separator: slash).last
-    else { return asTyped }
-    // As in Unix, `mv /app/ /web/` renames the directory unless /web/ exists.
-    if words[0].bytes.last == slash, !session.declaredDirectories.contains(destination),
-      (try? await etcd.isDirectoryEmpty(destination)) == true
-    {
-      return asTyped
-    }
-    return replacingArgument(at: 1, with: destination + name).line(forPrefix: directory, as: "-r").command
+    words[index].bytes = Array(name)
+    var revision = flags.given(Revision.start)
+    if revision == nil, command.parameters[index].kind == .pastKey { revision = -1 }
+    let revisionFlag = revision.map { " --rev \($0)" } ?? ""
+    return "\(command.name) \(flag)\(revisionFlag) \(Quoting.arguments(words))"
   }
 
   /// Tells a person who has named a directory where a key was meant.
@@ -140,7 +117,7 @@ extension Invocation {
     else { return }
     inform(
       "\(quoted(key)) is a directory; use --prefix to select the keys in it",
-      run: [line(forPrefix: directory).command])
+      run: adviceToSelect(directory, with: Scope.prefix).commands)
   }
 
   /// A key in the same directory whose name differs by a typing mistake.
@@ -180,27 +157,32 @@ extension Invocation {
         return KeyHint(text: "did you mean \(quoted(name))?", matchableText: "there is \(Quoting.quoted(name))")
       }
       let count = counts[2 * index + 1]
-      let directory = DirectoryPath.prefix(of: name)
-      if count > 0 {
-        var offer = (
-          command: suggestion("get --prefix", keys: [directory]),
-          text: "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
-        )
-        if command.group == .navigation { offer.command = suggestion("ls", keys: [name]) }
-        if command.parameters.first?.kind == .key, command.name != "get",
-          command.flags.contains(where: { $0.role == .scope })
-        {
-          offer = line(forPrefix: name, as: "-r")
-        }
-        if command.effects.writes, command.flags.contains(where: { $0.role == .scope }) {
-          offer.command = await recursiveLine(for: name)
-        }
-        return KeyHint(
-          text: "\(quoted(directory)) is a directory with \(keyCount(count))", commands: [offer.command],
-          matchableText: "\(Quoting.quoted(directory)) holds \(keyCount(count)): \(offer.text)")
-      }
+      if count > 0 { return await hint(atDirectory: name, withKeyCount: count) }
     }
     return nil
+  }
+
+  /// - Parameter name: the directory without its final slash.
+  private func hint(atDirectory name: Data, withKeyCount count: Int) async -> KeyHint {
+    let directory = DirectoryPath.prefix(of: name)
+    let advice: ScopeAdvice
+    if command.group == .navigation {
+      let lines = words.count == 1 ? correctedLines(replacing: [0: name]) : [suggestion("ls", keys: [name])]
+      advice = ScopeAdvice(commands: lines)
+    } else if flags[Scope.prefix] {
+      advice = adviceToCorrectSlash(of: name)
+    } else if command === Command.get {
+      advice = adviceToSelect(directory, with: Scope.prefix)
+    } else {
+      advice = await adviceToSelect(directory: name)
+    }
+    var lines = "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
+    if command.parameters.first?.kind == .key, command !== Command.get, scopeIndex != nil {
+      lines = matchableLine(selecting: name, with: "-r")
+    }
+    return KeyHint(
+      text: "\(quoted(directory)) is a directory with \(keyCount(count))", advice: advice,
+      matchableText: "\(Quoting.quoted(directory)) holds \(keyCount(count)): \(lines)")
   }
 }
 

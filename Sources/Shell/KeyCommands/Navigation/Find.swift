@@ -66,13 +66,9 @@ extension Command {
       return invocation.inform(
         "1 directory \(also)matches: \(directories.listed)", run: [invocation.suggestion("ls -r", keys: [first])])
     }
-    var start: SuggestedCommand = invocation[Scope.prefix] && !prefix.isEmpty ? "find --prefix" : "find"
-    if search.ignoresCase { start = "\(start) -i" }
-    var operands = [Data(text + [DirectoryPath.separator])]
-    if invocation.words.count == 2 { operands.append(invocation.argument(forKey: prefix)) }
-    let listAll: SuggestedCommand = "\(start) \(operands: operands)"
+    let listAll = invocation.correctedLines(replacing: [0: Data(text + [DirectoryPath.separator])])
     invocation.inform(
       "\(directories.count) directories \(also)match: \(directories.listed)",
-      run: directories.count > directories.first.count ? [listAll] : [])
+      run: directories.count > directories.first.count ? listAll : [])
   }
 }

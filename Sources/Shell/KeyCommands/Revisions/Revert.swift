@@ -33,20 +33,7 @@ extension Command {
     let key = invocation.words[0].data
     let typed = invocation.given(Revision.start)
     let isPrefix = invocation.selectsMany
-    if typed == nil, invocation.isPattern(at: 0) {
-      throw ShellError.badArguments(
-        "revert needs a revision", remedy: "to preview going back one revision, add `--rev -1 --dry-run`")
-    }
-    if typed == 0 || typed == nil && isPrefix {
-      throw ShellError.badArguments(
-        "revert needs a revision",
-        remedy: "specify a revision with --rev; the following command shows what going back one revision would change",
-        run: [
-          invocation.suggestion(
-            isPrefix ? "revert --dry-run --prefix --rev -1" : "revert --dry-run --rev -1", keys: [key])
-        ],
-        at: invocation.words[0])
-    }
+    if typed == 0 || typed == nil && isPrefix { throw invocation.missingRevision() }
     let now = try await invocation.etcd.currentRevision()
     // The placeholder itself may have no previous value.
     if typed == nil { try await invocation.refusePlaceholder() }
@@ -92,6 +79,14 @@ extension Command {
 }
 
 extension Invocation {
+  /// The last revision may have changed any other key, so only the history shows which one is wanted.
+  fileprivate func missingRevision() -> ShellError {
+    let log: SuggestedCommand = selectsMany ? "log --prefix" : "log"
+    return .badArguments(
+      "revert needs a revision", remedy: "choose a revision from the history, and specify it with --rev",
+      run: [suggestion(log, keys: [isPattern(at: 0) ? prefix(at: 0) : words[0].data])], at: words[0])
+  }
+
   /// The revision of the previous value, or of an earlier one if Kubernetes would delete that version again.
   fileprivate func revisionToRecover(_ key: Data, at now: Int64) async throws -> Int64 {
     let revision = try await revisionOfPreviousValue(of: key, at: now)

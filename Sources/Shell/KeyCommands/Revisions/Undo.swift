@@ -36,21 +36,21 @@ extension Command {
         plainly: "there is nothing to undo \(others.isEmpty ? "in this session" : "on this cluster")",
         cause: cause, remedy: log.hasForgottenWrites ? nil : "use `revert KEY` to restore a key's previous value")
     }
+    var partial: [SuggestedCommand] { invocation.correctedLines(adding: [isPartial.flag]) }
     if let obstacle = write.obstacle, !invocation[isPartial] {
       let remedy =
         write.commits.isEmpty
-        ? "leave this command's changes in place, so that the next `undo` applies to the command before it"
-        : "undo only the key changes that etcd confirmed"
-      let partial: SuggestedCommand = invocation[DryRun.flag] ? "undo --partial --dry-run" : "undo --partial"
+        ? "add --partial to leave this command's changes in place, so that the next `undo` applies to the command before it"
+        : "add --partial to undo only the key changes that etcd confirmed"
       if obstacle == .irreversible {
         throw ShellError(
           "\(write.title) cannot be taken back", plainly: "`\(write.title)` cannot be undone",
-          cause: "the command changed something other than keys", remedy: remedy, run: [partial])
+          cause: "the command changed something other than keys", remedy: remedy, run: partial)
       }
       throw ShellError(
         "it is not known what \(write.title) has written",
         plainly: "`\(write.title)` cannot be undone, because its outcome is unknown",
-        cause: "etcd did not confirm the write; `log KEY` shows whether it was applied", remedy: remedy, run: [partial])
+        cause: "etcd did not confirm the write; `log KEY` shows whether it was applied", remedy: remedy, run: partial)
     }
     do {
       try await undoWrite(write, of: log, by: invocation)
@@ -59,8 +59,9 @@ extension Command {
       guard invocation[isPartial] else {
         throw ShellError(
           error.message, cause: cause,
-          remedy: "leave its changes in place, so that the next `undo` applies to the command before it",
-          run: ["undo --partial"])
+          remedy:
+            "add --partial to leave its changes in place, so that the next `undo` applies to the command before it",
+          run: partial)
       }
       if !invocation[DryRun.flag] { invocation.session.forget(undone: write) }
       invocation.inform("skipped, because \(cause)")

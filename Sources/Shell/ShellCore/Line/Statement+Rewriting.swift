@@ -19,14 +19,24 @@ extension Statement {
     return statement
   }
 
-  /// The statement with the error's missing slash; nil if the error is not about one of the command's words.
+  /// The statement with the error's missing slash; nil if the error is not about one of the command's words. It has no
+  /// `--yes`, because the user has not agreed to change the keys that it now selects.
   package func corrected(for error: ShellError) -> Statement? {
     guard let offset = error.missingSlashOffset,
       let index = commandWords.lastIndex(where: { $0.line == error.line && $0.column == error.column }), index > 0
     else { return nil }
     var statement = self
     statement.words[index].bytes.insert(UInt8(ascii: "/"), at: offset)
-    return statement
+    let command = statement.commandWords
+    let beforeDashes = command.prefix { $0.text != "--" }
+    let asking = beforeDashes.compactMap { word -> Word? in
+      switch word.text {
+      case "--yes", "--yes=true", "-y": nil
+      case "-ry", "-yr": Word("-r")
+      default: word
+      }
+    }
+    return statement.replacingCommand(with: asking + command.dropFirst(beforeDashes.count))
   }
 
   package var withoutTrailingSemicolon: Statement {

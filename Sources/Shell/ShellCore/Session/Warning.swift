@@ -43,6 +43,11 @@ package struct Warning: Sendable {
     self.repetition = repetition
   }
 
+  /// The message for etcdctl's `del A B`, in which a stray space can delete any number of keys.
+  package static func impliedRange(from first: String, to end: String) -> String {
+    "deleting every key from \(first) up to, but not including, \(end); pass --range to suppress this warning"
+  }
+
   package var asNote: Warning { with(.information) }
   package var asPossibleMistake: Warning { with(.possibleMistake) }
 

@@ -62,7 +62,7 @@ struct KeyFeedbackTests {
     arguments: [
       ("get /app", "get --prefix /app/"), ("mv /app /web --dry-run", "mv -r --dry-run /app /web"),
       ("cd rel\ndel dir", "del --prefix ./dir/"), ("diff --prefix '/a b'", "diff --prefix --rev -1 '/a b'"),
-      ("revert --prefix /app/", "revert --dry-run --prefix --rev -1 /app/"),
+      ("revert --prefix /app/", "log --prefix /app/"),
     ])
   func suggestions(lines: String, command: String) async throws {
     #expect(try await run(lines).hasSuffix("\n  run: \(command)\n"))

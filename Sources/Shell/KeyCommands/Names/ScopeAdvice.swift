@@ -1,0 +1,76 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+
+/// How to apply a command to many keys, for a user whose line has named only one.
+struct ScopeAdvice {
+  /// Set unless a command makes the whole correction.
+  var remedy: String?
+  var commands: [SuggestedCommand] = []
+}
+
+extension Invocation {
+  /// The position of the argument that `--prefix` applies to; nil if the line can't take that flag.
+  var scopeIndex: Int? {
+    guard command.flags.contains(where: { $0.role == .scope }) else { return nil }
+    return command.parameters.prefix(words.count).firstIndex { [.key, .pastKey, .directory].contains($0.kind) }
+  }
+
+  /// True for `diff KEY` and `revert KEY`, which need a revision for more than one key.
+  var lacksRevision: Bool { command.parameters.first?.kind == .pastKey && words.count == 1 && !isGiven(Revision.start) }
+
+  /// - Parameters:
+  ///   - scope: `--prefix` or `-r`.
+  ///   - destination: a new second argument for `cp` and `mv`.
+  func adviceToSelect(_ name: Data, with scope: TypedFlag<Bool>, destination: Data? = nil) -> ScopeAdvice {
+    let isDirectory = scope === Scope.directory
+    guard let index = scopeIndex else {
+      let prefix = isDirectory ? DirectoryPath.prefix(of: name) : name
+      return ScopeAdvice(commands: [suggestion("get --prefix", keys: [prefix])])
+    }
+    let flag = isDirectory ? "-r" : "--prefix"
+    // The last revision may have changed any other key, so `--rev -1` would only be a guess.
+    if lacksRevision {
+      return ScopeAdvice(
+        remedy: "choose a revision from the history, and then use \(flag) and --rev",
+        commands: [suggestion("log \(syntax: flag)", keys: [name])])
+    }
+    var replacements = [index: name]
+    if let destination { replacements[1] = destination }
+    let lines = correctedLines(adding: [scope.flag], replacing: replacements)
+    if lines.isEmpty { return ScopeAdvice(remedy: "to select those keys, use \(flag) with \(quoted(name))") }
+    return ScopeAdvice(commands: lines)
+  }
+
+  /// The same with -r, with which `cp` and `mv` need the directory's full new name.
+  func adviceToSelect(directory: Data) async -> ScopeAdvice {
+    adviceToSelect(directory, with: Scope.directory, destination: await destination(of: directory))
+  }
+
+  /// For a line that already has `--prefix` or `-r`, and whose name may differ from this directory in its first slash.
+  func adviceToCorrectSlash(of name: Data) -> ScopeAdvice {
+    let typed = words[0].data
+    // The name was right, and `--exclude` has left out all of its keys.
+    if typed.starts(with: name) { return ScopeAdvice() }
+    let corrected = typed.last == DirectoryPath.separator ? DirectoryPath.prefix(of: name) : name
+    return adviceToSelect(corrected, with: flags[Scope.directory] ? Scope.directory : Scope.prefix)
+  }
+
+  /// The name of a directory inside the one that the line moves it into. Nil if the last argument is its new name.
+  private func destination(of directory: Data) async -> Data? {
+    let slash = DirectoryPath.separator
+    guard command.parameters.last?.use == .receives, let destination = words.last?.data, destination.last == slash,
+      let name = directory.split(separator: slash).last, name != destination.split(separator: slash).last
+    else { return nil }
+    // As in Unix, `mv /app/ /web/` renames the directory unless /web/ exists.
+    if words[0].bytes.last == slash, !session.declaredDirectories.contains(destination),
+      (try? await etcd.isDirectoryEmpty(destination)) == true
+    {
+      return nil
+    }
+    return destination + name
+  }
+}

@@ -1,0 +1,130 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellFlags
+import ShellLanguage
+
+extension Invocation {
+  /// This line with a correction, and with all of its other flags and arguments.
+  ///
+  ///     del /app/ --exclude keep --yes      adding --prefix      del --prefix --exclude keep /app/
+  ///
+  /// - Parameters:
+  ///   - added: switches to turn on. One that selects more keys replaces `--prefix` and `-r`, and drops `--yes`,
+  ///     because the user has not agreed to change those keys.
+  ///   - revision: a value for `--rev`.
+  ///   - replacements: new arguments by position, with keys as full names.
+  /// - Returns: the line, for `run:`. There is none if it would be invalid, would lose a part of this one, or would show
+  ///   a password. The caller's message must therefore describe the correction too.
+  package func correctedLines(
+    adding added: [Flag] = [], revision: Int64? = nil, replacing replacements: [Int: Data] = [:]
+  ) -> [SuggestedCommand] {
+    // A pipe or a file may be meant to keep the only copy of the old values.
+    guard divertedOutput == nil, let kept = keptFlags(beside: added), let operands = operands(replacing: replacements)
+    else { return [] }
+    var start: [SuggestedCommand] = ["\(syntax: command.name)"] + added.map { $0.spelled(with: nil) }
+    if let revision { start.append("--rev \(revision)") }
+    start += kept
+
+    let text = SuggestedCommand(joining: start + operands).text
+    guard isValid(text), !SecretFinder(table: session.table).holdsSecret(text) else { return [] }
+    return [SuggestedCommand(joining: start + sessionFlags + operands + (isBackground ? ["&"] : []))]
+  }
+
+  /// Nil if a flag's value comes from a secret variable.
+  private func keptFlags(beside added: [Flag]) -> [SuggestedCommand]? {
+    var dropped = added
+    if added.contains(where: { $0.role == .scope }) {
+      dropped += Flag.list(Scope.prefix, Scope.directory, Confirmation.yes)
+    } else if flags[Scope.directory] {
+      // The resolver has added --prefix, which can't be typed together with -r.
+      dropped.append(Scope.prefix.flag)
+    }
+    let known = command.flags + command.promptFlags + session.table.commonFlags
+    var kept: [SuggestedCommand] = []
+    for (name, text, word) in flags.typed where !dropped.contains(where: { $0.name == name }) {
+      guard let flag = known.first(where: { $0.name == name }), !word.hasSecretVariable else { return nil }
+      kept.append(flag.spelled(with: text))
+    }
+    return kept
+  }
+
+  /// The flags of a single command that its session has taken. The connection flags are added when the line is printed.
+  private var sessionFlags: [SuggestedCommand] {
+    guard session.mode == .oneShot else { return [] }
+    let settings = session.settings
+    var found: [SuggestedCommand] = []
+    if settings.format != .simple, !isGiven(GlobalFlags.format) { found.append("-w \(settings.format.rawValue)") }
+    if settings.isHex, !isGiven(GlobalFlags.hex) { found.append("--hex") }
+    if settings.staysReadOnly { found.append("--readonly") }
+    if settings.writes.isAtomic { found.append("--atomic") }
+    if settings.isStrict { found.append("--strict") }
+    if settings.warningsAsErrors == .on { found.append("--warnings-as-errors") }
+    if settings.warningsAsErrors == .all { found.append("--warnings-as-errors=all") }
+    return found
+  }
+
+  /// The arguments, with `--` where they need it. Nil if one of them can't be written out.
+  private func operands(replacing replacements: [Int: Data]) -> [SuggestedCommand]? {
+    // The parser has copied the value of such a flag into the arguments.
+    let isFirstInFlag = command.flags.contains { $0.role == .firstArgument && isGiven($0) }
+    var operands: [SuggestedCommand] = []
+    var needsDashes = false
+    for index in words.indices.dropFirst(isFirstInFlag ? 1 : 0) {
+      let word = replacements[index].map { Word(Array($0)) } ?? words[index]
+      guard let operand = operand(word, at: index, isReplaced: replacements[index] != nil) else { return nil }
+      if index == keyIndices.upperBound {
+        operands.append("--")
+      } else if keyIndices.contains(index), command.takesAsFlag(Word(word.bytes)) {
+        needsDashes = true
+      }
+      operands.append(operand)
+    }
+    return needsDashes ? ["--"] + operands : operands
+  }
+
+  private func operand(_ word: Word, at index: Int, isReplaced: Bool) -> SuggestedCommand? {
+    let parameter = command.parameter(at: index)
+    let isRevision = parameter.kind == .revision && typedRevision(word) != nil
+    let isName = parameter.isKey || parameter.kind == .directory || parameter.kind == .revision
+    guard isName, !isRevision, keyIndices.contains(index) else {
+      return word.hasSecretVariable ? nil : "\(word.bytes)"
+    }
+    if isReplaced { return suggestedName(word.data) }
+    // A name is written with quotes or backslashes, which would make its wildcards and its revision literal.
+    let hasRevision = parameter.kind == .revision && word.splitAtRevision(withTimes: takesTimes) != nil
+    if isPattern(at: index) || hasRevision { return nil }
+    return suggestedName(word.data, isKey: !word.endsBare)
+  }
+
+  private func isValid(_ line: String) -> Bool {
+    guard let statement = try? Tokenizer.firstStatement(in: line),
+      let parsed = try? session.table.parse(statement.words)
+    else { return false }
+    let invocation = Invocation(parsed, session: session, viewpoint: viewpoint, console: console, etcd: etcd)
+    return (try? invocation.checkOptions()) != nil
+  }
+
+  /// A key as an argument of a suggested command, spelled so that it means the same in the current directory.
+  ///
+  /// - Parameter isKey: true if a final slash belongs to a single key.
+  package func suggestedName(_ key: Data, isKey: Bool = false) -> SuggestedCommand {
+    let name = argument(forKey: key)
+    // Elsewhere, the command may be for the system shell.
+    guard session.mode == .prompt else { return "\(name)" }
+    return "\(syntax: Quoting.name(name, isKey: isKey))"
+  }
+}
+
+extension Flag {
+  /// - Parameter value: nil for a switch that is on.
+  fileprivate func spelled(with value: [UInt8]?) -> SuggestedCommand {
+    let shortest = shorthand.map { "-\($0)" } ?? "--\(name)"
+    guard let value else { return "\(syntax: shortest)" }
+    return needsValue ? "\(syntax: shortest) \(value)" : "--\(syntax: name)=\(value)"
+  }
+}
+
+extension SuggestedCommand {
+  package init(joining parts: [SuggestedCommand]) { self = "\(syntax: parts.map(\.text).joined(separator: " "))" }
+}
