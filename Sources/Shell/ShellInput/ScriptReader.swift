@@ -61,8 +61,13 @@ package final class ScriptReader: LineInput {
     state.withLock { $0.tokenizer = Tokenizer(line: line, isTyped: isTyped) }
   }
 
-  /// Sets the rule for `!`. Call this before reading statements.
-  package func use(_ rule: SystemLineRule) { state.withLock { $0.tokenizer.rule = rule } }
+  /// Sets the rules for `!` and for a final operator. Call this before reading statements.
+  package func use(_ rule: SystemLineRule, continuation: Tokenizer.Continuation? = nil) {
+    state.withLock { state in
+      state.tokenizer.rule = rule
+      state.tokenizer.continuation = continuation
+    }
+  }
 
   /// Returns the next statement; nil at the end.
   package func nextStatement() async throws -> Statement? {
@@ -127,7 +132,8 @@ package final class ScriptReader: LineInput {
   /// Forgets the start of a statement whose end has not been typed yet.
   package func dropUnfinished() {
     state.withLock { state in
-      state.tokenizer = Tokenizer(isTyped: isTyped, rule: state.tokenizer.rule)
+      state.tokenizer = Tokenizer(
+        isTyped: isTyped, rule: state.tokenizer.rule, continuation: state.tokenizer.continuation)
       state.position = state.input.count
     }
   }

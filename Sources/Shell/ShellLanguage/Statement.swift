@@ -16,6 +16,12 @@ public struct Statement: Sendable, Equatable {
     self.tail = tail
   }
 
+  /// The `&&`, `||` or `|` at the end, after which a system shell would read another line.
+  public var trailingOperator: Word? {
+    guard words.count > 1, let last = words.last, last.joinsCommands else { return nil }
+    return last
+  }
+
   /// The part of a statement that begins with an unquoted `|`, `>`, `>>` or `<`.
   ///
   ///     get /app | jq '.port' > port        words  [get] [/app] [|] [jq] [.port] [>] [port]
@@ -35,5 +41,12 @@ public struct Statement: Sendable, Equatable {
       self.kind = kind
       self.index = index
     }
+  }
+}
+
+extension Word {
+  /// True for `&&`, `||` and `|` outside quotes.
+  public var joinsCommands: Bool {
+    bytes.count <= 2 && isBare && valueParts.isEmpty && ["&&", "||", "|"].contains(text)
   }
 }

@@ -13,7 +13,7 @@ extension Tokenizer {
     position += 1
     startLine(position, &lineStart)
     takeHereLine(line - 1)
-    return hereDocuments.isEmpty ? takeStatement() : nil
+    return hereDocuments.isEmpty ? takeStatementUnlessContinued() : nil
   }
 
   /// Ends the first open here-document with the line just read, or adds the line to it.

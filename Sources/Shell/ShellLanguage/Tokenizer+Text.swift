@@ -1,9 +1,9 @@
 extension Tokenizer {
   /// Splits a complete text into statements.
-  public static func statements(in text: String, rule: SystemLineRule = .firstWordOnly) throws(ShellError)
-    -> [Statement]
-  {
-    var tokenizer = Tokenizer(rule: rule)
+  public static func statements(
+    in text: String, rule: SystemLineRule = .firstWordOnly, continuation: Continuation? = nil
+  ) throws(ShellError) -> [Statement] {
+    var tokenizer = Tokenizer(rule: rule, continuation: continuation)
     let bytes = Array(text.utf8)
     var position = 0
     var found: [Statement] = []
@@ -37,8 +37,10 @@ extension Tokenizer {
   }
 
   /// True if the text needs another line: it ends inside a quote, a here-document or a continued line.
-  public static func isIncomplete(_ text: String, rule: SystemLineRule = .firstWordOnly) -> Bool {
-    var tokenizer = Tokenizer(rule: rule)
+  public static func isIncomplete(
+    _ text: String, rule: SystemLineRule = .firstWordOnly, continuation: Continuation? = nil
+  ) -> Bool {
+    var tokenizer = Tokenizer(rule: rule, continuation: continuation)
     let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
     var position = 0
     do {

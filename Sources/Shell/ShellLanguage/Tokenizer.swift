@@ -17,6 +17,9 @@ import Platform
 /// Input may arrive in pieces of any size. The tokenizer keeps its place between them and looks at each byte once, so
 /// that a line of 10 MiB or a value of 10,000 lines takes linear time.
 public struct Tokenizer {
+  /// Decides whether the next line belongs to a statement that has a ``Statement/trailingOperator``.
+  public typealias Continuation = @Sendable (Statement) -> Bool
+
   /// A construct that the input so far leaves open.
   enum Opening: Equatable {
     case quote(Character)
@@ -73,6 +76,10 @@ public struct Tokenizer {
   private var tail: Statement.Tail?
   /// True if the tail begins in text that is being read a second time.
   var tailIsReread = false
+  /// The length of the tail's text at the end of the last word.
+  private var tailCountAtWordEnd = 0
+  /// True from a line break after a final operator until the next word. The tail's text has one space for all of that.
+  private var isAfterTrailingOperator = false
   private var continues = false
   private var hasGluedComment = false
   /// True between a `#` after words and the next byte, which may come in a later piece of input.
@@ -90,6 +97,8 @@ public struct Tokenizer {
   var consumedOfLine = 0
   private let isTyped: Bool
   public var rule: SystemLineRule
+  /// If nil, a statement ends with its line even after an operator.
+  public var continuation: Continuation?
   /// The index of a `!` command that was followed by a space, and so became a word.
   private var spacedSystemLineIndex: Int?
 
@@ -102,10 +111,13 @@ public struct Tokenizer {
 
   /// - Parameter isTyped: true at a prompt. There a row after an open bracket was meant to belong to it, while in a
   ///   script it may be the next command.
-  public init(line: Int = 1, isTyped: Bool = false, rule: SystemLineRule = .firstWordOnly) {
+  public init(
+    line: Int = 1, isTyped: Bool = false, rule: SystemLineRule = .firstWordOnly, continuation: Continuation? = nil
+  ) {
     self.line = line
     self.isTyped = isTyped
     self.rule = rule
+    self.continuation = continuation
   }
 
   /// True if a statement has begun that needs more input.
@@ -168,7 +180,7 @@ public struct Tokenizer {
         tail != nil && tailIsReread == isRereading && !(isHereDocument && hereDocuments[0].index < tail!.index)
       defer {
         if bareCount != nil, !isHeldBack { verbatim += input[start..<position] }
-        if isInTail { tail?.text += input[start..<position] }
+        if isInTail, !isAfterTrailingOperator { tail?.text += input[start..<position] }
       }
       let byte = input[position]
       let column = position - lineStart + 1
@@ -214,6 +226,7 @@ public struct Tokenizer {
           if words.isEmpty { statementLine = line }
           wordStart = (line, column)
           bareCount = nil
+          isAfterTrailingOperator = false
           mode = JSONExtent.begins(with: byte) && !isRereading ? .json(JSONExtent(endsWithLine: tail != nil)) : .bare
         }
         continues = false
@@ -519,6 +532,7 @@ public struct Tokenizer {
       tail = Statement.Tail(kind: kind, index: words.count)
       tailIsReread = isRereading
     }
+    tailCountAtWordEnd = tail?.text.count ?? 0
     if words.isEmpty { words.reserveCapacity(4) }
     if words.count == Self.wordLimit {
       abandon()
@@ -541,7 +555,22 @@ public struct Tokenizer {
       size = 0
       return nil
     }
-    return takeStatement()
+    return takeStatementUnlessContinued()
+  }
+
+  mutating func takeStatementUnlessContinued() -> Statement? {
+    guard let continuation, case let statement = Statement(words: words, line: statementLine, tail: tail),
+      statement.trailingOperator != nil, !hasHereDocumentInTail, continuation(statement)
+    else { return takeStatement() }
+    if let text = tail?.text.prefix(tailCountAtWordEnd) { tail?.text = text.isEmpty ? [] : text + [UInt8(ascii: " ")] }
+    isAfterTrailingOperator = true
+    mode = .gap
+    return nil
+  }
+
+  /// The lines of such a document are in the tail's text, so no command can be added after them.
+  private var hasHereDocumentInTail: Bool {
+    words.dropFirst(tail?.index ?? words.count).contains { $0.origin == .hereDocument }
   }
 
   mutating func takeStatement() -> Statement {
@@ -592,6 +621,7 @@ public struct Tokenizer {
     hereLine = []
     paddedDelimiterLine = nil
     continues = false
+    isAfterTrailingOperator = false
     hasGluedComment = false
     isCommentNew = false
     bareCount = nil

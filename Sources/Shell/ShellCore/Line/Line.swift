@@ -99,7 +99,8 @@ extension Word {
   fileprivate var isPlain: Bool {
     if mayHaveVariables || attachedOperator != nil { return false }
     guard endsBare, let last = bytes.last else { return true }
-    return ![UInt8(ascii: ";"), UInt8(ascii: "|"), UInt8(ascii: "<"), UInt8(ascii: ">")].contains(last)
+    return ![UInt8(ascii: ";"), UInt8(ascii: "&"), UInt8(ascii: "|"), UInt8(ascii: "<"), UInt8(ascii: ">")]
+      .contains(last)
   }
 
   /// The pipe or redirection operator that this word spells; its command may still treat it as text.

@@ -84,7 +84,16 @@ struct LineReader {
     var parsed = try table.parse(words[head.end..<end], after: head)
     lint(parsed, words[start..<end])
     if end < words.count { parsed.redirection = try redirection(at: end) }
+    try refuseTrailingOperator(after: parsed)
     return parsed
+  }
+
+  private mutating func refuseTrailingOperator(after parsed: CommandTable.Parsed) throws(ShellError) {
+    let last = words[words.count - 1]
+    guard last.joinsCommands, parsed.redirection != nil || !table.takesAsText(last, in: parsed) else { return }
+    // A warning would say that the operator is treated as text.
+    warnings.removeAll { $0.problem.line == last.line && $0.problem.column == last.column }
+    throw .trailingOperator(last)
   }
 
   // MARK: Wrappers

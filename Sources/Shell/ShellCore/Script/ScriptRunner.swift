@@ -21,6 +21,8 @@ package struct ScriptRunner {
   var isSourced = false
   /// Runs the statements of a prompt without a line editor, which accepts more spellings than a script.
   package var interpreter: (@Sendable (Statement) async throws -> Void)?
+  /// Lets such a prompt read on after a final operator.
+  package var continuation: Tokenizer.Continuation?
   private let echoes: Bool
   private let isBatched: Bool
 
@@ -42,6 +44,8 @@ package struct ScriptRunner {
     /// The status of the first failure.
     var status = ExitStatus.success
     var isOver = false
+    /// True after a refused line that ends with `&&`, `||` or `|`.
+    var skipsNextLine = false
   }
 
   /// - Returns: the status of the first failure, or success.
@@ -51,7 +55,7 @@ package struct ScriptRunner {
     var batch = ScriptBatch(in: session)
     var runbook = Runbook(in: session)
     var isWarned = false
-    reader.use(session.systemLineRule)
+    reader.use(session.systemLineRule, continuation: continuation)
     session.push(session.input(of: reader))
     defer { session.pop() }
     while !outcome.isOver {
@@ -66,7 +70,9 @@ package struct ScriptRunner {
         warnOfEncoding(onLine: number, in: statement, &outcome)
         if outcome.isOver { continue }
       }
-      if let line = session.plainLine(statement) {
+      if outcome.skipsNextLine {
+        skip(continuation: statement, &outcome)
+      } else if let line = session.plainLine(statement) {
         if isBatched, await add(line, to: &batch, &outcome) { continue }
         guard !outcome.isOver, begin(statement, &outcome) else { continue }
         echo(statement)
@@ -87,12 +93,22 @@ package struct ScriptRunner {
     if !batch.isEmpty { await send(&batch, &outcome) }
     guard !outcome.isOver, begin(statement, &outcome) else { return }
     echo(statement)
+    let isContinued = interpreter == nil && statement.trailingOperator != nil
     do {
       if interpreter == nil, try await !runbook.admit(line, of: kind) { return end(statement, with: nil, &outcome) }
     } catch {
+      outcome.skipsNextLine = isContinued
       return end(statement, with: explained(error), &outcome)
     }
+    if case .failure = line.command { outcome.skipsNextLine = isContinued }
     try await run(line, pasted: kind.pasted, &outcome)
+  }
+
+  /// In a system shell, this statement would depend on the one that was refused.
+  private func skip(continuation statement: Statement, _ outcome: inout Outcome) {
+    outcome.skipsNextLine = statement.trailingOperator != nil
+    guard begin(statement, &outcome) else { return }
+    end(statement, with: ShellError.badArguments("this line was skipped because it continues a refused line"), &outcome)
   }
 
   /// Returns false, after sending the batch, if the line has to run on its own.
@@ -131,6 +147,7 @@ package struct ScriptRunner {
       outcome.isOver = true
     } catch {
       await send(&batch, &outcome)
+      outcome.skipsNextLine = false
       let error = session.script.haltReason.map { $0.adding(cause: Self.notRun) } ?? ShellError(any: error)
       if !outcome.isOver { end(Statement(words: [], line: error.line ?? reader.nextLineNumber), with: error, &outcome) }
     }

@@ -30,7 +30,10 @@ struct Highlighter: Sendable {
   }
 
   func highlights(_ text: String) -> [Highlight] {
-    let line = ScannedLine(Array(text.utf8), rule: table.systemLineRule(settings)) { readsOwnLines($0) }
+    let tokenizer = Tokenizer(rule: table.systemLineRule(settings)) { [translator] in
+      translator.awaitsNextLine(after: $0)
+    }
+    let line = ScannedLine(Array(text.utf8), by: tokenizer) { readsOwnLines($0) }
     var styles = line.places.map { place in
       switch place {
       case .quoted, .hereDocument: Style.string
@@ -184,8 +187,8 @@ private struct ScannedLine {
   private static let placesAfterWords: [Tokenizer.Place] = [.hereDocument, .comment, .systemLine]
 
   /// - Parameter isLast: true if no statements follow this one. The rest of the text stays plain.
-  init(_ bytes: [UInt8], rule: SystemLineRule, until isLast: (Statement) -> Bool) {
-    var tokenizer = Tokenizer(rule: rule)
+  init(_ bytes: [UInt8], by tokenizer: Tokenizer, until isLast: (Statement) -> Bool) {
+    var tokenizer = tokenizer
     /// The words before a here-document, a comment or a system shell line.
     var introduction: [Word] = []
     for (position, byte) in bytes.enumerated() {

@@ -50,8 +50,9 @@ struct PromptLoop {
       return nil
     }
     let text = entry + pipe
-    let statements = (try? Tokenizer.statements(in: text, rule: session.systemLineRule)) ?? []
-    let commands = statements.flatMap(session.translator.translate)
+    let statements = try? Tokenizer.statements(
+      in: text, rule: session.systemLineRule, continuation: session.continuation)
+    let commands = statements?.flatMap(session.translator.translate) ?? []
     // The effects of a command are unknown until the earlier commands have set their variables.
     return LineStart(text, isEntered: commands.count == 1 && !commands[0].makesChanges && commands[0].pipedPut == nil)
   }
@@ -99,7 +100,7 @@ struct PromptLoop {
       session.note(Warning("a line that begins with # is a comment; to run the command, remove the #"))
     }
     let reader = ScriptReader(name: "prompt", text: Array(PastedCommand.withoutRootPrompts(text).utf8), isTyped: true)
-    reader.use(session.systemLineRule)
+    reader.use(session.systemLineRule, continuation: session.continuation)
     session.push(EntryInput(entry: reader, typed: input))
     defer { session.pop() }
     while true {

@@ -42,7 +42,7 @@ package struct PromptRunner {
     let suggestions = SuggestionFilter()
     configuration.isSuggested = { line in current().map { suggestions.allows(line, $0.translator) } ?? false }
     let rule = SystemLineRule { words in current()?.systemLineRule.meaning(words) ?? .text }
-    configuration.isIncomplete = { Tokenizer.isIncomplete($0, rule: rule) }
+    configuration.isIncomplete = { Tokenizer.isIncomplete($0, rule: rule, continuation: current()?.continuation) }
     configuration.hinter = { line in current().flatMap { Hinter(translator: $0.translator).hint(line) } }
     configuration.highlighter = { line in
       guard let session = current(), plain.isColored, session.settings.isColored else { return [] }
@@ -142,6 +142,7 @@ package struct PromptRunner {
       // The user has seen every error, so leaving with Ctrl-D is a success.
       var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
       runner.interpreter = PromptInterpreter(session: session).runWithoutEditor
+      runner.continuation = session.continuation
       // While no command runs, Ctrl-C drops the line being typed. The terminal does that by itself.
       try await interrupts.handling {
         reader.dropUnfinished()

@@ -6,7 +6,9 @@ extension Translator {
   func holdsSecret(_ typed: String, in directory: [UInt8]) -> Bool {
     let line = PastedCommand.withoutRootPrompts(typed)
     var finder = SecretFinder(table: table, settings: settings, variables: variables, directory: directory)
-    let commands = (try? Tokenizer.statements(in: line, rule: table.systemLineRule(settings)))?.flatMap(translate) ?? []
+    let rule = table.systemLineRule(settings)
+    let statements = try? Tokenizer.statements(in: line, rule: rule) { awaitsNextLine(after: $0) }
+    let commands = statements?.flatMap(translate) ?? []
     // The typed words may have connection flags, but `cat user:1` is no mistyped login.
     finder.suspectsTypos = commands.isEmpty || commands.contains { !$0.isValid || $0.makesChanges }
     if finder.holdsSecret(line) { return true }

@@ -36,6 +36,12 @@ struct Translator: Sendable {
       || words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
   }
 
+  /// True unless the final `&&`, `||` or `|` of a line is text, as in `grep -F |`. For Bash, it never is.
+  func awaitsNextLine(after line: Statement) -> Bool {
+    guard let last = translate(line).last, last.isValid, last.pasted == nil else { return true }
+    return last.statement.trailingOperator == nil
+  }
+
   func translate(command typed: Statement) -> Translation {
     let kind = LineKind(typed, table, settings, exported: exported)
     var translation = Translation(typed: typed, kind: kind, line: parse(kind.pasted?.statement ?? typed))
@@ -126,5 +132,11 @@ struct Translator: Sendable {
 extension Session {
   var translator: Translator {
     Translator(table: table, settings: settings, variables: variables, exported: script.exported)
+  }
+
+  /// The prompt's rule for a final operator, with the aliases and variables that this session has when a line is read.
+  var continuation: Tokenizer.Continuation {
+    // Weak, because the session may own the reader that keeps this rule.
+    { [weak self] line in self?.translator.awaitsNextLine(after: line) ?? false }
   }
 }

@@ -93,9 +93,9 @@ final class Stage: Sendable {
 
   private func type(_ lines: String) async -> Int32 {
     do {
-      for statement in try Tokenizer.statements(in: lines, rule: session.systemLineRule) {
-        try await interpreter.runWithoutEditor(statement)
-      }
+      let statements = try Tokenizer.statements(
+        in: lines, rule: session.systemLineRule, continuation: session.continuation)
+      for statement in statements { try await interpreter.runWithoutEditor(statement) }
       return 0
     } catch let failure as ExitAfterReport {
       return failure.status

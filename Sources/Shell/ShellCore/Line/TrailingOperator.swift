@@ -1,0 +1,38 @@
+import ShellFlags
+import ShellLanguage
+
+// A system shell reads another line after a final `&&`, `||` or `|`. If etch took that word for a key, `get /a &&`
+// would succeed as a range, and the line that it was meant to guard would run.
+extension CommandTable {
+  /// True if the command's last word is a value, a pattern or other text, which may look like an operator.
+  func takesAsText(_ last: Word, in parsed: Parsed) -> Bool {
+    let command = parsed.command
+    if let flag = command.flags.first(where: { parsed.flags.word(of: $0) == last }) { return flag.kind == .text }
+    guard parsed.words.last == last else { return false }
+    switch command.syntax {
+    case .literal, .definition:
+      return true
+    case .programAfterDashes:
+      return parsed.wordsBeforeDashes != nil
+    case .comparisons:
+      guard let sign = parsed.words.dropLast().last?.bytes.last else { return false }
+      return "=<>".utf8.contains(sign)
+    case .requests:
+      let start = parsed.words.lastIndex { $0.endsInSemicolon || $0.isKeyword("then") || $0.isKeyword("else") }
+      let words = start.map { Array(parsed.words[($0 + 1)...]) } ?? parsed.words
+      guard let request = try? parse(words, globals: []), request.command.syntax == .usual else { return false }
+      return takesAsText(last, in: request)
+    case .usual, .wrapper, .assignment, .quotation:
+      let parameter = command.parameter(at: parsed.words.count - 1)
+      return parameter.kind == .value || parameter.kind == .text || parameter.isPattern
+    }
+  }
+}
+
+extension ShellError {
+  static func trailingOperator(_ word: Word) -> ShellError {
+    let fix = word.sign == .pipe ? "write the whole pipeline on one line" : "write each command on its own line"
+    return .badArguments(
+      "a line cannot end with \(word.text)", remedy: "\(fix); if `\(word.text)` is meant as a name, quote it", at: word)
+  }
+}
