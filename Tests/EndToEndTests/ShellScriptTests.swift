@@ -37,6 +37,15 @@ struct ShellScriptTests {
   }
 
   @Test(
+    "etcdctl's `del A B` gets a note that stops nothing",
+    arguments: [("etcdctl del /pv/a- f1", true), ("etcdctl del --range /pv/a- f1", false)])
+  func impliedRange(line: String, hasNote: Bool) async throws {
+    let output = try await run("put /pv/b 1\n\(line)", as: "job --strict --warnings-as-errors=all -f seed.sh")
+    #expect(output.status == 0 && output.text == "OK\n1\n", "\(output)")
+    #expect(output.errorText.contains("every key from /pv/a- up to, but not including, f1") == hasNote, "\(output)")
+  }
+
+  @Test(
     "A refusal begins with the smallest fix",
     arguments: [
       ("job -f seed.sh", "remedy: add a space"),

@@ -33,7 +33,9 @@ extension Invocation {
   }
 
   /// Prints the notice with which etcdctl points to etcdutl.
-  package func informOfMoveToEtcdutl(_ text: String) { if audience == .etcdctl { inform("\(text)\n") } }
+  package func informOfMoveToEtcdutl(_ text: String) {
+    if audience == .etcdctl, conventions.program != .etcdutl { inform("\(text)\n") }
+  }
 
   /// Chooses between a result that scripts depend on and a clearer version for a terminal.
   package func sentence(_ stable: String, plainly plain: String) -> String {

@@ -13,6 +13,8 @@ package struct PastedCommand: Sendable {
   /// A flag such as --data-dir or -f, which only a new etch process can apply.
   private(set) var launchFlag: Flag?
   package private(set) var isForEtcdctl = false
+  /// True for etcdctl's `del A B`, to which ``statement`` adds `--range`.
+  private(set) var isRangeImplied = false
   /// The words that ``statement`` leaves out.
   private(set) var removedWords: [Word] = []
 
@@ -29,7 +31,7 @@ package struct PastedCommand: Sendable {
     removedWords = typed.words[..<words.startIndex].filter { !Self.prefixes.contains($0.text) }
     var command = removingConnectionFlags(from: words, of: program, table)
     isForEtcdctl = program == .etcdctl
-    if isForEtcdctl { command = Self.translatedFromEtcdctl(command, table) }
+    if isForEtcdctl { command = translatedFromEtcdctl(command, table) }
     for flag in Flag.list(GlobalFlags.format, GlobalFlags.hex) {
       guard let value = environment[flag.variable], !value.bytes.isEmpty else { continue }
       command = (flag.needsValue ? [Word("--\(flag.name)"), value] : [Word("--\(flag.name)=\(value.text)")]) + command
@@ -110,7 +112,7 @@ package struct PastedCommand: Sendable {
   }
 
   /// etcdctl accepts abbreviations such as `compact`, and deletes a range without --range.
-  private static func translatedFromEtcdctl(_ typed: [Word], _ table: CommandTable) -> [Word] {
+  private mutating func translatedFromEtcdctl(_ typed: [Word], _ table: CommandTable) -> [Word] {
     let etcdctl = CommandTable(table.commands, for: .etcdctl)
     guard let parsed = try? etcdctl.parse(typed) else { return typed }
     var words = typed
@@ -124,6 +126,7 @@ package struct PastedCommand: Sendable {
     }
     if name == "del", parsed.words.count == 2, let index = words.firstIndex(where: { $0.text == name }) {
       words.insert(Word("--range"), at: index + 1)
+      isRangeImplied = !parsed.flags.typed.contains { $0.name == "range" }
     }
     return words
   }

@@ -69,6 +69,10 @@ package struct Runbook: Sendable {
       environment: pasted.environment, flags: pasted.connectionFlags, in: connected ?? session,
       exported: session.script.exported, expand: expanded)
     if connected != nil { try await named.verify(needsSameEndpoints: needsSameEndpoints) }
+    if pasted.isRangeImplied, let keys = layers.first?.words, keys.count == 2 {
+      let message = Warning.impliedRange(from: Quoting.quoted(keys[0].bytes), to: Quoting.quoted(keys[1].bytes))
+      session.note(Warning(message, at: keys[1], repetition: .once))
+    }
   }
 
   /// The variables don't change the session's connection, but later lines must not ignore the cluster that they name.
@@ -137,6 +141,7 @@ package struct Runbook: Sendable {
     case (.client, nil, _) where difference.mayHideFlags:
       error = ShellError(
         "the command was not run, because it uses backticks or takes flags from a variable", at: difference.word)
+    case (.client, _, .failure(.trailingOperator(difference.word))): break
     case (.client, _, .failure(let own)), (.compound, _, .failure(let own)): error = own
     default: break
     }

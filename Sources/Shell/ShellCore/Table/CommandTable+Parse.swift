@@ -1,5 +1,6 @@
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 import Vocabulary
 
 extension CommandTable {
@@ -124,6 +125,9 @@ extension CommandTable {
     if parsed.flags[GlobalFlags.help], let help = self["help"] {
       try refuseUnixMeaning(ofHelpIn: parsed, rest)
       return Parsed(command: help, words: [Word(command.name, line: first.line, column: first.column)])
+    }
+    if program != .etch, EtcdctlCommands.ignoringExtraArguments.contains(command.name) {
+      parsed.words = Array(parsed.words.prefix(command.maximumWords))
     }
     try parsed.checkWords(first)
     parsed.expandPaths()
@@ -302,6 +306,12 @@ extension CommandTable.Parsed {
     words.first { [";", "&&", "||", "&"].contains(where: $0.isKeyword) || $0.endsInSemicolon }
   }
 
+  /// The `json` in `grep -o json`, whose own -o takes no value.
+  private var formatAfterKubectlFlag: String? {
+    guard command.flags.contains(where: { $0.shorthand == "o" && flags.isGiven($0) }) else { return nil }
+    return words.map(\.text).last { OutputFormat(rawValue: $0) != nil }
+  }
+
   func tooManyArguments() -> ShellError {
     let extra = words[command.maximumWords]
     let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
@@ -314,6 +324,7 @@ extension CommandTable.Parsed {
       if command.place == .session, words.count == 2, ["add", "create", "new", "set"].contains(words[0].text) {
         error.remedy = "omit `\(words[0].text)`, because \(command.name) has no subcommands"
       }
+      if let format = formatAfterKubectlFlag { error.remedy = "use `-w \(format)` instead of `-o \(format)`" }
       let typed = command.name.split(separator: " ").map { Word(String($0)) } + words
       if let spelling = CommandSpelling.first(matching: typed), spelling.usage != command.name {
         error.remedy = spelling.remedy ?? error.remedy

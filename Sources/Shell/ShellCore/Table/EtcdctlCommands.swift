@@ -12,6 +12,13 @@ package enum EtcdctlCommands {
     "user passwd", "user revoke-role", "version", "watch",
   ]
 
+  /// The commands for which etcdctl and etcdutl ignore extra arguments. They do so for `put` and for a role's permissions
+  /// too, but etch doesn't, because `put KEY two words` would store only a part of the value.
+  static let ignoringExtraArguments: Set<String> = [
+    "check datascale", "check perf", "defrag", "endpoint hashkv", "endpoint health", "endpoint status", "get",
+    "lease list", "member list", "version",
+  ]
+
   /// The commands that later releases added.
   package static let laterNames: Set<String> = [
     "completion", "downgrade cancel", "downgrade enable", "downgrade validate", "options",
