@@ -109,8 +109,8 @@ struct RunningServer {
     throw EtcdError.refusal(
       "member \(String(member.id, radix: 16)) has already been bootstrapped",
       remedy: """
-        restart the member with its original data directory. If that directory is lost and the other members have \
-        a quorum, remove the member, add it again, and start it with the flags that `member add` prints
+        check --data-dir, and that its disk is mounted. If the data is lost and the other members have a quorum, remove \
+        the member, add it again, and start it with the flags that `member add` prints
         """
     )
   }

@@ -89,8 +89,8 @@ extension EtcdNode {
     let error = EtcdError.memberRemoved.explained(
       cause: "member \(StoredMember.key(of: memberID)) was removed by `member remove` or --force-new-cluster",
       remedy: """
-        keep the member's data directory until you have confirmed that the removal was intended; to rejoin, the \
-        member needs an empty data directory
+        keep the member's data directory until you have confirmed that the removal was intended; to rejoin, use \
+        `member add NAME URL --wait`, and follow its steps
         """
     )
     logger.warning("\(error.message)", metadata: ["local-member-id": "\(StoredMember.key(of: memberID))"])

@@ -150,9 +150,13 @@ extension Replicator.Worker {
     if stateMachine.configuration.isEmbedded { return }
     let loss = storage.findLoss()
     if let loss, !stateMachine.isSoleVoter {
+      // A member that is restored alone applies the log a second time, and its data then differs from the others'.
       throw EtcdError(
         loss.code, loss.message, cause: loss.cause,
-        remedy: "start the member again with its own or a restored data directory, or else use `member replace`")
+        remedy: """
+          start the member again with its own data directory, and never from a backup. If that directory is lost, use \
+          `member replace`, or see `help recovery` if the other members have no quorum
+          """)
     }
     guard loss != directoryLoss else { return }
     directoryLoss = loss

@@ -3,6 +3,9 @@ import EtcdAPI
 
 // A restore never overwrites anything. These checks say what is in its way.
 extension SnapshotRestore {
+  private static let adviceOnOtherMembers =
+    "If the cluster has other members, stop them all before you restore any; see `help recovery`"
+
   /// What etcd itself creates in a data directory.
   private static let dataDirectoryEntries: Set = ["member", "fixtures"]
 
@@ -19,13 +22,15 @@ extension SnapshotRestore {
         cause: "a member is still running, or another process is using its data: \(path) is locked",
         remedy: """
           stop the member and try again. Do not move its data while it runs, because it could then overwrite the \
-          restored files. If the cluster has other members, stop them all before you restore any; see `help recovery`
+          restored files. \(Self.adviceOnOtherMembers)
           """)
     }
     if names.contains("member"), Self.dataDirectoryEntries.isSuperset(of: names) {
       throw notEmptyError(
         cause: "the directory contains a member's data, which a restore never overwrites",
-        remedy: "specify another --data-dir, or stop the member, move its data aside and try again",
+        remedy: """
+          specify another --data-dir, or stop the member, move its data aside and try again. \(Self.adviceOnOtherMembers)
+          """,
         run: try commandsToMoveAside(names, on: disk))
     }
     if !names.isEmpty {
@@ -36,7 +41,10 @@ extension SnapshotRestore {
     guard (try? contents(of: walDirectory, on: disk))?.isEmpty == true else {
       throw EtcdError(
         .failedPrecondition, "wal-dir \"\(walDirectory)\" exists",
-        remedy: "specify a new or empty directory with --wal-dir, or stop the member and move its WAL files aside")
+        remedy: """
+          specify a new or empty directory with --wal-dir, or stop the member and move its WAL files aside. \
+          \(Self.adviceOnOtherMembers)
+          """)
     }
   }
 

@@ -7,7 +7,7 @@ import ShellLanguage
 // `snapshot restore --move-old-data`
 extension GuidedRestore {
   func replaceOldData() async throws {
-    try data.checkIsControllable()
+    try data.checkIsControllable(advice: \.restoreAdvice)
     try checkOwner()
     let done = "\(restore.name) has already been restored from this snapshot"
     if hasBeenUsed {

@@ -75,12 +75,14 @@ struct MemberData {
   }
 
   /// Throws if something other than etch's steps decides what runs on this data.
-  func checkIsControllable() throws(ShellError) {
+  ///
+  /// - Parameter advice: what to do instead, if a distribution manages the member.
+  func checkIsControllable(advice: KeyPath<Installation.Distribution, String>) throws(ShellError) {
     if access(path, R_OK | W_OK) != 0, errno != ENOENT {
       throw refusal(SystemCalls.errorText(), remedy: "run etch as root")
     }
     if let distribution = installation?.distribution {
-      throw refusal("it belongs to \(distribution.name)", remedy: distribution.restoreAdvice)
+      throw refusal("it belongs to \(distribution.name)", remedy: distribution[keyPath: advice])
     }
     if let duplicate = installation?.duplicateManifests.first {
       throw refusal("\(duplicate) also defines etcd's pod", remedy: "move this file out of the directory of manifests")

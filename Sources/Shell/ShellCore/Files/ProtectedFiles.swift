@@ -35,7 +35,7 @@ package struct ProtectedFiles: Sendable {
       throw .badArguments(
         "cannot overwrite \(path), which belongs to a running member",
         cause: "changing a member's database or WAL would corrupt its data",
-        remedy: "choose another path; to restore a member from a snapshot, see `help recovery`")
+        remedy: "choose another path; to restore the cluster from a snapshot, see `help recovery`")
     }
   }
 }

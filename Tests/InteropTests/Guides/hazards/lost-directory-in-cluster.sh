@@ -12,6 +12,7 @@ for part in n1 n1/member n1/member/wal; do
   before=$(fingerprint $part)
   ends n1
   expect 'lost its data directory' cat n1.log
+  expect 'its own data directory, and never from a backup' cat n1.log
   [ "$before" = "$(fingerprint $part)" ] || fail "the new $part was changed"
   await OK etcdctl put probe x
   rm -r $part

@@ -42,7 +42,7 @@ struct MemberRejoin {
 
   func moveOldData() async throws {
     let data = try await dataDirectory()
-    try data.checkIsControllable()
+    try data.checkIsControllable(advice: \.membersAdvice)
     let cluster = await invocation.examiner.observe(.readOnly)
     try Task.checkCancellation()
     // Without quorum, the member list may be out of date.
