@@ -234,8 +234,90 @@ struct HostRuleTests {
     var owned = installation
     owned.user = "etcd"
     let found = await HostInspection(of: owned, isStopped: true) { [outputs] in outputs[$0[0]] ?? "" }
-    #expect(found.showsDamagedData == isMissing)
+    #expect(found.showsMissingData == isMissing)
     #expect(found.problems.contains("/data/member/wal does not belong to the user etcd") != isMissing)
+  }
+
+  @Test("Missing data is looked for before the member is replaced, and is not called damaged")
+  func missingData() {
+    let messages = [
+      "member c has already been bootstrapped", "tocommit(14) is out of range [lastIndex(0)]",
+      "entries are missing from this member's Raft log",
+    ]
+    for log in messages.map({ [entry("fatal", $0)] }) + [[]] {
+      var observation = diagnosis(Scene().with { $0.stop("c") }, log: log).observation
+      // The last two messages come after the member has created a new WAL.
+      observation.hostInspection?.lacksData = log.allSatisfy { $0.contains("bootstrapped") }
+      let finding = Diagnosis(observation).findings[0]
+      let remedy = finding.remedy ?? ""
+      #expect(remedy.contains("disk is mounted") && remedy.hasSuffix("If the data is lost, replace the member"))
+      #expect(!remedy.contains("damaged") && finding.commands.map(\.text) == ["member replace c"])
+    }
+    let damaged = diagnosis(Scene().with { $0.stop("c") }, log: [entry("fatal", "walpb: crc mismatch")]).text
+    #expect(damaged.contains("damaged") && !damaged.contains("mounted"))
+  }
+
+  @Test("A restore is mentioned for a member without data only if the cluster is down", arguments: [true, false])
+  func restoreOfOneMember(isServing: Bool) {
+    let scene = Scene().with { scene in
+      scene.stop("c")
+      if !isServing { for name in ["a", "b"] { scene.stop(name) } }
+    }
+    var observation = diagnosis(scene).observation
+    observation.hostInspection?.lacksData = true
+    #expect(Diagnosis(observation).findings.first?.remedy?.contains("restor") == !isServing)
+  }
+
+  @Test("A member that logs its removal is added again only if the cluster no longer lists it")
+  func loggedRemoval() {
+    let log = [entry("warn", "server error", error: MemberLog.removal)]
+    let stopped = Scene().with { $0.stop("c") }
+    let listed = diagnosis(stopped, log: log)
+    #expect(listed.verdict == .degraded && listed.text.contains("HTTP_PROXY"))
+    #expect(!listed.text.contains("member add") && !listed.text.contains("--force-new-cluster"))
+    let withoutMember = stopped.with {
+      $0.members.removeLast()
+      $0["c"].member = nil
+    }
+    let removed = diagnosis(withoutMember, log: log).text
+    #expect(removed.contains("member add c") && !removed.contains("HTTP_PROXY"))
+    let unverified = diagnosis(stopped.with { for name in ["a", "b"] { $0.stop(name) } }, log: log).text
+    #expect(unverified.contains("HTTP_PROXY") && unverified.contains("If the member is no longer listed"))
+  }
+
+  @Test("A member that keeps logging is not frozen, and one of another cluster may be replaced")
+  func clusterIDMismatch() {
+    let silent = Scene().with {
+      $0.stop("c")
+      $0["c"].failure?.connectionProblem = .handshakeTimeout
+      $0.silent = ["c"]
+    }
+    func finding(_ scene: Scene, _ log: [String]) -> (remedy: String, commands: [String]) {
+      let finding = diagnosis(scene, log: log).findings[0]
+      return (finding.remedy ?? "", finding.commands.map(\.text))
+    }
+    // etch's server logs this only once a minute.
+    let mismatch = [entry("warn", "request sent was ignored by remote peer due to cluster ID mismatch")]
+    let foreign = finding(silent, mismatch)
+    #expect(foreign.commands == ["member replace c"] && !foreign.remedy.contains("frozen"))
+    let withoutQuorum = finding(silent.with { for name in ["a", "b"] { $0.stop(name) } }, mismatch)
+    #expect(withoutQuorum.commands == [] && withoutQuorum.remedy.contains("keep all their data"))
+    let called = finding(silent, Array(repeating: entry("warn", "request cluster ID mismatch"), count: 4))
+    #expect(called.commands == [] && !called.remedy.contains("frozen"))
+    for log in [[], [entry("info", "ready to serve client requests")] + mismatch] {
+      #expect(finding(silent, log).remedy.contains("frozen"))
+    }
+    let heard = silent.with {
+      $0.silent = []
+      $0["a"].metrics = Scene.page("a", Scene.connections(to: ["b", "c"]))
+    }
+    #expect(finding(heard, mismatch).commands == [])
+    // A member that was left out of a restore needs the same snapshot as the others.
+    let unrestored = silent.with {
+      $0.members[2].clientUrls = []
+      $0["c"].member = $0.members[2]
+    }
+    #expect(finding(unrestored, mismatch).remedy.contains("restored from the same snapshot"))
   }
 
   private func server(_ members: [Member], hasLeader: Bool = true) -> ServerSummary {

@@ -19,9 +19,11 @@ struct HostInspection: Sendable {
 
   var hasExited: Bool { unit?.hasProcess == false || log.fatalEntry != nil || log.shutdownMessage != nil }
 
-  /// etcd also takes a WAL that it may not read for a missing one, so that message alone proves nothing.
-  var showsDamagedData: Bool {
-    log.showsDamagedData || (lacksData && log.fatalEntry?.text.hasSuffix("has already been bootstrapped") == true)
+  /// True if the member has exited because it lacks data that it once had. That data may be intact elsewhere.
+  ///
+  /// etcd also takes a WAL that it may not read for a missing one, so "already been bootstrapped" alone proves nothing.
+  var showsMissingData: Bool {
+    log.showsLostEntries || (lacksData && log.fatalEntry?.text.hasSuffix("has already been bootstrapped") == true)
   }
 
   /// Runs a program on the machine, and returns its output and errors.

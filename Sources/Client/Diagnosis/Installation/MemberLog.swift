@@ -28,9 +28,11 @@ struct MemberLog: Sendable {
   private static let damagePrefixes = [
     "crc mismatch", "max entry size limit exceeded", "snapshot not found", "snapshot file doesn't exist",
     "failed to get all reachable pages", "Page expected to be", "invalid freelist page", "invalid page type",
-    "invalid database", "checksum error", "file size too small", "unexpected fault address", "tocommit(",
+    "invalid database", "checksum error", "file size too small", "unexpected fault address",
     "failed to read WAL, cannot be repaired", "read wal error (",
   ]
+  /// The errors of etcd and etch when the leader remembers entries that the member lacks, as after a start without data.
+  private static let lostEntryPrefixes = ["tocommit(", "entries are missing from this member's Raft log"]
 
   private let entries: [LogEntry]
   private let time: Date
@@ -64,12 +66,25 @@ struct MemberLog: Sendable {
     latestAttempt.filter { $0.isFromSystemd && $0.level != .info }.prefix(2).map(\.text)
   }
 
+  var showsDamagedData: Bool { hasFatalError(startingWith: Self.damagePrefixes) }
+
+  var showsLostEntries: Bool { hasFatalError(startingWith: Self.lostEntryPrefixes) }
+
+  /// True if the member has not begun to serve, and one of its own peers has a different cluster ID. A mismatch in a
+  /// request that the member has received doesn't count, because any machine may have sent it.
+  var showsClusterIDMismatch: Bool {
+    !latestAttempt.contains { $0.message == Self.readyMessage }
+      && latestAttempt.contains {
+        $0.message.hasPrefix("request sent was ignored") && $0.message.contains("cluster ID mismatch")
+      }
+  }
+
   /// Go joins the errors that caused a failure with colons, or puts them in parentheses. Matching each from its start
   /// keeps names and paths out.
-  var showsDamagedData: Bool {
+  private func hasFatalError(startingWith prefixes: [String]) -> Bool {
     guard let message = fatalEntry?.text else { return false }
     let errors = message.split(separator: ": ") + message.split(separator: " (")
-    return errors.contains { error in Self.damagePrefixes.contains { error.hasPrefix($0) } }
+    return errors.contains { error in prefixes.contains { error.hasPrefix($0) } }
   }
 
   /// The warning that the member repeats most often, or did until it failed.

@@ -35,20 +35,29 @@ extension Observation {
 
   private static let remedyForFailure = "correct this problem, and keep the member's data directory"
 
+  private static let damagedData = "its data appears to be damaged or incomplete"
+  private static let checksForMissingData = "check that its disk is mounted, and that --data-dir is correct"
+  private static let checkForProxy = """
+    etcd also logs this message if a proxy refuses its requests to a peer, so check HTTP_PROXY, HTTPS_PROXY and \
+    NO_PROXY in the member's environment
+    """
+
   private var isSoleMember: Bool { host?.storesOneMember == true && members.count <= 1 }
 
   private func advise(on probe: Probe, after inspection: HostInspection, in finding: inout Finding) {
     let log = inspection.log
     // A member that is new, or was left out of a restore, already has the remedy that fits it.
     let isJoining = probe.member.map { $0.name.isEmpty || $0.isAbsentInitialMember } == true
-    if let distribution = installation?.distribution, inspection.showsDamagedData || inspection.lacksData {
-      finding.remedy = "its data is damaged or missing. \(distribution.membersAdvice)"
+    let hasUnusableData = log.showsDamagedData || inspection.showsMissingData
+    let missingData = "data is missing, so \(Self.checksForMissingData)"
+    if let distribution = installation?.distribution, hasUnusableData || inspection.lacksData {
+      finding.remedy = "\(log.showsDamagedData ? Self.damagedData : missingData). \(distribution.membersAdvice)"
     } else if log.fatalEntry?.text.contains(MemberLog.removal) == true {
-      if !isJoining { finding.remedy = remedyForRemovedMember }
-    } else if inspection.showsDamagedData {
+      if !isJoining { adviseOnLoggedRemoval(of: probe, in: &finding) }
+    } else if hasUnusableData {
       // The replacement has already begun.
       if probe.member?.name == "" { return }
-      finding.remedy = "its data appears to be damaged or incomplete, so"
+      finding.remedy = log.showsDamagedData ? "\(Self.damagedData), so" : "\(missingData). If the data is lost,"
       suggestReplacement(of: probe, in: &finding)
     } else if log.fatalEntry != nil || !log.systemdMessages.isEmpty {
       finding.remedy =
@@ -58,29 +67,70 @@ extension Observation {
       if log.fatalEntry == nil, log.systemdMessages.first?.contains("code=killed") == true {
         finding.remedy = "find out what killed the process, with `journalctl` and `dmesg`"
       }
-      if !inspection.lacksData, let start = installation?.safeStartCommands, !start.isEmpty {
-        finding.remedy? += ". Then start the member"
-        finding.commands = start
-      }
+      if !inspection.lacksData { installation?.appendStart(to: &finding) }
     } else if inspection.lacksData, !isJoining {
+      // A snapshot must not be restored on one member of a running cluster.
+      let restore = serving.isEmpty ? ", unless you are restoring the whole cluster" : ""
       finding.remedy = """
-        unless the member is new, don't start it without data, because it may form a separate, empty cluster. If you \
-        have moved its data aside, finish the restore or move the data back. Otherwise,
+        unless the member is new, don't start it without data, because it may form a separate, empty cluster. First \
+        \(Self.checksForMissingData). If you have moved the data aside, move it back\(restore). If the data is lost,
         """
       suggestReplacement(of: probe, in: &finding)
     } else if probe.mayRespondLater, !inspection.hasExited {
-      if isSoleMember { return finding.remedy = "check the member's log, and that its process is not frozen" }
-      let withoutQuorum = """
-        a member answers only once it is connected to a majority, so check the others. If they are lost, see \
-        `help incidents quorum loss`
-        """
-      finding.remedy =
-        serving.isEmpty ? withoutQuorum : "check that the process is not frozen, and that it can connect to its peers"
+      if log.showsClusterIDMismatch, isHeardByPeers(probe.member) != true {
+        if !isJoining { adviseOnClusterIDMismatch(of: probe, in: &finding) }
+      } else {
+        finding.remedy = remedyForSilentMember(isLogging: log.frequentWarning != nil)
+      }
     } else if !isJoining, inspection.unit?.hasProcess != true,
       inspection.hasExited || isHeardByPeers(probe.member) != true
     {
       installation?.suggestStart(in: &finding)
     }
+  }
+
+  /// etcd takes any HTTP status 403 from a peer's address for its removal, so the member list decides.
+  private func adviseOnLoggedRemoval(of probe: Probe, in finding: inout Finding) {
+    if serving.isEmpty {
+      finding.remedy = "\(Self.checkForProxy). If the member is no longer listed, \(remedyForRemovedMember)"
+    } else if probe.member == nil {
+      finding.remedy = remedyForRemovedMember
+    } else {
+      finding.remedy = """
+        the cluster still lists the member, so keep its data. \(Self.checkForProxy). Also check that its data \
+        directory is not that of an earlier member
+        """
+      installation?.appendStart(to: &finding)
+    }
+  }
+
+  /// The log doesn't show which side has the right data.
+  private func adviseOnClusterIDMismatch(of probe: Probe, in finding: inout Finding) {
+    if serving.isEmpty {
+      finding.remedy = """
+        the member and a peer belong to different clusters. Check that each member has started with the right data \
+        directory, and keep all their data; see `help incidents split brain`
+        """
+      return
+    }
+    finding.remedy = """
+      the member and a peer belong to different clusters. Check that the member has started with its current data \
+      directory. If that is lost, and the other members have the data that you need,
+      """
+    suggestReplacement(of: probe, in: &finding)
+  }
+
+  /// - Parameter isLogging: true if the member keeps repeating a warning, which a frozen process can't do.
+  private func remedyForSilentMember(isLogging: Bool) -> String {
+    if serving.isEmpty, !isSoleMember {
+      return """
+        a member answers only once it is connected to a majority, so check the others. If they are lost, see \
+        `help incidents quorum loss`
+        """
+    }
+    if isSoleMember { return "check the member's log" + (isLogging ? "" : ", and that its process is not frozen") }
+    if isLogging { return "check the member's log, and that it can connect to its peers" }
+    return "check that the process is not frozen, and that it can connect to its peers"
   }
 
   /// Ends the remedy's last sentence.
@@ -124,6 +174,13 @@ extension Installation {
   /// Unless its data was seen, the member might start as an empty cluster.
   fileprivate var safeStartCommands: [SuggestedCommand] {
     dataDirectory == nil || isKeptRunning || isControlPlaneStopped ? [] : startCommands
+  }
+
+  /// For a member that can start once the remedy has been followed.
+  fileprivate func appendStart(to finding: inout Finding) {
+    if safeStartCommands.isEmpty { return }
+    finding.remedy? += ". Then start the member"
+    finding.commands = safeStartCommands
   }
 
   /// For a member that has logged no failure.
