@@ -11,6 +11,7 @@ struct Dialer: Sendable {
   let keepAlive: GRPCKeepAlive
   let tls: TLSSetup
   let improveRemedy: RemoteEtcd.Configuration.RemedyImprover
+  let identityWatches = IdentityWatchLog()
 
   /// For TLS and the server's first response, as in gRPC's own clients. Callers wait no longer than for their command.
   private static let handshakeTimeout = Duration.seconds(20)

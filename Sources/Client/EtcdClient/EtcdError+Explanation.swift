@@ -195,8 +195,13 @@ extension EtcdError {
       "raise the server's --max-txn-ops, or split the transaction if it doesn't have to be atomic"
     ),
     authNotEnabled.message: ("authentication is disabled in this cluster", "omit --user"),
+    // The client has already replaced a token that has merely expired, or that a restarted member has forgotten.
     invalidAuthToken.message: (
-      "the authentication token is no longer valid: it expired, or the server was restarted", "try again"
+      "the authentication token was not accepted, although etch had just logged in",
+      """
+      if the members use JWT, check that they all have the same keys in --auth-token, and that their clocks agree. \
+      Otherwise, check that the member is connected to the leader
+      """
     ),
     memberNotEnoughStarted.message: (
       "after this change, too few members would be running to form a quorum",

@@ -125,7 +125,9 @@ struct ServerIdentity {
       try? await stream.send(watch.encoded())
       return try await stream.next()
     }
-    return response.map { Position(header: $0.header) }
+    guard let header = response?.header else { return nil }
+    dialer.identityWatches.record(at: header.memberID)
+    return Position(header: header)
   }
 
   /// Sends an empty request.

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import Diagnosis
+@testable import EtcdClient
 
 @Suite("General symptoms")
 struct SymptomRuleTests {
@@ -117,6 +118,27 @@ struct SymptomRuleTests {
     let scene = growing(opened, closed, "etcd_debugging_mvcc_events_total 200")
     #expect(scene.ratings == ["note: heavy-load b"] && scene.diagnosis.text.contains("1 watch request per second"))
     #expect(growing(opened).ratings == [] && growing(closed).ratings == [])
+  }
+
+  @Test("This client's own watches are not blamed on other clients")
+  func ownWatches() {
+    func codes(watches: Int, ownAt name: String, isOwnInWindow: Bool = true) -> [Finding.Code] {
+      let own = IdentityWatchLog()
+      let start = ContinuousClock.now + (isOwnInWindow ? .milliseconds(-1) : .seconds(3600))
+      for _ in 0..<4 { own.record(at: Scene.id(name)) }
+      let lines =
+        "grpc_server_started_total{grpc_method=\"Watch\"} \(watches)\n"
+        + requests(watches, "Watch", "Canceled", type: "bidi_stream")
+      var observation = healthy.observation
+      observation.identityWatches = own
+      observation.window?.initialProbes[1].metrics = MetricsPage("", time: start)
+      observation.probes[1].metrics = MetricsPage(lines, time: start + .seconds(5))
+      return Diagnosis(observation).findings.map(\.code)
+    }
+    #expect(codes(watches: 4, ownAt: "b") == [])
+    #expect(codes(watches: 8, ownAt: "b") == [.heavyLoad])
+    #expect(codes(watches: 4, ownAt: "a") == [.heavyLoad])
+    #expect(codes(watches: 4, ownAt: "b", isOwnInWindow: false) == [.heavyLoad])
   }
 
   // MARK: Stalls

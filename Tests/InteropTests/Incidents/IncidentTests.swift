@@ -6,6 +6,7 @@ import Testing
   /// A sample. These wait for conditions, and judge no times.
   private static let quick = [
     "nospace", "member-cut-off", "two-clusters", "diverged-data", "quorum-lost-for-good", "prefix-deleted",
+    "other-token-key", "own-watches",
   ]
 
   @Test("The cause and the member are named, and the remedy works", .needsEtcd35, arguments: quick)

@@ -744,6 +744,33 @@ def restricted_user():
 
 
 @incident
+def other_token_key() -> None:
+    global cluster
+    cluster = Cluster(given.etch, [given.etcd])
+    for name in "shared", "other":
+        cluster.openssl(f"genrsa -out {name}.key 2048")
+    for member, name in zip(cluster.members, ("shared", "shared", "other"), strict=True):
+        member.flags += ["--auth-token", f"jwt,priv-key={name}.key,sign-method=RS256"]
+    cluster.start().enable_authentication()
+    cluster.endpoints, cluster.options = cluster.endpoints[:1], ["--user", "root:secret"]
+    odd = cluster.members[2]
+    expect("status", "not-permitted", odd, "unknown", "the same keys in --auth-token")
+    odd.kill()
+    odd.start("--auth-token", "jwt,priv-key=shared.key,sign-method=RS256")
+    is_mended("not-permitted")
+
+
+@incident
+def own_watches() -> None:
+    """etch opens watches to identify members that require a login."""
+    start().enable_authentication()
+    cluster.endpoints = [f"127.0.0.1:{Relay(free_port(), [cluster.members[0].port]).port}"]
+    cluster.options = ["--user", "root:secret"]
+    report = cluster.report("health 3s")
+    assert "heavy-load" not in [finding["code"] for finding in report["findings"]], report
+
+
+@incident
 def metrics_on_another_port():
     global cluster
     if given.etcd_is_etch:

@@ -19,6 +19,8 @@ package struct Observation: Sendable {
   /// Metrics that a load balancer returned from members that were not reached otherwise.
   var otherMetrics: [MetricsPage] = []
   var traffic = PeerTraffic()
+  /// This client's own watches; nil for embedded nodes.
+  var identityWatches: IdentityWatchLog?
   /// True if a member that was given by a different address also responds at its advertised URL.
   var hasReachedAdvertisedURL = false
   /// At a prompt, a lost connection may only mean that a port forward ended. For scripts and monitors, it is a failure.

@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdClient
 import GoText
 
 // Rules about unusual activity. It is normal for some workloads, so it gets a note and doesn't affect the exit status.
@@ -8,7 +9,8 @@ extension Rules {
     return LoadSignal.all.compactMap { signal in
       let rates = observation.reached.compactMap { probe -> (name: String, rate: Double)? in
         guard let growth = window.growth(of: probe), growth.seconds > 0 else { return nil }
-        return (probe.name, signal.amount(growth) / growth.seconds)
+        let ownWatches = observation.ownWatchCount(at: probe, during: window)
+        return (probe.name, signal.amount(growth, ownWatches) / growth.seconds)
       }
       guard let (name, rate) = rates.max(of: \.rate), rate > signal.limit else { return nil }
       return Finding(
@@ -107,6 +109,16 @@ extension Rules {
   }
 }
 
+extension Observation {
+  /// The watches that this client opened at a member between the two readings of its metrics.
+  fileprivate func ownWatchCount(at probe: Probe, during window: SamplingWindow) -> Int {
+    guard let id = probe.id, let first = window.initialProbe(for: probe)?.metrics, let last = probe.metrics else {
+      return 0
+    }
+    return identityWatches?.count(at: id, from: first.time, to: last.time) ?? 0
+  }
+}
+
 extension MetricsPage {
   /// etcd has no metric for rejected watches. These requests led to neither a new watcher nor an event.
   private var unproductiveWatchRequests: Double {
@@ -121,15 +133,16 @@ extension MetricsPage {
     return min(opened, requests["Watch"] ?? 0)
   }
 
-  fileprivate var repeatedWatchRequests: Double {
-    let count = max(unproductiveWatchRequests - Limits.progressRequestsPerSecond * seconds, reopenedWatchStreams)
+  fileprivate func repeatedWatchRequests(apartFrom ownWatches: Int) -> Double {
+    let all = max(unproductiveWatchRequests - Limits.progressRequestsPerSecond * seconds, reopenedWatchStreams)
+    let count = all - Double(ownWatches)
     return count >= Limits.repeatedEvents ? count : 0
   }
 }
 
 /// A metric whose rate of growth shows one kind of load.
 private struct LoadSignal: Sendable {
-  var amount: @Sendable (MetricsPage) -> Double
+  var amount: @Sendable (_ growth: MetricsPage, _ ownWatches: Int) -> Double
   /// Per second.
   var limit: Double
   var unit: String
@@ -138,22 +151,26 @@ private struct LoadSignal: Sendable {
 
   static let all = [
     LoadSignal(
-      amount: { $0.sum(.requests) }, limit: 1000, unit: "requests", phrase: { "handles \($0) requests" },
+      amount: { growth, _ in growth.sum(.requests) }, limit: 1000, unit: "requests",
+      phrase: { "handles \($0) requests" },
       advice: "use `top` to see the requests by type"),
     // A client that pauses for a second between attempts makes slightly less than one per second.
     LoadSignal(
-      amount: { $0.repeatedWatchRequests }, limit: 0.7, unit: "requests",
+      amount: { $0.repeatedWatchRequests(apartFrom: $1) }, limit: 0.7, unit: "requests",
       phrase: { "receives \($0) watch \($0 == 1 ? "request" : "requests")" },
       advice: "look for a client that keeps opening and cancelling watches, and check its log"
     ),
     LoadSignal(
-      amount: { $0.sum(.watchEvents) }, limit: 10_000, unit: "events", phrase: { "sends \($0) watch events" },
+      amount: { growth, _ in growth.sum(.watchEvents) }, limit: 10_000, unit: "events",
+      phrase: { "sends \($0) watch events" },
       advice: "use `hotkeys` to find a busy key that many clients may be watching"),
     LoadSignal(
-      amount: { $0.sum(.expiredLeases) }, limit: 10, unit: "leases", phrase: { "expires \($0) leases" },
+      amount: { growth, _ in growth.sum(.expiredLeases) }, limit: 10, unit: "leases",
+      phrase: { "expires \($0) leases" },
       advice: "find the clients that are not renewing their leases. When a lease expires, its keys are deleted"),
     LoadSignal(
-      amount: { $0.sum(.sizeInUse) }, limit: 1e6, unit: "bytes", phrase: { "grows by \(sizeText($0))" },
+      amount: { growth, _ in growth.sum(.sizeInUse) }, limit: 1e6, unit: "bytes",
+      phrase: { "grows by \(sizeText($0))" },
       advice: "use `hotkeys` and `bigkeys` to see what clients are writing"),
   ]
 }
