@@ -203,19 +203,20 @@ struct MemberReplacement {
       } else {
         new = try await add(on: operation, unless: replacement.removesFirst ? nil : interruption)
       }
-      operation.resumePoint = resumePoint(afterAdding: new)
+      operation.resumePoint = resumePointAfterAddition
       return new
     }
   }
 
-  private func resumePoint(afterAdding new: Member) -> RollingOperation.ResumePoint {
-    var done = "added the new \(name) as a \(new.isLearner ? "learner" : "voting member")"
-    if let old = replacement.old {
-      guard replacement.removesFirst else { return RollingOperation.ResumePoint(done: done, command: original) }
-      done = "removed the old \(old.title) and \(done)"
-    }
+  private var resumePointAfterAddition: RollingOperation.ResumePoint {
+    var changes: [String] = []
+    if let old = replacement.old, replacement.removesFirst { changes.append("removed the old \(old.title)") }
+    if replacement.new == nil { changes.append("added the new \(name) as a learner") }
+    let isRemovalPending = replacement.old != nil && !replacement.removesFirst
     // If the promotion has succeeded by then, `member replace` would start over, whereas `member add` just finishes.
-    return RollingOperation.ResumePoint(done: done, command: replacement.addition)
+    return RollingOperation.ResumePoint(
+      done: changes.isEmpty ? nil : changes.joined(separator: " and "),
+      command: isRemovalPending ? original : replacement.addition)
   }
 
   private func prepare(for step: RollingStep, on operation: RollingOperation) async throws {
