@@ -13,4 +13,16 @@ import Testing
       "restart-without-the-data", "replace-under-a-corrupt-leader", "defragment-during-a-backup",
     ])
   func hazard(scenario: String) async throws { try await Scenario.walks.run([scenario]) }
+
+  @Test("`member add --wait` claims no addition for an existing member", .needsEtcd35, .needsProgram("python3"))
+  func existingMember() async throws { try await Scenario.walks.run(["add-a-stopped-member-again"]) }
+
+  @Test(
+    "After a timeout, `defrag --cluster` blocks no second member, unless it runs as etcdctl", .needsEtcd35,
+    .needsProgram("python3"), .needsProgram("strace"),
+    arguments: [
+      "defragment-past-the-timeout", "defragment-with-a-crash-after-the-timeout",
+      "defragment-past-the-timeout-as-etcdctl",
+    ])
+  func slowDefragmentation(scenario: String) async throws { try await Scenario.walks.run([scenario]) }
 }

@@ -22,7 +22,8 @@ import traceback
 from collections.abc import Callable, Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "Incidents"))
-from stage import DROPPED, REFUSED, Cluster, Member, Relay, background, encoded, free_port, spawn, until  # noqa: E402
+from stage import (  # noqa: E402
+    DROPPED, ENVIRONMENT, PATIENCE, REFUSED, Cluster, Member, Process, Relay, background, encoded, free_port, spawn, until)
 
 # stage has added its folder to the path.
 import sampling  # noqa: E402
@@ -666,6 +667,16 @@ def with_logins_and_tls() -> None:
     expect_voters()
 
 
+@walk
+def add_a_stopped_member_again() -> None:
+    start()
+    member = followers()[0]
+    member.kill()
+    run = Run("member", "add", member.name, member.peer_url, "--wait", "--wait-timeout", "3s").ends(1, member.name)
+    expect("added" not in run.text, run.text)
+    revive(member)
+
+
 # MARK: Defragmenting
 
 @walk
@@ -723,7 +734,7 @@ def defragment_with_a_second_failure() -> None:
 @walk
 def defragment_during_a_backup() -> None:
     member = start(size=1).members[0]
-    if member.metric("go_goroutines") == 0:
+    if is_etch(member):
         print("skipped, because a backup doesn't block etch's server")
         return
     for _ in range(30):
@@ -736,6 +747,68 @@ def defragment_during_a_backup() -> None:
             run = Run("defrag", "--rolling").until("waiting: m1 is sending a backup|defragmenting m1")
             expect("defragmenting m1" not in run.text, run.text)
     run.ends(0, "Finished")
+
+
+def hold_defragmentations() -> dict[str, Process]:
+    """Each member hangs in its defragmentation until its tracer, which is listed under its URL, is killed."""
+    return {member.url: member.inject("rename,renameat,renameat2", "delay_enter=600s") for member in cluster.members}
+
+
+def is_etch(member: Member) -> bool:
+    return member.metric("go_goroutines") == 0
+
+
+@walk
+def defragment_past_the_timeout() -> None:
+    if is_etch(start().members[0]):
+        print("skipped, because a defragmentation doesn't block etch's server")
+        return
+    tracers = hold_defragmentations()
+    run = Run("defrag", "--cluster", "--command-timeout", "2s")
+    for _ in cluster.members:
+        url = re.findall(r"waiting for (\S+),", run.until("waiting for").text)[-1]
+        # This takes as long as a request to the next member would take to block it.
+        alone = Run("--endpoints", url, "defrag", "--command-timeout", "2s").ends(1, "may still be running")
+        expect("--rolling" in alone.text and "waiting for" not in alone.text, alone.text)
+        for other in cluster.members:
+            if other.url != url:
+                other.status()
+        tracers[url].kill()
+    run.ends(1, "3 of 3 members could not be defragmented")
+
+
+@walk
+def defragment_with_a_crash_after_the_timeout() -> None:
+    """A member that can't be reached is skipped, but one that never returns from its defragmentation is not."""
+    if is_etch(start(size=5).members[0]):
+        print("skipped, because a defragmentation doesn't block etch's server")
+        return
+    unreachable, crashing, *rest = (named(str(row["name"])) for row in listed())
+    tracers = hold_defragmentations()
+    unreachable.kill()
+    run = Run("--endpoints", rest[0].url, "defrag", "--cluster", "--command-timeout", "5s").until(f"waiting for {crashing.url}")
+    crashing.kill()
+    run.ends(1, "did not continue with " + ", ".join(member.url for member in rest))
+    expect(run.text.count("Failed to defragment") == 2 and "5 of 5" in run.text, run.text)
+    for tracer in tracers.values():
+        tracer.kill()
+    for member in unreachable, crashing:
+        revive(member)
+
+
+@walk
+def defragment_past_the_timeout_as_etcdctl() -> None:
+    if is_etch(start().members[0]):
+        print("skipped, because a defragmentation doesn't block etch's server")
+        return
+    link = cluster.desk / "etcdctl"
+    link.symlink_to(pathlib.Path(given.etch).resolve())
+    tracers = hold_defragmentations()
+    done = subprocess.run([link, "--endpoints", cluster.endpoints[0], "defrag", "--cluster", "--command-timeout", "2s"],
+                          env=ENVIRONMENT, capture_output=True, text=True, timeout=PATIENCE)
+    expect(done.returncode == 1 and done.stderr.count("Failed to defragment") == 3 and "waiting" not in done.stderr, done)
+    for tracer in tracers.values():
+        tracer.kill()
 
 
 def fill() -> None:

@@ -34,7 +34,8 @@ extension Command {
       status 1.
 
       In scripts and single commands, the default is --rolling=false: like etcdctl, etch defragments the specified
-      endpoints without checking quorum.
+      endpoints without checking quorum. A member continues to defragment after its request has timed out. With
+      --cluster, etch then waits up to ten minutes for that member, and stops if it doesn't respond.
       """,
     examples: ["defrag", "defrag --rolling"], effects: [.administers, .maintains], output: .list, place: .nodeOrFile,
     options: DefragOptions.self
@@ -61,24 +62,7 @@ extension Command {
       return try await RollingDefragmentation.run(for: invocation)
     }
     if options.isDryRun { throw DefragOptions.dryRunRefusal(invocation) }
-    let endpoints = try await invocation.endpoints()
-    var failures: [EtcdError] = []
-    for endpoint in endpoints {
-      do throws(EtcdError) {
-        let start = ContinuousClock.now
-        _ = try await invocation.etcd.defragment(DefragmentRequest(), at: endpoint)
-        let took = await invocation.serverRelease >= .etcd36 ? ". took \(GoValue.text(.now - start))" : ""
-        invocation.reportRow("Finished defragmenting etcd member[\(endpoint)]\(took)", ["endpoint": .text(endpoint)])
-      } catch {
-        failures.append(error)
-        invocation.console.writeErrorLine("Failed to defragment etcd member[\(endpoint)] (\(error.message))")
-      }
-    }
-    if failures.isEmpty { return }
-    let problem = failures.first { $0.isDenial || $0.connectionProblem?.serverMayBeRunning == true }
-    throw ShellError(
-      "\(failures.count) of \(endpoints.count) members could not be defragmented", cause: problem?.cause,
-      remedy: problem?.remedy, run: problem?.commands ?? [])
+    try await EndpointDefragmentation(endpoints: invocation.endpoints(), invocation: invocation).run()
   }
 
   private static func isRolling(_ mode: DefragOptions.Mode, on etcd: any Etcd) async throws -> Bool {

@@ -161,7 +161,7 @@ private struct SpaceFix {
   private func compact(to revision: Int64, at endpoint: String?, on operation: RollingOperation) async throws(EtcdError)
   {
     do throws(EtcdError) {
-      try await operation.withLongTimeout { () async throws(EtcdError) in
+      try await RollingOperation.withLongTimeout { () async throws(EtcdError) in
         let request = CompactionRequest.with {
           $0.revision = revision
           $0.physical = true

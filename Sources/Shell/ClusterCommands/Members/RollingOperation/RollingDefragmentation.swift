@@ -95,7 +95,7 @@ struct RollingDefragmentation {
       try await prepare(before.endpoint, cluster)
       operation.invocation.console.writeErrorLine("defragmenting \(member.title)")
       do throws(EtcdError) {
-        try await operation.withLongTimeout { () async throws(EtcdError) in
+        try await RollingOperation.withLongTimeout { () async throws(EtcdError) in
           _ = try await operation.etcd.defragment(DefragmentRequest(), at: before.endpoint)
         }
       } catch {
@@ -149,9 +149,15 @@ struct RollingDefragmentation {
 
   private static func failure(_ error: EtcdError, of probe: Probe, word: String) -> ShellError {
     let message = "\(probe.name) could not be defragmented: \(error.message)"
+    if error.code == .deadlineExceeded {
+      return ShellError(
+        message, cause: EndpointDefragmentation.mayStillRun(at: probe.name),
+        remedy: "check the member's log, and wait until it responds")
+    }
     let remedy = "check the member's log, and make sure that its disk has space for a second copy of the database"
-    guard let version = probe.version, DefragmentationPlan.panicsAfterFailure(version), error.code != .deadlineExceeded
-    else { return ShellError(message, cause: error.cause, remedy: remedy) }
+    guard let version = probe.version, DefragmentationPlan.panicsAfterFailure(version) else {
+      return ShellError(message, cause: error.cause, remedy: remedy)
+    }
     return ShellError(
       message,
       cause: "etcd \(version) can crash on the next write after a failed defragmentation, so it needs a restart",

@@ -405,7 +405,7 @@ final class RollingOperation: Sendable {
   }
 
   /// Makes a request with a timeout that is long enough for the server to process its entire database.
-  func withLongTimeout(_ call: () async throws(EtcdError) -> Void) async throws(EtcdError) {
+  static func withLongTimeout(_ call: () async throws(EtcdError) -> Void) async throws(EtcdError) {
     let timeout = max(CommandTimeout.current ?? .zero, SpaceRepair.timeout)
     try await CommandTimeout.$current.withValue(timeout) {
       await outcome(of: call)
