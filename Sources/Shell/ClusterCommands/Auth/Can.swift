@@ -29,7 +29,7 @@ extension Command {
     ], options: PermissionScope.self
   ) { scope, invocation in
     let user = invocation.words[0].text
-    let range = try invocation.permittedRange(at: 2, scope)
+    let range = invocation.permittedRange(at: 2, scope)
     let question = AccessQuestion(right: invocation.words[1].text == "read" ? .read : .write, range: range)
     let etcd = invocation.etcd
     let names = try await etcd.userGet(.with { $0.name = user }).roles

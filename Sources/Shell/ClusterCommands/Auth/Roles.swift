@@ -73,7 +73,7 @@ extension Command {
   ) { options, invocation in
     let name = invocation.words[0].text
     var permission = options.permission
-    permission.range = try invocation.permittedRange(at: 2, options.scope)
+    permission.range = invocation.permittedRange(at: 2, options.scope)
     let response = try await invocation.etcd.roleGrantPermission(
       .with {
         $0.name = name
@@ -100,7 +100,7 @@ extension Command {
     options: PermissionScope.self
   ) { scope, invocation in
     let name = invocation.words[0].text
-    let range = try invocation.permittedRange(at: 1, scope)
+    let range = invocation.permittedRange(at: 1, scope)
     let response = try await invocation.etcd.roleRevokePermission(
       .with {
         $0.role = name
@@ -132,6 +132,11 @@ enum PermissionScope: String, CommandOptions {
     case (false, true): self = .fromKey
     case (false, false): self = .keyOrRange
     }
+    let bounds = zip(arguments.command.parameters, arguments.words).filter { $0.0.kind == .key }.map(\.1)
+    // etcdctl ignores the end after an empty key.
+    if self != .keyOrRange, bounds.count == 2, !bounds[0].bytes.isEmpty {
+      throw ShellError.badArguments("unexpected endkey argument with --\(rawValue) flag", at: bounds[1])
+    }
   }
 }
 
@@ -156,16 +161,10 @@ private struct GrantOptions: CommandOptions {
 
 extension Invocation {
   /// The range that the words from `index` on name. An empty key stands for a zero byte, the first possible key.
-  func permittedRange(at index: Int, _ scope: PermissionScope) throws(ShellError) -> KeyRange {
+  func permittedRange(at index: Int, _ scope: PermissionScope) -> KeyRange {
     let key = Data(words[index].bytes)
-    let end = words.count > index + 1 ? words[index + 1] : nil
-    if let end, !key.isEmpty {
-      if scope != .keyOrRange {
-        throw .badArguments("unexpected endkey argument with --\(scope.rawValue) flag", at: end)
-      }
-      return KeyRange(key: key, end: Data(end.bytes))
-    }
     if key.isEmpty { return scope == .keyOrRange ? KeyRange(key: Data([0])) : .all }
+    if words.count > index + 1 { return KeyRange(key: key, end: words[index + 1].data) }
     if scope == .prefix { return KeyRange(prefix: key) }
     return scope == .fromKey ? KeyRange(from: key) : KeyRange(key: key)
   }

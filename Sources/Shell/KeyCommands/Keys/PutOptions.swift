@@ -32,6 +32,9 @@ struct PutOptions: CommandOptions {
     case (0, let timeToLive?): lease = .new(timeToLive: timeToLive)
     default: throw arguments.conflict(of: PutFlags.lease, with: PutFlags.timeToLive)
     }
+    if ignoresLease, timeToLive != nil {
+      throw arguments.conflict(of: PutFlags.timeToLive, with: PutFlags.ignoresLease)
+    }
     switch (arguments[PutFlags.ifAbsent], arguments.given(PutFlags.ifRevision)) {
     case (false, nil): condition = .always
     case (true, nil): condition = .ifAbsent

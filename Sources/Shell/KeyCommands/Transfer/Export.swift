@@ -71,10 +71,8 @@ extension Command {
   }
 
   private static func runExport(_ options: ExportOptions, _ invocation: Invocation) async throws {
-    if invocation[prunes], !invocation.filter.isEmpty {
-      throw ShellError.badArguments(
-        "--prune cannot be combined with a pattern or --exclude", cause: "it would delete the files of the other keys")
-    }
+    // Whether a name is a pattern is known only now.
+    if invocation[prunes], !invocation.filter.isEmpty { throw ExportOptions.partialPruneError }
     let form = options.form
     Heap.keepFreedBuffers()
     var pages = ExportedPages(
@@ -157,6 +155,9 @@ extension Command {
 }
 
 private struct ExportOptions: CommandOptions {
+  static let partialPruneError = ShellError.badArguments(
+    "--prune cannot be combined with a pattern or --exclude", cause: "it would delete the files of the other keys")
+
   let form: ExportForm
   let limit: DeletionLimit
 
@@ -177,6 +178,7 @@ private struct ExportOptions: CommandOptions {
         "--format folder needs the path of a local directory", at: arguments.word(of: Command.format))
     }
     limit = try DeletionLimit(arguments)
+    if arguments[Command.prunes], arguments.isGiven(Scope.exclusions) { throw Self.partialPruneError }
     form = ExportForm(
       format: chosen, nesting: isNested ? layout : nil,
       renaming: Renaming(strip: arguments[KeyFileFlags.strip], into: Data()))
