@@ -38,6 +38,12 @@ struct SecretPreviewTests {
       ("pw: 482913\nc: a", "pw: 482913\nc: cli -a 482913", "-c: ***|+c: ***"),
       ("a: 1\nd: {pw: x}", "a: 1\nd: {pw: x,y}", " ***|-***|+***"),
       ("kind: Secret\ndata: {a: b}", "kind: Secret\ndata: {a: c}", " ***|-***|+***"),
+      ("e: [A_PASSWORD=plum77]\nc: a", "e: [A_PASSWORD=plum77]\nc: cli -a plum77", "-c: ***|+c: ***"),
+      ("e: [A_PASSWORD=pl7m]\nc: a", "e: [A_PASSWORD=pl7m]\nc: cli -a pl7m", "-c: ***|+c: ***"),
+      ("u: pg://a:plum77@dbhost1\nc: a", "u: pg://a:plum77@dbhost1\nc: -pplum77", "-c: ***|+c: ***"),
+      ("u: pg://a:plum77@dbhost1\nc: a", "u: pg://a:plum77@dbhost1\nc: dbhost1", "-c: a|+c: dbhost1"),
+      ("pw: x\na: run --password plum77", "pw: x\na: run --password plum77\nc: plum77", "+c: ***"),
+      (#"{"pw":"x"}"#, #"{"pw":"x","env":["URL=https://h/Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1"]}"#, "+env[0]: ***"),
       ("pw=abc: 1\nb: 1", "pw=abc: 2\nb: 1", "-***|+***| ***"), ("pw=abc", #"{"a":"abc"}"#, "-***|+***"),
     ])
   func fields(old: String, new: String, expected: String) async throws {
@@ -55,10 +61,79 @@ struct SecretPreviewTests {
       ("a: old\nn: 1", "a: $PW\nn: '$PW'", "new #1", "-***|-***|+***|+***"),
       ("a: old\nn: 1", "$PW: $PW\nn: 1", "new", "-***|+***| ***"),
       ("pw: old\nn: 1", "pw: '$PW'\nn: 1", "", #"-pw: ***|+pw: """#),
+      ("a: 482913\nn: 1", "a: '$PW'\nn: 2", "", #"-a: ***|+a: ""|-n: 1|+n: 2"#),
     ])
   func template(old: String, new: String, password: String, expected: String) async throws {
     let preview = try await run("put /k \"\(new)\"", "--dry-run -v 'PW=\(password)'", seed: "put /k '\(old)'")
     #expect(changedLines(in: preview).joined(separator: "|") == expected, "\(preview)")
+  }
+
+  @Test(
+    "A document that is only deleted, moved or copied lists no fields",
+    arguments: [
+      "del /k", "mv /k /j", "cp /k /j", "cp /k /other", "let d = get /k\nput /j $d", "mv /k /i\nmv /i /j",
+      "let d = del /k --prev-kv",
+    ])
+  func wholeDocument(script: String) async throws {
+    let seed = "put /k 'password: x\nunknown: plum77'\nput /other 'password: y\nunknown: z'"
+    let lines = changedLines(in: try await run(script, seed: seed))
+    #expect(!lines.isEmpty && lines.allSatisfy { $0.dropFirst() == "***" }, "\(lines)")
+  }
+
+  @Test(
+    "A document that is read and then changed lists its fields",
+    arguments: [
+      "let d = get /k | sed s/1/2/\nput /k $d", "let d = get /k\nlet e = !echo \"$d\" | sed s/1/2/\nput /k $e",
+      "let d = get /k\ntxn if value(/k) = $d then put /k 'pw: x\nn: 2'",
+      "let n = get /two\nput /k \"pw: x\nn: $n\"",
+    ])
+  func editedDocument(script: String) async throws {
+    let preview = try await run(script, "--dry-run --run-let", seed: "put /k 'pw: x\nn: 1'\nput /two 2")
+    #expect(changedLines(in: preview) == ["-n: 1", "+n: 2"], "\(preview)")
+  }
+
+  @Test(
+    "The heading says what changed besides the fields",
+    arguments: [
+      ("a: 1\npw: x", "format changed from JSON to YAML"),
+      ("a: 2\npw: x", "changed fields; format changed from JSON to YAML"),
+      (#"{"pw":"x","a":1}"#, "order of fields changed"),
+      (#"{"a": 1, "pw": "x"}"#, "only comments or formatting changed"),
+    ])
+  func heading(new: String, expected: String) async throws {
+    let preview = try await run("put /k '\(new)'", seed: #"put /k {"a":1,"pw":"x"}"#)
+    #expect(preview.contains("@@ \(expected) @@"), "\(preview)")
+  }
+
+  @Test(
+    "An empty value is visible, and an empty secret variable hides only the value that it replaces",
+    arguments: [
+      ("put /k $PW", "-***|+"), ("put /k user=joe,$PW", "-***|+user=joe,"), ("put /pw ''", "-***|-***|+"),
+      ("put /blank/pw x", "-|+***"), ("let a = echo x$PW\nput /k $a", "-***|+x"),
+      ("cp /k /old\nput /k $PW", "-***|+|+***"), ("set /k x$PW", "-***|+x"),
+      ("import - --into / --format yaml <<E\nk: x$PW\nn: 2\nE", "-***|+x|-1|+2"),
+    ])
+  func empty(script: String, expected: String) async throws {
+    let seed = "put /k earlier\nput /pw 'a\nb'\nput /blank/pw ''\nput /n 1"
+    let lines = try await run(script, "--dry-run -v PW=", seed: seed).split(separator: "\n")
+    #expect(lines.filter { $0.prefixMatch(of: /[+-](?![+-])/) != nil }.joined(separator: "|") == expected, "\(lines)")
+  }
+
+  @Test(
+    "A variable that is only named *_KEY is hidden in text, but not in results that programs read",
+    arguments: [
+      ("SORT_KEY=name", true), ("ROUTING_KEY=orders.created", true), ("API_KEY=name", false), ("JWT_KEY=name", false),
+      ("STRIPE_KEY=sk_Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", false), ("AES_KEY=9f3a1c7e5b2d48f6a0c9e1b7d3f5a842", false),
+      ("STRIPE_KEY_LIVE=name", false),
+    ])
+  func keyVariable(assignment: String, isExact: Bool) async throws {
+    let (name, value) = (assignment.split(separator: "=")[0], assignment.split(separator: "=")[1])
+    let shown = isExact ? value : "***"
+    let put = "put /k $\(name)"
+    #expect(try await run(put, "-v \(assignment) --dry-run -w ndjson").contains(#""value":"\#(shown)""#))
+    #expect(try await run("set /k $\(name)\nrm /k", "-v \(assignment)") == "\(shown)\nPrevNode.Value: \(shown)\n")
+    #expect(changedLines(in: try await run(put, "-v \(assignment) --dry-run")) == ["-***", "+***"])
+    #expect(try await run("sleep $\(name)", "-v \(assignment)").contains(#""***""#))
   }
 
   @Test("Generated documents show exactly the fields that a flat model says have changed")
@@ -97,6 +172,8 @@ struct SecretPreviewTests {
       "txn\nvalue(\"/k\") = \"$DB_PASSWORD\"\n\n\nfail", "set /k 1 --swap-with-value $DB_PASSWORD",
       "sleep $DB_PASSWORD",
       "import - --into / --format yaml <<E\nk: $DB_PASSWORD\nE", "let a = set /t $DB_PASSWORD\nput /k $a",
+      "diff --with - --into / --format yaml <<E\nk: $DB_PASSWORD\nE",
+      "cd /app\ndiff --with - --into / --format yaml <<E\nk: $DB_PASSWORD\nE",
       "put /t/u $DB_PASSWORD\nlet a = get --prefix /t/ --print-value-only\nput /k $a",
     ])
   func variables(script: String) async throws {
@@ -121,6 +198,16 @@ struct SecretPreviewTests {
       ("set /k $R", "-v 'R=git+ssh://ec2-user@h/r?a=b'", "ec2-user"),
       ("import - --into / --format yaml <<E\na: $DB_PASSWORD\nb: p\nE", "--dry-run", "+p\n"),
       ("import - --into / --format yaml <<E\na: $PW\nE", #"--dry-run -v PW=$'abc\r'"#, "+***"),
+      ("put /pw abc\nmv /pw /j\nrm /j", "", "PrevNode.Value: abc"),
+      ("cp /k /j\nput /k $DB_PASSWORD\nrm /j", "", "earlier"),
+      ("put /pw abc\nlet a = get /pw\nset /j x$a", "", "xabc"),
+      ("set /k x$PW\nrm /k", "-v PW=", "x\nPrevNode.Value: x"),
+      ("put /pw abc-d\nlet a = get /pw\nset /j/$a $a --swap-with-index 9", "", "(/j/abc-d)"),
+      ("put /secrets/a x\ncp -r /secrets /app\nput /app/port 80", "--dry-run", "+80"),
+      ("put /secrets/a x\nlet a = ls /secrets\nput /j $a", "--dry-run", "+/secrets/a"),
+      ("put /k $PW", "--dry-run -w ndjson -v PW=", #""value":"","#),
+      ("put /web.env URL=https://h/Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", "--dry-run", "+***"),
+      ("put /build_id Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1==", "--dry-run", "+Zq7"),
       ("put /k $TOKEN_TTL", "--dry-run -v TOKEN_TTL=60", "+60"),
       ("put /k $BUILD", "--dry-run -v BUILD=9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "+9f3a"),
       ("put /c $CONFIG", #"--dry-run -v 'CONFIG={"pool":1,"pw":"x"}'"#, "+pool: 1"),

@@ -27,7 +27,7 @@ extension Command {
     var browser = Browser(
       invocation.directory(at: 0), place: place, at: revision == 0 ? nil : revision,
       decodes: session.settings.decodesValues)
-    browser.secretPolicy = invocation.secretPolicy
+    browser.secretPolicy = { invocation.secretPolicy }
     let cluster = BrowsedCluster(invocation)
     try await invocation.untilInterrupted { [browser] in
       let finalState = try await loop.run(browser) { request, answer in

@@ -73,7 +73,8 @@ struct Browser: ScreenView {
   /// The revision that is shown; nil for the newest, which is followed.
   let pastRevision: Int64?
   let decodes: Bool
-  var secretPolicy = SecretPolicy()
+  /// A function, because copying a key in the browser can change the policy.
+  var secretPolicy: @Sendable () -> SecretPolicy = { SecretPolicy() }
 
   // MARK: The screen
 
@@ -266,7 +267,7 @@ struct Browser: ScreenView {
     let source = Document.Source(key: kv.key, revision: kv.modRevision, columns: valueWidth, isHex: isHex)
     if document?.source != source {
       if document?.source.key != kv.key { scroll = 0 }
-      document = Document(kv.value, source, under: secretPolicy)
+      document = Document(kv.value, source, under: secretPolicy())
     }
     scroll = max(0, min(scroll, document!.count - valueHeight))
   }

@@ -36,6 +36,9 @@ package struct ExportedPages {
     pages = FilteredScan(KeyRange(prefix: prefix), filter, on: etcd, at: revision)
   }
 
+  /// Receives each page of keys under their stored names.
+  package var willExport: ([KeyValue]) -> Void = { _ in }
+
   /// Known after the first page.
   package var revision: Int64 { pages.revision }
 
@@ -77,6 +80,7 @@ package struct ExportedPages {
         expire after an import
         """)
     }
+    willExport(page)
     return try form.renamed(page)
   }
 

@@ -19,7 +19,7 @@ public struct Word: Sendable, Equatable {
 
     var quotedSource: [UInt8]?
     var losesCharacters = false
-    var secretValues: [[UInt8]] = []
+    var tracedValues: [TracedValue] = []
     var variableParts: [Range<Int>] = []
     var valueParts: [Range<Int>] = []
     var bareSymbols: [Bool]?
@@ -55,13 +55,13 @@ public struct Word: Sendable, Equatable {
     set { allMarks.valueParts = newValue }
   }
 
-  /// The values of those variables that are credentials, once for each use.
-  public var secretValues: [[UInt8]] {
-    get { if case .of(let marks)? = marks { marks.secretValues } else { [] } }
-    set { allMarks.secretValues = newValue }
+  /// The values of those variables that are secret or were read from keys, once for each use.
+  package var tracedValues: [TracedValue] {
+    get { if case .of(let marks)? = marks { marks.tracedValues } else { [] } }
+    set { allMarks.tracedValues = newValue }
   }
 
-  public var hasSecretVariable: Bool { !secretValues.isEmpty }
+  public var hasSecretVariable: Bool { tracedValues.contains(where: \.isSecret) }
 
   /// For each typed ``isSymbol(_:)``, whether it was outside quotes; nil if ``origin`` tells.
   var bareSymbols: [Bool]? {

@@ -34,6 +34,7 @@ extension Command {
     let words = invocation.words
     func record(_ name: String, _ value: [UInt8]) -> Record { ["variable": .text(name), "value": .key(Data(value))] }
     guard let name = words.first else {
+      invocation.willPrint(variables: Array(session.variables.traced.values))
       for (name, value) in session.variables.values.sorted(by: { $0.key < $1.key }) {
         invocation.reportRow(record(name, value)) { invocation.console.writeLine("\(name) = \(Quoting.shown(value))") }
       }
@@ -44,6 +45,7 @@ extension Command {
         throw ShellError(
           "there is no variable \(name.shown)", remedy: "define it with `let NAME = COMMAND`", at: name)
       }
+      if let traced = session.variables.traced[name.text] { invocation.willPrint(variables: [traced]) }
       return invocation.report(record(name.text, value)) { invocation.console.write(value + [UInt8(ascii: "\n")]) }
     }
     try await keepResult(of: invocation, as: name)
@@ -54,8 +56,9 @@ extension Command {
     let result = KeptResult(errors: session.console)
     let output = Console(sink: result, to: .redirection())
     let leftOutCount = session.script.leftOut.count
+    let trace = ValueTrace(for: invocation)
     do {
-      try await invocation.runInner(on: output)
+      try await invocation.runInner(on: output, tracedBy: trace)
     } catch  where result.isFull {
       // The program failed because it was stopped at the limit, which is reported below.
     }
@@ -66,9 +69,9 @@ extension Command {
         remedy: "filter the output, or write it to a file with `> FILE`", status: ExitStatus.invalidInput, at: name)
     }
     if session.script.leftOut.count == leftOutCount {
-      let isSecret = invocation.isInnerResultSecret
+      let traced = trace.result(result.value)
       session.changeVariables {
-        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, isSecret: isSecret)
+        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, trace: traced)
       }
     } else if !session.variables.parameters.contains(name.text) {
       let isComputed =

@@ -8,15 +8,16 @@ import ShellOutput
 
 /// Reports changes of keys, for `diff` and for dry runs. A struct would copy the invocation for each change.
 final class Differences: Sendable {
+  private static let mask = Data(Secrets.mask.utf8)
+
   private let invocation: Invocation
   /// Nobody has asked for the values in a dry run.
-  private let secretPolicy: SecretPolicy
+  private let hidesSecrets: Bool
   private let decodesValues: Bool
 
   init(_ invocation: Invocation, isDryRun: Bool = false) {
     self.invocation = invocation
-    secretPolicy =
-      isDryRun || invocation.flags[DryRun.flag] ? invocation.secretPolicy : SecretPolicy(showsSecrets: true)
+    hidesSecrets = isDryRun || invocation.flags[DryRun.flag]
     // At the prompt, a person also reads the output of `diff … | head`.
     let isPipedToPerson = invocation.typedPipeline != nil && !invocation.isHex
     decodesValues = invocation.decodesValues || isPipedToPerson && invocation.session.settings.decodesValues
@@ -43,43 +44,50 @@ final class Differences: Sendable {
   }
 
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
-    let isSecret = holdsSecret(change)
+    let (old, new) = (change.old?.value, change.new?.value)
+    let needed = neededEvidence
+    // An import marks its keys while their changes are being shown.
+    let secretPolicy = hidesSecrets ? invocation.secretPolicy : SecretPolicy(showsSecrets: true)
+    let hidden = secretPolicy.hiddenSides(from: old, to: new, named: change.key, on: needed)
+    let isSecret = hidden.old || hidden.new
     if isSecret { invocation.didHideValue() }
-    let mask = Data(Secrets.mask.utf8)
-    func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key(isSecret ? mask : $0.value) } ?? .nothing }
+    invocation.willPrint([hidden.old ? nil : change.old, hidden.new ? nil : change.new].compactMap(\.self))
+    func value(_ value: Data?, isHidden: Bool) -> Records.Field {
+      value.map { .key(isHidden ? Self.mask : $0) } ?? .nothing
+    }
     func lease(_ kv: KeyValue?) -> Records.Field {
       kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing
     }
     invocation.reportRow([
-      "change": .text(change.kind.rawValue), "key": .key(change.key), "value": value(change.new),
-      "lease": lease(change.new),
-      "prev value": value(change.old), "prev lease": lease(change.old),
+      "change": .text(change.kind.rawValue), "key": .key(change.key), "value": value(new, isHidden: hidden.new),
+      "lease": lease(change.new), "prev value": value(old, isHidden: hidden.old), "prev lease": lease(change.old),
     ]) {
       for (kv, sign, name) in [(change.old, "--- ", names.old), (change.new, "+++ ", names.new)] {
         guard let kv else { continue }
         let lease = change.old?.lease == change.new?.lease || kv.lease == 0 ? "" : " lease \(leaseText(kv.lease))"
         write(sign, name + Array(lease.utf8), TerminalStyle.heading)
       }
-      let (old, new) = (change.old?.value, change.new?.value)
-      if isSecret, let fields = secretPolicy.changedFields(from: old, to: new, named: change.key) {
+      if isSecret, let fields = secretPolicy.changedFields(from: old, to: new, named: change.key, on: needed) {
         if old != new { write("@@ ", Data("\(fields.heading) @@".utf8), TerminalStyle.dim) }
-        return write(fields.lines, as: invocation.written)
+        return write(fields.lines)
       }
       let texts = LineDifference.comparable(old, new, decodes: decodesValues)
-      write(LineDifference.lines(from: texts.0, to: texts.1)) { isSecret ? mask : invocation.written($0) }
+      guard hidden.old != hidden.new else {
+        return write(LineDifference.lines(from: texts.0, to: texts.1), isMasked: isSecret)
+      }
+      // A line in common would show a part of the hidden side.
+      write(LineDifference.lines(from: texts.0, to: nil), isMasked: hidden.old)
+      write(LineDifference.lines(from: nil, to: texts.1), isMasked: hidden.new)
     }
   }
 
-  private func holdsSecret(_ change: KeyChange) -> Bool {
-    // Where the values are a result that programs read, it takes more than a suspicion to replace one.
-    let needed: Secrets.Evidence =
-      if invocation.showsExtras { .appearance } else if invocation.printsFields { .name } else { .token }
-    return [change.old, change.new].compactMap { $0?.value }.contains {
-      secretPolicy.hides($0, named: change.key, on: needed)
-    }
+  /// Where the values are a result that programs read, it takes more than a suspicion to replace one.
+  private var neededEvidence: SecretEvidence {
+    if invocation.showsExtras { .appearance } else if invocation.printsFields { .name } else { .token }
   }
 
-  private func write(_ lines: [LineDifference.Line], as shown: (Data) -> Data) {
+  private func write(_ lines: [LineDifference.Line], isMasked: Bool = false) {
+    func shown(_ text: Data) -> Data { isMasked ? Self.mask : invocation.written(text) }
     for line in lines {
       switch line {
       case .removed(let text): write("-", shown(text), TerminalStyle.bad)

@@ -32,19 +32,21 @@ extension Invocation {
   /// A change with its values, which nobody has asked to see, unless they may be secret.
   func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
     let head = head ?? change.kind.sign + label(ofKey: change.key)
-    let values = [change.old, change.new].compactMap { $0?.value }
-    if values.contains(where: { secretPolicy.hides($0, named: change.key) }) {
-      return secretLines(of: change, after: head)
-    }
+    let hidden = secretPolicy.hiddenSides(from: change.old?.value, to: change.new?.value, named: change.key)
+    if hidden.old || hidden.new { return secretLines(of: change, hiding: hidden, after: head) }
     guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
     return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
   }
 
   /// Names the fields of a document that have changed, and shows those that are not secret.
-  private func secretLines(of change: KeyChange, after head: String) -> [String] {
-    guard let old = change.old, let new = change.new,
-      let fields = secretPolicy.changedFields(from: old.value, to: new.value, named: change.key)?.changes
-    else { return ["\(head) \(Secrets.mask)"] }
+  private func secretLines(of change: KeyChange, hiding sides: (old: Bool, new: Bool), after head: String) -> [String] {
+    guard let old = change.old?.value, let new = change.new?.value else { return ["\(head) \(Secrets.mask)"] }
+    guard let fields = secretPolicy.changedFields(from: old, to: new, named: change.key)?.changes else {
+      if sides.old, sides.new { return ["\(head) \(Secrets.mask)"] }
+      let oldText = sides.old ? Secrets.mask : ValuePreview.text(of: old, named: change.key, under: secretPolicy)
+      let newText = sides.new ? Secrets.mask : ValuePreview.text(of: new, named: change.key, under: secretPolicy)
+      return ["\(head) \(oldText) → \(newText)"]
+    }
     func isHidden(_ field: FieldChange) -> Bool { (field.new ?? field.old)?.string == Secrets.mask }
     let shown = fields.filter { !isHidden($0) }
     let hidden = fields.filter(isHidden).map(\.name)

@@ -82,12 +82,12 @@ private struct Transfer {
         isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), invocation.filter, on: invocation.etcd,
         at: past == 0 ? revision : past
       ) {}
+      var trace = RenamingTrace(from: old, to: new, isCopy: true, by: invocation)
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         let targets = try await lookup.targets(among: names, at: revision, by: invocation)
-        let secretPolicy = invocation.secretPolicy
         for (kv, name) in zip(page, names) {
-          if secretPolicy.isMarked(kv.key) { invocation.session.script.markSecret(name) }
+          trace.add(kv.value, at: name)
           let source = KeyChange(key: kv.key, old: kv)
           let target = KeyChange(
             key: name, old: targets[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))

@@ -81,6 +81,7 @@ struct GetPrinter {
 
   /// Each page but the first is printed while the next one is rendered, so that a pipe's reader leaves no core idle.
   private mutating func renderYAML(of kvs: [KeyValue]) async throws {
+    invocation.willPrint(kvs)
     let documents = try await ParallelMap.run(kvs) { kv, _ in
       YAMLForm.text(of: kv)
     } meanwhile: {
@@ -101,6 +102,7 @@ struct GetPrinter {
     if form == .response, !hasPrinted, invocation.pipeNamesFields(of: response.kvs, isOneKey: isOneKey) {
       form = .objects
     }
+    if form != .response { invocation.willPrint(response.kvs) }
     switch form {
     case .response:
       let isValueOnly = options.printsValueOnly || (isOneKey && invocation.format == .yaml)

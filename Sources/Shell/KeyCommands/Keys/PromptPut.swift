@@ -48,15 +48,15 @@ struct PromptPut {
     let old = try await invocation.etcd.pair(request.key).0
     let result = KeptResult(errors: invocation.session.console)
     let output = Console(sink: result, to: .redirection())
+    let trace = ValueTrace(for: invocation)
     do {
-      try await invocation.runInner(on: output)
+      try await invocation.runInner(on: output, tracedBy: trace)
     } catch let failure as ExitAfterReport {
       throw ShellError(
         "the pipeline failed with status \(failure.status), so nothing was written", status: failure.status)
     }
     output.flush()
     request.value = Data(result.value)
-    if invocation.isInnerResultSecret { invocation.session.script.markSecret(request.key) }
     guard !request.value.isEmpty, !result.isFull else {
       throw ShellError("the pipeline's output is \(result.isFull ? "too large" : "empty"), so nothing was written")
     }
@@ -64,6 +64,7 @@ struct PromptPut {
     if request.value.trimmed.elementsEqual("null".utf8) {
       throw ShellError("the pipeline's output is null, so nothing was written", remedy: "check the field's name")
     }
+    invocation.traceWrite(of: request.value, to: request.key, from: [trace.result(result.value)])
     guard let old else { return (request, 0) }
     let wentThroughProgram = invocation.inner?.redirection != nil
     if wentThroughProgram { request.value = try inStoredForm(request.value, of: old) }
@@ -132,9 +133,6 @@ struct PromptPut {
 
   private func lines(forChangeFrom old: KeyValue, to new: KeyValue) -> [String] {
     let head = "OK, \(old.value == new.value ? "rewrote" : "changed") \(Quoting.name(new.key, isKey: true))"
-    let sources = invocation.inner?.words ?? []
-    let comesFromSecret = sources.contains { invocation.secretPolicy.hidesValue(named: $0.bytes) && $0.data != new.key }
-    if comesFromSecret { return ["\(head) \(Secrets.mask)"] }
     return invocation.maskedLines(of: KeyChange(key: new.key, old: old, new: new), after: head)
   }
 

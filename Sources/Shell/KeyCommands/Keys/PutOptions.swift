@@ -59,8 +59,8 @@ struct PutOptions: CommandOptions {
     var request = requestWithoutValue(for: invocation)
     if invocation.words.count > 1 {
       request.value = invocation.words[1].data
-      // This check avoids copying the word in every put.
-      if invocation.words[1].hasSecretVariable { invocation.markSecret(request.key, ifIn: invocation.words[1]) }
+      let variables = invocation.words[1].tracedValues
+      if !variables.isEmpty { invocation.traceWrite(of: request.value, to: request.key, from: variables) }
     } else if !ignoresValue {
       request.value = try await invocation.valueFromInput()
     }

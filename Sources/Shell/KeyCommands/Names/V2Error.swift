@@ -49,7 +49,8 @@ package enum V2Error {
     switch self {
     case .keyNotFound(let key): "100: Key not found (\(path(key)))"
     case .revisionDiffers(_, let expected, let actual): "101: Compare failed ([\(expected) != \(actual)])"
-    case .valueDiffers(_, _, _, isSecret: true): "101: Compare failed ([\(Secrets.mask) != \(Secrets.mask)])"
+    case .valueDiffers(_, let expected, let actual, isSecret: true):
+      "101: Compare failed ([\(masked(expected)) != \(masked(actual))])"
     case .valueDiffers(_, let expected, let actual, _):
       "101: Compare failed ([\(Quoting.shown(Array(expected))) != \(Quoting.shown(Array(actual)))])"
     case .notAFile(let key): "102: Not a file (\(path(key)))"
@@ -58,6 +59,8 @@ package enum V2Error {
     case .directoryNotEmpty(let key): "108: Directory not empty (\(path(key)))"
     }
   }
+
+  private func masked(_ value: Data) -> String { value.isEmpty ? "" : Secrets.mask }
 
   private func path(_ key: Data) -> String {
     let shown = Quoting.shown(Array(key))

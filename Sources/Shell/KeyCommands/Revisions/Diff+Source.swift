@@ -17,7 +17,8 @@ extension Comparer {
         at: invocation.words[1])
     }
     let options = try ImportOptions(
-      invocation, from: source, names: invocation.words.filter { !$0.bytes.isEmpty }, isPrefix: isPrefix)
+      invocation, from: source, document: invocation.documentForFlag,
+      names: invocation.words.filter { !$0.bytes.isEmpty }, isPrefix: isPrefix)
     let importer = try Importer(options, for: invocation)
     let revision = invocation.given(Revision.start) ?? invocation.viewpoint.revision
     let isImport = importer.prunes || invocation.words.isEmpty

@@ -33,7 +33,10 @@ package struct Comparison {
     let isNumeric = takesNumbers && words.first?.bytes.starts(with: "number(".utf8) == true
     self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: invocation.viewpoint)
     self.isNumeric = isNumeric
-    invocation.markSecret(compare.key, if: compare.value, isFrom: words)
+    if compare.target == .value {
+      let value = compare.value
+      invocation.traceComparison(of: compare.key, with: value, from: words.flatMap { $0.tracedValues(in: value) })
+    }
     if isNumeric, Self.number(compare.value) == nil {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }

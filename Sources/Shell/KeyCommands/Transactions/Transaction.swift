@@ -235,7 +235,9 @@ struct TransactionReader {
       return words[words.count - 1]
     }
     let compare = Comparison(typed, from: invocation.viewpoint).compare
-    invocation.markSecret(compare.key, ifIn: words.last)
+    if compare.target == .value {
+      invocation.traceComparison(of: compare.key, with: compare.value, from: words.last?.tracedValues ?? [])
+    }
     return compare
   }
 

@@ -92,6 +92,7 @@ extension Command {
     } else if isStandardOutput, isDryRun {
       while let page = try await pages.next() { count += page.count }
     } else if isStandardOutput {
+      pages.willExport = { invocation.willPrint($0) }
       var replacedFile = invocation.console.replacedFile
       return try await pages.stream(marksTruncation: invocation.audience != .person) { lines, countSoFar in
         if countSoFar == 0, let path = replacedFile.take() {

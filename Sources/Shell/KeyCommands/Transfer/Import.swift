@@ -2,7 +2,6 @@ import Essentials
 import EtcdAPI
 import Keyspace
 import ShellCore
-import ShellInput
 import ShellLanguage
 import ShellOutput
 
@@ -46,9 +45,6 @@ extension Command {
     except: { .readsInput.when($0.words[0].text != "-" || $0.words.contains { $0.origin == .hereDocument }) },
     options: ImportOptions.self
   ) { options, invocation in
-    let document = options.document
-    if let document { invocation.session.push(ScriptReader(name: "-", text: document.bytes, line: document.line + 1)) }
-    defer { if document != nil { invocation.session.pop() } }
     if let empty = options.names.first(where: \.bytes.isEmpty) {
       throw ShellError.badArguments(
         "one of the key arguments is empty", remedy: "to import every key, specify only the source", at: empty)

@@ -16,6 +16,7 @@ struct Importer {
 
   private let invocation: Invocation
   private let source: Word
+  private let document: Word?
   private let names: [Word]
   private let selection: KeySelection
   private let renaming: Renaming
@@ -26,6 +27,7 @@ struct Importer {
   init(_ options: ImportOptions, for invocation: Invocation) throws(ShellError) {
     self.invocation = invocation
     source = options.source
+    document = options.document
     names = options.names
     selection =
       try options.isPrefix
@@ -51,6 +53,8 @@ struct Importer {
   private func withScope(
     checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys, (any Etcd)?) async throws -> Void
   ) async throws {
+    if let document { invocation.session.push(ScriptReader(name: "-", text: document.bytes, line: document.line + 1)) }
+    defer { if document != nil { invocation.session.pop() } }
     try await invocation.withKeySource(source, checksFileFirst: checksFileFirst) { source in
       let scope = ImportScope(renaming, names: names, selecting: selection, invocation.filter, in: source)
       var keys = scope.keys(of: source)
@@ -65,10 +69,16 @@ struct Importer {
   func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
     let changes = ChangeSet(isRepeatable: false) { takeUnchecked in
       try await withScope(checksFileFirst: !prunes) { scope, keys, history in
-        let templates = invocation.words.filter(\.hasSecretVariable)[...]
+        var trace = RenamingTrace(from: renaming.strip, to: renaming.into, isCopy: false, by: invocation)
+        let hasVariables = document?.tracedValues.isEmpty == false
         func take(_ step: ChangeSet.Step) async throws {
-          for change in templates.isEmpty ? [] : step.changes {
-            invocation.markSecret(change.key, if: change.new?.value ?? Data(), isFrom: templates)
+          for change in step.changes {
+            guard let value = change.new?.value else { continue }
+            // Without --strip, a key keeps all the words of its name.
+            if !renaming.strip.isEmpty { trace.add(value, at: change.key) }
+            if hasVariables, let document {
+              invocation.traceWrite(of: value, to: change.key, from: document.tracedValues(in: value))
+            }
           }
           try await invocation.warnOfDeletionMarks(in: step, from: history)
           try await takeUnchecked(step)

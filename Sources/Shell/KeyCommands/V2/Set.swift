@@ -24,7 +24,7 @@ extension Command {
   ) { options, invocation in
     let writer = V2Writer(invocation: invocation)
     try writer.refuseSetting()
-    invocation.markSecret(invocation.words[0].bytes, ifIn: invocation.word(of: swapWithValue))
+    writer.traceComparison(with: swapWithValue)
     try await writer.write(options.condition)
   }
 
@@ -62,7 +62,7 @@ extension Command {
     examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain, options: RemoveOptions.self
   ) { options, invocation in
     let writer = V2Writer(invocation: invocation)
-    invocation.markSecret(invocation.words[0].bytes, ifIn: invocation.word(of: withValue))
+    writer.traceComparison(with: withValue)
     // A condition shows that one key is meant.
     for index in invocation.words.indices where options.condition == nil {
       try await invocation.refusePlaceholder(inArgument: index)
@@ -131,17 +131,25 @@ private struct V2Writer {
     }
   }
 
+  func traceComparison(with flag: TypedFlag<[UInt8]>) {
+    guard let value = invocation.given(flag), let word = invocation.word(of: flag) else { return }
+    invocation.traceComparison(of: invocation.words[0].data, with: Data(value), from: word.tracedValues)
+  }
+
   /// Writes the key if the condition holds, and prints the value; otherwise throws.
   func write(_ condition: WriteCondition?) async throws {
     var request = PutRequest()
     request.key = Data(invocation.words[0].bytes)
     request.value = Data(invocation.words[1].bytes)
-    invocation.markSecret(request.key, ifIn: invocation.words[1])
+    let variables = invocation.words[1].tracedValues
+    invocation.traceWrite(of: request.value, to: request.key, from: variables)
     switch try await invocation.put(request, when: condition, leasedFor: try invocation.timeToLive()) {
     case nil: break
     case .done(let response):
       try await invocation.show(.put(response)) {
-        try await invocation.show(echo(of: request.value, isSecret: invocation.words[1].hasSecretVariable))
+        invocation.willPrint(variables: variables)
+        let hasCredential = variables.contains { $0.isSecret && $0.evidence == .variable }
+        try await invocation.show(echo(of: request.value, at: request.key, isSecret: hasCredential))
       }
     case .refused(let current, let revision):
       throw condition!.failure(of: request.key, current, under: invocation.secretPolicy).error(
@@ -150,8 +158,9 @@ private struct V2Writer {
   }
 
   /// etcdctl v2 repeats the value that it has written or deleted. Scripts read that, so only a secret variable hides it.
-  private func echo(of value: Data, isSecret: Bool) -> CommandOutput {
-    let isHidden = isSecret && !invocation.showsSecrets && !invocation.console.isRedirected
+  private func echo(of value: Data, at key: Data, isSecret: Bool) -> CommandOutput {
+    invocation.willPrint([KeyValue(key, value)])
+    let isHidden = isSecret && !value.isEmpty && !invocation.showsSecrets && !invocation.console.isRedirected
     return .range(.with { $0.kvs = [.with { $0.value = isHidden ? Data(Secrets.mask.utf8) : value }] }, valueOnly: true)
   }
 
@@ -177,7 +186,7 @@ private struct V2Writer {
           invocation.sentence("PrevNode.Value: ", plainly: "deleted \(Quoting.name(key, isKey: true)); its value was: ")
         )
         for kv in response.prevKvs {
-          try await invocation.show(echo(of: kv.value, isSecret: invocation.secretPolicy.isMarked(key)))
+          try await invocation.show(echo(of: kv.value, at: key, isSecret: invocation.hasCredentialVariable(at: key)))
         }
       }
     case .refused(let current, let revision):

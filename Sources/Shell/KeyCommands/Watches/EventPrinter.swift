@@ -40,6 +40,7 @@ struct EventPrinter: Sendable {
     if response.canceled { try await invocation.showEnd(ofWatch: response) }
     if response.startsNewHistory { return informOfNewHistory(after: response.header.revision) }
     if invocation.feedsTextTool {
+      invocation.willPrint(CommandOutput.watch(response).keyValues)
       for event in response.events { invocation.console.writeLine(invocation.pipedLine(of: event)) }
     } else if let limit {
       try await limit.show(response.events, by: showToPerson)

@@ -17,6 +17,7 @@ extension Invocation {
   package func show(_ output: CommandOutput, part: RangePart = .whole) async throws(ShellError) {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
+    willPrint(output.keyValues)
     console.result?.take(output, in: format)
     guard typedPipeline != nil else { return try write(output, part: part, by: writer) }
     try write(adaptedToPipe(output), part: part, by: writer)

@@ -12,6 +12,8 @@ package struct Invocation: Arguments, Sendable {
   /// The positional words. Keys and directories are already resolved from the session's directory.
   package internal(set) var words: [Word]
   package let wordsBeforeDashes: Int?
+  /// The here-document for a flag that names standard input as its file, as in `diff --with - <<E`.
+  package private(set) var documentForFlag: Word?
   /// The command in the last words of a wrapper.
   package var inner: CommandTable.Parsed? { nesting?.inner }
   private let nesting: CommandTable.Parsed.Nesting?
@@ -56,6 +58,14 @@ package struct Invocation: Arguments, Sendable {
     self.console = console
     self.divertedOutput = divertedOutput
     self.etcd = etcd
+    if !parsed.flags.isEmpty, let index = parsed.words.firstIndex(where: { $0.origin == .hereDocument }),
+      parsed.flags.inOrder(command.flags.filter { $0.kind == .file }).contains(where: {
+        Word($0.value.bytes).text == "-"
+      })
+    {
+      documentForFlag = parsed.words[index]
+      words.remove(at: index)
+    }
   }
 
   /// A command inside this one, such as a request in a transaction.

@@ -33,7 +33,7 @@ package final class ScriptState: Sendable {
     /// The leases for which the session has run `lease revoke`.
     var revokedLeases: Set<Int64> = []
     var hasRunProgram = false
-    var secretKeys: SecretPolicy.MarkedKeys = [:]
+    var secretMarks = SecretMarks()
     /// True after a preview that has hidden a value.
     var hasHiddenValue = false
     fileprivate var haltReason: ShellError?
@@ -58,11 +58,7 @@ package final class ScriptState: Sendable {
 
   package func willRevoke(_ lease: Int64) { state.withLock { _ = $0.revokedLeases.insert(lease) } }
 
-  /// Hides all values of the key from now on, including the one that a write replaces.
-  package func markSecret(_ key: some Sequence<UInt8>, containing secrets: [[UInt8]] = []) {
-    // After different secrets, it is unknown which of them the value has.
-    state.withLock { $0.secretKeys.merge([Array(key): secrets]) { $0 == $1 ? $0 : [] } }
-  }
+  func changeSecretMarks(_ change: (inout SecretMarks) -> Void) { state.withLock { change(&$0.secretMarks) } }
 
   package var reviewer: (any ScriptReviewer)? {
     get { self[\.reviewer] }

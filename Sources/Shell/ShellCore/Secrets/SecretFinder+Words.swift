@@ -111,10 +111,15 @@ extension SecretFinder {
     guard let key = names.first, command.parameters.first?.isKey == true else { return documents + misplaced }
     var candidates = takesValue ? Array(names.dropFirst()) : []
     for flag in command.flags where flag.needsValue && flag.name.hasSuffix("value") {
-      candidates += items.filter { $0.text.hasPrefix("--\(flag.name)=") }
-      candidates += items.drop { $0.text != "--\(flag.name)" }.dropFirst().prefix(1)
+      candidates += arguments(of: flag, in: items)
     }
     return misplaced + candidates.flatMap { value($0, named: fullKey(key)) }
+  }
+
+  /// The words that have the flag's value.
+  private func arguments(of flag: Flag, in items: ArraySlice<Item>) -> [Item] {
+    Array(items.drop { $0.text != "--\(flag.name)" }.dropFirst().prefix(1))
+      + items.filter { $0.text.hasPrefix("--\(flag.name)=") }
   }
 
   /// In a transaction or a mistyped line, any word may be a key, and the next one its value.
@@ -143,7 +148,12 @@ extension SecretFinder {
   func secretVariables(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
     let built = items.filter(\.word.hasSecretVariable)
     if showsValues || built.isEmpty { return [] }
-    var keys = zip(names, command.parameters).filter { $1.isKey || $1.kind == .directory || $1.kind == .file }.map(\.0)
+    var keys = zip(names, command.parameters).filter { item, parameter in
+      let mayBeKey = parameter.kind == .revision && item.word.bytes.contains(UInt8(ascii: "/"))
+      let isName = parameter.isKey || parameter.kind == .directory || parameter.kind == .file || mayBeKey
+      return isName && item.word.origin != .hereDocument
+    }.map(\.0)
+    for flag in command.flags where flag.kind == .key { keys += arguments(of: flag, in: items) }
     if command.syntax == .requests || command.syntax == .comparisons {
       keys = zip(names, names.dropFirst()).filter { table.beginsCommand($0.0.text) }.map(\.1)
       keys += names.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }

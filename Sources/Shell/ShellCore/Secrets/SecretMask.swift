@@ -16,7 +16,10 @@ package struct SecretMask {
   package init(_ words: [Word], table: CommandTable, showsValues: Bool = false) {
     var finder = SecretFinder(table: table)
     finder.showsValues = showsValues
-    for secret in finder.secrets(in: words) {
+    let found = finder.secrets(in: words)
+    let secretIndices = Set(found.map(\.index))
+    let otherWords = words.indices.filter { !secretIndices.contains($0) }.map { words[$0] }
+    for secret in found {
       let word = words[secret.index]
       let bytes = Array(word.bytes[secret.range])
       let text = String(decoding: bytes.prefix(Self.searchedLength), as: UTF8.self)
@@ -30,7 +33,7 @@ package struct SecretMask {
       // An ordinary word may also be one of the error's own, and hiding it there would give it away.
       let isOrdinary = text.count < 4 || text.allSatisfy { $0.isLetter || $0.isNumber }
       let contexts = [("\"", "\""), (" ", "\""), ("=", ""), ("= ", ""), (":", "@"), ("echo ", ""), ("-password ", "")]
-      let isInKeyName = word.hasSecretVariable && words.contains { !$0.hasSecretVariable && $0.bytes.contains(bytes) }
+      let isInKeyName = word.hasSecretVariable && otherWords.contains { $0.bytes.contains(bytes) }
       for (before, after) in isOrdinary || isInKeyName ? contexts : [("", "")] {
         replace(bytes, with: Secrets.mask, between: before, after)
       }

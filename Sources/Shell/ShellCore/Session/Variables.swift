@@ -15,8 +15,8 @@ package struct Variables: Sendable {
   package private(set) var parameters: Set<String> = []
   /// The variables whose text ends in an empty one, as after `let prefix = echo /tenants/$name`.
   private var openEnded: Set<String> = []
-  /// The variables that are credentials, or were computed from one.
-  package private(set) var secretNames: Set<String> = []
+  /// The variables that are credentials, or were computed from one or from keys.
+  package private(set) var traced: [String: TracedValue] = [:]
   /// True from the first `let` on, even if that fails. Until then, a `$` in a script is an ordinary character.
   package var areInUse = false
 
@@ -30,37 +30,42 @@ package struct Variables: Sendable {
   /// - Parameters:
   ///   - revision: kept as `NAME_revision`; nil if the command had none.
   ///   - source: the last word of the command, which may be the value itself.
+  ///   - trace: what is known about the value from the command.
   package mutating func keep(
-    _ value: [UInt8], revision: Int64?, as name: String, from source: Word? = nil, isSecret: Bool = false
+    _ value: [UInt8], revision: Int64?, as name: String, from source: Word? = nil, trace: TracedValue? = nil
   ) {
     if let source, source.bytes == value, source.endsInEmptyVariable(asPrefix: true) {
       openEnded.insert(name)
     } else {
       openEnded.remove(name)
     }
-    set(name, to: value, isSecret: isSecret)
+    set(name, to: value, trace: trace)
     parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
   }
 
-  private mutating func set(_ name: String, to value: [UInt8], isSecret: Bool = false) {
+  private mutating func set(_ name: String, to value: [UInt8], trace: TracedValue? = nil) {
     values[name] = value
     areInUse = true
-    if isSecret || Secrets.isCredential(Data(value), named: name.utf8) {
-      secretNames.insert(name)
-    } else {
-      secretNames.remove(name)
-    }
+    var trace = trace ?? TracedValue(value)
+    let own = Secrets.evidence(forVariable: name, holding: Data(value))
+    if own != .none { trace = TracedValue(value, evidence: max(own, trace.evidence), sourceKeys: trace.sourceKeys) }
+    traced[name] = trace.evidence == .none && trace.sourceKeys.isEmpty ? nil : trace
   }
 
-  /// True if a line for the system shell uses a secret variable.
-  func hasSecret(namedIn line: String) -> Bool { secretNames.contains { Self.isNamed($0, in: line) } }
+  /// Marks the names of the secret variables, for a preview of their values.
+  package var secretMarks: SecretMarks {
+    traced.filter(\.value.isSecret).reduce(into: SecretMarks()) { $0.mark(Array($1.key.utf8), on: $1.value.evidence) }
+  }
+
+  /// Those of the ``traced`` values that a line for the system shell uses.
+  func tracedValues(namedIn line: String) -> [TracedValue] {
+    traced.filter { Self.isNamed($0.key, in: line) }.map(\.value)
+  }
 
   /// Replaces the variables in a word by their values.
   func replace(in word: inout Word, keepingJSON keepsJSON: Bool) throws(ShellError) {
-    if !secretNames.isEmpty {
-      word.secretValues += word.references.filter { secretNames.contains($0.name) }.compactMap { values[$0.name] }
-    }
+    if !traced.isEmpty { word.tracedValues += word.references.compactMap { traced[$0.name] } }
     var isOpenEnded = false
     try word.replaceVariables(keepingJSON: keepsJSON) { name, word throws(ShellError) in
       isOpenEnded = openEnded.contains(name)

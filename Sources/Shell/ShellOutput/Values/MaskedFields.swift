@@ -9,43 +9,43 @@ import StoredValues
 package struct MaskedFields {
   /// No plain scalar contains a NUL.
   private static let placeholderHead = "\0"
-  /// A shorter password could be part of an ordinary field by chance.
-  private static let shortestPassword = 6
-  /// Searching each field for more passwords would take too long.
-  private static let passwordsMax = 1000
 
   package private(set) var changes: [FieldChange] = []
   private let areCommentsChanged: Bool
+  private var isOrderChanged = false
+  /// The format of each side that exists.
+  private var formats: [String] = []
   private let inserted: [[UInt8]]
   private var numbers: [[UInt8]: Int] = [:]
-  /// A YAML alias or a renamed field can have the same secret under a harmless name.
-  private var secretTexts: Set<[UInt8]> = []
-  /// These are also masked within a longer text, such as `redis-cli -a PASSWORD`.
-  private var passwords: Set<[UInt8]>
+  private var passwords: FoundPasswords
 
-  /// Nil if the values can only be hidden as a whole. The value of a missing key is nil.
+  /// Nil if the values can only be hidden as a whole. The old value of a new key is nil.
   ///
-  /// - Parameter inserted: the secrets that variables have put into the new value.
-  init?(from old: Data?, to new: Data?, named key: Data, inserted: [[UInt8]]) {
+  /// - Parameter inserted: the secrets that variables have put into the new value, including empty ones.
+  init?(from old: Data?, to new: Data, named key: Data, inserted: [[UInt8]]) {
     self.inserted = inserted
-    passwords = Set(inserted)
+    passwords = FoundPasswords(known: inserted.filter { !$0.isEmpty })
     let comments = [old, new].compactMap {
       $0?.split(separator: UInt8(ascii: "\n")).filter { $0.trimmed.first == UInt8(ascii: "#") }
     }
     areCommentsChanged = comments.first != comments.last
-    guard inserted.isEmpty || new.flatMap(StructuredValue.init).map({ hasInsertedSecretsIntact($0.document) }) == true
+    guard inserted.isEmpty || StructuredValue(new).map({ hasInsertedSecretsIntact($0.document) }) == true
     else { return nil }
     let before = old.flatMap { withPlaceholders($0, named: key) }
-    let after = new.flatMap { withPlaceholders($0, named: key) }
-    guard (before == nil) == (old == nil), (after == nil) == (new == nil), passwords.count <= Self.passwordsMax else {
+    guard (before == nil) == (old == nil), let after = withPlaceholders(new, named: key), !passwords.areTooMany else {
       return nil
     }
     changes = FieldChange.all(from: before, to: after).flatMap(Self.leaves).map(masked)
+    if changes.isEmpty, let before { isOrderChanged = Self.names(in: before) != Self.names(in: after) }
   }
 
   package var heading: String {
-    if changes.isEmpty { return "only comments or formatting changed" }
-    return areCommentsChanged ? "changed fields; comments also changed" : "changed fields"
+    var parts = changes.isEmpty ? [] : ["changed fields"]
+    if formats.first != formats.last { parts.append("format changed from \(formats[0]) to \(formats[1])") }
+    if isOrderChanged { parts.append("order of fields changed") }
+    if parts.isEmpty { return "only comments or formatting changed" }
+    if areCommentsChanged { parts.append("comments also changed") }
+    return parts.joined(separator: "; ")
   }
 
   /// The changes in the form of a diff: `-db.pool: 10` and `+db.pool: 20`.
@@ -62,7 +62,7 @@ package struct MaskedFields {
   /// False if a secret has become a name, or syntax: YAML cuts `a #b` short, and the rest could not be recognised.
   private func hasInsertedSecretsIntact(_ document: Document) -> Bool {
     let fields = Self.leaves(of: FieldChange(path: [], new: document))
-    return inserted.allSatisfy { secret in
+    return inserted.filter { !$0.isEmpty }.allSatisfy { secret in
       let count = fields.map { ($0.new?.bytes ?? []).ranges(of: secret).count }.reduce(0, +)
       return count >= inserted.count { $0 == secret } && !fields.contains { $0.name.utf8.contains(secret) }
     }
@@ -73,19 +73,17 @@ package struct MaskedFields {
     var root = Secrets.rootName(forKey: key)
     switch structured {
     case .kubernetes: return nil
-    case .json: break
-    // Below `/auth`, lines such as `joe: x` may be a list of passwords.
-    case .yaml: if [.withinTopic, .location].contains(SecretName(key)) { root = Array(key) }
+    case .json: formats.append("JSON")
+    case .yaml:
+      formats.append("YAML")
+      // Below `/auth`, lines such as `joe: x` may be a list of passwords.
+      if [.withinTopic, .location].contains(SecretName(key)) { root = Array(key) }
     }
     let document = structured.document
     guard document["kind"]?.string != "Secret", document.repeatedMember == nil, !Secrets.hasSecretInName(document)
     else { return nil }
     return Secrets.replacingSecrets(in: document, named: root) { secret, evidence in
-      let scalars = Self.leaves(of: FieldChange(path: [], new: secret)).compactMap(\.new)
-      secretTexts.formUnion(scalars.filter { $0.meaning == .text }.compactMap(\.bytes).filter { !$0.isEmpty })
-      if evidence == .name {
-        passwords.formUnion(scalars.compactMap(\.bytes).filter { $0.count >= Self.shortestPassword })
-      }
+      passwords.add(from: secret, on: evidence)
       let number = numbers[secret.identity] ?? numbers.count
       numbers[secret.identity] = number
       return .plain(Self.placeholderHead + String(number))
@@ -101,29 +99,31 @@ package struct MaskedFields {
     return FieldChange.all(from: change.old ?? empty, to: change.new ?? empty, at: change.path).flatMap(leaves)
   }
 
+  /// The names of all fields, in the order of the text.
+  private static func names(in document: Document) -> [[UInt8]] {
+    document.members?.flatMap { [$0.key] + names(in: $0.value) } ?? document.items?.flatMap(names) ?? []
+  }
+
   private func isSecret(_ text: [UInt8]) -> Bool {
-    text.starts(with: Self.placeholderHead.utf8) || secretTexts.contains(text)
-      || text.withUnsafeBytes { passwords.contains(where: $0.contains(text:)) }
+    text.starts(with: Self.placeholderHead.utf8) || passwords.occur(in: text)
   }
 
   /// If one side of a field is a secret, the other probably is too, unless it is empty.
   private func masked(_ change: FieldChange) -> FieldChange {
     let isHidden = [change.old, change.new].compactMap { $0?.bytes }.contains(where: isSecret)
-    func shown(_ field: Document) -> Document { isHidden && field.bytes != [] ? .plain(Secrets.mask) : masked(field) }
+    func shown(_ field: Document, isHidden: Bool) -> Document {
+      isHidden && field.bytes != [] ? .plain(Secrets.mask) : field.maskingScalars(where: isSecret)
+    }
     // Nothing shows where the old value had its secrets. Only a number or a switch that stays in its place is safe.
     let wasText = change.old?.bytes == nil || change.old?.meaning == .text
     let isAtPosition = change.path.contains { if case .item(let name) = $0 { Int(name) != nil } else { false } }
-    let mayHaveMoved = !inserted.isEmpty && (isAtPosition || change.new == nil || wasText)
+    let isGone = change.new == nil || change.new?.bytes == []
+    let mayHaveMoved = !inserted.isEmpty && (isAtPosition || isGone || wasText)
     let path = change.path.map { step -> FieldChange.Step in
       if case .item(let name) = step, isSecret(Array(name.utf8)) { .item(Secrets.mask) } else { step }
     }
     return FieldChange(
-      path: path, old: change.old.map { mayHaveMoved ? .plain(Secrets.mask) : shown($0) }, new: change.new.map(shown))
-  }
-
-  private func masked(_ field: Document) -> Document {
-    if let items = field.items { return .list(items.map(masked)) }
-    if let members = field.members { return .map(members.map { Document.Member($0.key, masked($0.value)) }) }
-    return isSecret(field.bytes ?? []) ? .plain(Secrets.mask) : field
+      path: path, old: change.old.map { shown($0, isHidden: isHidden || mayHaveMoved) },
+      new: change.new.map { shown($0, isHidden: isHidden) })
   }
 }

@@ -77,7 +77,8 @@ enum SecretName {
     } else if credential != nil, Self.locations.contains(last) {
       self = .location
     } else if Self.identifiers.contains(last) {
-      self = words.contains("session") ? .ordinary : .identifier
+      let isEnvironmentFile = segments.last?.suffix(4).elementsEqual(".env".utf8) == true
+      self = words.contains("session") || isEnvironmentFile ? .ordinary : .identifier
     } else if Self.isTopic(last) {
       self = .topic
     } else {

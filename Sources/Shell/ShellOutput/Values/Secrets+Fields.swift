@@ -8,7 +8,12 @@ extension Secrets {
   /// A JSON map or list in which the secret fields are masked; nil if the value can only be hidden as a whole.
   static func maskingFields(in value: Data, named name: some Collection<UInt8>) -> String? {
     guard KubernetesObject(value) == nil, let document = jsonDocument(in: value, named: name) else { return nil }
-    return try? replacingSecrets(in: document, named: rootName(forKey: name)) { _, _ in .text(mask.utf8) }.json()
+    var passwords = FoundPasswords()
+    let masked = replacingSecrets(in: document, named: rootName(forKey: name)) { secret, evidence in
+      passwords.add(from: secret, on: evidence)
+      return .text(mask.utf8)
+    }
+    return passwords.areTooMany ? nil : try? masked.maskingScalars(where: passwords.occur).json()
   }
 
   static func jsonDocument(in value: Data, named name: some Collection<UInt8>) -> Document? {
@@ -18,8 +23,8 @@ extension Secrets {
     return try? Document(json: Array(value))
   }
 
-  static func evidence(inFieldsOf document: Document, at key: some Collection<UInt8>) -> Evidence {
-    var found = Evidence.none
+  static func evidence(inFieldsOf document: Document, at key: some Collection<UInt8>) -> SecretEvidence {
+    var found = SecretEvidence.none
     _ = replacingSecrets(in: document, named: rootName(forKey: key)) { secret, evidence in
       found = max(found, evidence)
       return secret
@@ -35,13 +40,13 @@ extension Secrets {
 
   /// A field's name is its path, as if the document were split into keys.
   static func replacingSecrets(
-    in document: Document, named name: [UInt8], by replacement: (Document, Evidence) -> Document
+    in document: Document, named name: [UInt8], by replacement: (Document, SecretEvidence) -> Document
   ) -> Document {
     // In `["--password", "x"]` and `{"name": "DB_PASSWORD", "value": "x"}`, one text labels another.
     func path(labelledBy labels: [Document]) -> [UInt8] {
       labels.compactMap(\.bytes).first(where: isSecretName).map { name + "/".utf8 + $0 } ?? name
     }
-    var own = Evidence.none
+    var own = SecretEvidence.none
     if let bytes = document.bytes {
       own = evidence(inText: bytes, SecretName(name))
     } else if SecretName(name) == .credential {

@@ -6,18 +6,6 @@ import StoredValues
 ///
 /// Anything doubtful is hidden, since `get` always shows the value.
 package enum Secrets {
-  /// The reasons to hide a value, from the weakest to the strongest.
-  package enum Evidence: Comparable {
-    case none
-    /// The value looks generated, or mentions a credential.
-    case appearance
-    /// The value contains a long run of random letters and digits, unlike a commit hash or a UUID.
-    case token
-    /// The value assigns or contains a credential.
-    case content
-    case name
-  }
-
   package static let mask = "***"
   /// Larger values would take too long to check.
   static let sizeLimit = 32 * 1024
@@ -46,7 +34,7 @@ package enum Secrets {
   /// For a value that is not known.
   package static func isSecretName(_ name: some Collection<UInt8>) -> Bool { SecretName(name).suggestsSecret }
 
-  package static func evidence(for value: Data, named name: some Collection<UInt8>) -> Evidence {
+  package static func evidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
     let kind = SecretName(name)
     if let object = KubernetesObject(value) {
       // Every object has a generated ID, and most mention tokens.
@@ -60,8 +48,29 @@ package enum Secrets {
     return max(found, evidence(inFieldsOf: document, at: name))
   }
 
-  /// True if a variable is a credential itself, and not a document that contains one.
-  package static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
+  /// The evidence that a value has under its old name, unless the new name leads to the same judgement.
+  package static func evidence(
+    for value: Data, lostByRenaming old: some Collection<UInt8>, to new: some Collection<UInt8>
+  ) -> SecretEvidence {
+    areJudgedAlike(old, new) ? .none : evidence(for: value, named: old)
+  }
+
+  /// True if every value has the same evidence under both names.
+  package static func areJudgedAlike(_ one: some Collection<UInt8>, _ other: some Collection<UInt8>) -> Bool {
+    SecretName(one) == SecretName(other) && rootName(forKey: one) == rootName(forKey: other)
+  }
+
+  /// The evidence that a variable is a credential itself, and not a document that contains one.
+  package static func evidence(forVariable name: String, holding value: Data) -> SecretEvidence {
+    guard value.isEmpty ? isSecretName(name.utf8) : isCredential(value, named: name.utf8) else { return .none }
+    // `SORT_KEY=name` is too doubtful to change a result that programs read.
+    let suffix = "_key"
+    let isOnlyKey =
+      name.lowercased().hasSuffix(suffix) && SecretName((name.dropLast(suffix.count) + "-key").utf8) == .ordinary
+    return isOnlyKey && !isSecret(value, named: []) ? .content : .variable
+  }
+
+  private static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
     let isDocument =
       value.count > sizeLimit || value.trimmed.contains(UInt8(ascii: "\n")) || StructuredValue(value) != nil
     if isDocument, !isSecretName(name) { return false }
@@ -78,9 +87,9 @@ package enum Secrets {
     return !isKeyName || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
   }
 
-  static func evidence(inText bytes: [UInt8], _ name: SecretName) -> Evidence {
+  static func evidence(inText bytes: [UInt8], _ name: SecretName) -> SecretEvidence {
     let isNamed = mayBeCredential(bytes[...], name)
-    let hasToken = name != .identifier && hasRandomToken(bytes)
+    let hasToken = (name != .identifier || hasAssignment(bytes)) && hasRandomToken(bytes)
     if isNamed, name != .withinTopic || hasToken && !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
     let pieces = bytes.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }
     let hasMarker = bytes.withUnsafeBytes { markers.contains(where: $0.contains(text:)) }
@@ -112,9 +121,9 @@ package enum Secrets {
   }
 
   /// `password=x`, `token: x`, `<secret>x`, and less certainly `--password x`.
-  private static func evidence(inAssignmentsOf text: [UInt8]) -> Evidence {
-    let tokens = text.split { isSeparator[Int($0)] }
-    var found = Evidence.none
+  private static func evidence(inAssignmentsOf text: [UInt8]) -> SecretEvidence {
+    let tokens = words(in: text)
+    var found = SecretEvidence.none
     for (token, next) in zip(tokens, tokens.dropFirst()) where SecretName.maySuggestSecret(token) {
       let name = SecretName(token)
       guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }
@@ -134,6 +143,37 @@ package enum Secrets {
       if !forwardsToURL { found = .appearance }
     }
     return found
+  }
+
+  /// The parts of a text that are the reason to hide it.
+  static func passwords(in text: [UInt8]) -> [ArraySlice<UInt8>] {
+    let tokens = words(in: text)
+    var found: [ArraySlice<UInt8>] = []
+    for (token, next) in zip(tokens, tokens.dropFirst()) where SecretName.maySuggestSecret(token) {
+      let name = SecretName(token)
+      guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }
+      // Punctuation may end the password, or be a part of it.
+      let withPunctuation = text[next.startIndex...].prefix(headLength).prefix { !" \t\r\n\"'".utf8.contains($0) }
+      found += [next, withPunctuation].filter { mayBeCredential($0, name) }
+    }
+    for piece in text.split(whereSeparator: { $0 <= UInt8(ascii: " ") }) where hasAccount(piece) {
+      let account = piece[(piece.firstRange(of: "://".utf8)?.upperBound ?? piece.startIndex)...]
+      let rest = account.drop { $0 != UInt8(ascii: ":") }.dropFirst()
+      if let end = rest.lastIndex(of: UInt8(ascii: "@")) { found.append(rest[..<end]) }
+    }
+    let segments = tokens.flatMap { $0.split(whereSeparator: "/@".utf8.contains) }
+    return found
+      + (tokens + segments).filter {
+        $0.count >= shortestToken && hasGeneratedToken(Substring(decoding: $0, as: UTF8.self))
+      }
+  }
+
+  static func words(in text: [UInt8]) -> [ArraySlice<UInt8>] { text.split { isSeparator[Int($0)] } }
+
+  /// True for `NAME=VALUE`, but not for the padding of Base64.
+  private static func hasAssignment(_ text: [UInt8]) -> Bool {
+    let equals = UInt8(ascii: "=")
+    return zip(text, text.dropFirst()).contains { $0 == equals && $1 != equals && $1 > UInt8(ascii: " ") }
   }
 
   private static func assigns(_ separators: ArraySlice<UInt8>) -> Bool {

@@ -109,8 +109,9 @@ package struct ValueChange {
     }
     parts = fields.map(pieces)
     guard parts.isEmpty, notes.isEmpty else { return true }
-    // A comment in YAML is worth seeing.
+    // A comment in YAML is worth seeing, and so is a change between YAML and JSON.
     if case .yaml = new { return false }
+    if case .yaml = old { return false }
     notes = ["only the formatting changed"]
     return true
   }

@@ -12,7 +12,10 @@ package enum ValuePreview {
   /// - Parameter name: the full key, or the name of a variable.
   package static func text(of value: Data, named name: some Collection<UInt8>, under policy: SecretPolicy) -> String {
     let isSecret = policy.hides(value, named: name)
-    if isSecret, policy.hidesValue(named: name) || EncryptedValue(value) != nil { return hidden }
+    if isSecret {
+      let isMarked = policy.markedEvidence(for: value, named: name) != .none
+      if isMarked || Secrets.isSecretName(name) || EncryptedValue(value) != nil { return hidden }
+    }
     if value.isEmpty { return "(empty)" }
     let size = sizeText(Int64(value.count))
     if value.count > Secrets.sizeLimit { return "(\(size))" }

@@ -133,9 +133,7 @@ final class Completer: Sendable {
     let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }
     let found = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
     if found.isEmpty { return nil }
-    let secretNames = SecretPolicy.MarkedKeys(
-      uniqueKeysWithValues: session.variables.secretNames.map { (Array($0.utf8), []) })
-    let policy = SecretPolicy(showsSecrets: session.settings.showsSecrets, markedKeys: secretNames)
+    let policy = SecretPolicy(showsSecrets: session.settings.showsSecrets, marks: session.variables.secretMarks)
     return Completion(
       replacing: (cursor - typed.count)..<(cursor + rest.count + (hasBrace ? 1 : 0)),
       candidates: found.map { name, value in

@@ -78,7 +78,7 @@ struct SecretTableTests {
 
   @Test("Attributes don't disguise an XML element", arguments: ["", " type='plain'", " a='1' b='2'"])
   func element(attributes: String) {
-    for (name, expected) in [("password", Secrets.Evidence.content), ("secret", .content), ("host", .none)] {
+    for (name, expected) in [("password", SecretEvidence.content), ("secret", .content), ("host", .none)] {
       let value = "<\(name)\(attributes)>hunter2</\(name)>"
       #expect(Secrets.evidence(for: Data(value.utf8), named: "/app".utf8) == expected, "\(value)")
     }

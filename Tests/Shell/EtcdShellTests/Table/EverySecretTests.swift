@@ -61,6 +61,30 @@ struct EverySecretTests {
     #expect(failureCount > 0)
   }
 
+  @Test(
+    "A variable is hidden if it has received a secret from any command",
+    arguments: Command.names { $0.keyParameter != nil && !$0.effects.contains(.keepsRunning) && $0.name != "edit" })
+  func variables(name: String) async throws {
+    let command = Command.named(name)
+    let switches = command.flags.filter { $0.kind == .bool }.map { "--\($0.name)" }
+    let formats = ["ndjson", "yaml", "table", "fields"].map { "-w \($0)" }
+    let past = name == "await" ? "--rev 1 " : ""
+    for flag in [""] + (command.effects.contains(.waits) ? [] : switches) + formats {
+      let node = try EtcdNode.boot()
+      for value in ["port hunter2", "port hunter2!"] {
+        _ = try await node.txn(TxnRequest([.put("/app/password", value)]))
+      }
+      let stage = try Stage(on: node)
+      let line = command.line(past + flag, key: command.keyParameter?.kind == .directory ? "/app" : "/app/password")
+      await stage.run("let result = \(line)")
+      let variables = stage.session.variables
+      if variables.values["result"]?.contains("hunter2".utf8) == true {
+        #expect(variables.traced["result"]?.isSecret == true, "\(line)")
+      }
+      await stage.session.end()
+    }
+  }
+
   @Test("A script's dry run, echo and assertions hide a secret", arguments: secrets)
   func script(key: String, value: String) async throws {
     let node = try EtcdNode.boot()

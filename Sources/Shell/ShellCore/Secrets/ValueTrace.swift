@@ -1,0 +1,124 @@
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+import ShellTerminal
+import StoredValues
+import Synchronization
+
+/// Collects the keys and variables that a command prints, for the `let` or `put` that receives its output.
+package final class ValueTrace: Sendable {
+  private struct State {
+    /// The evidence within the fields of documents, which a program such as jq may leave in their places.
+    var inDocuments = SecretEvidence.none
+    var inOtherValues = SecretEvidence.none
+    var inEmptyValues = SecretEvidence.none
+    var sourceKeys: Set<[UInt8]> = []
+    var examinedCount = 0
+    var examinedBytes = 0
+  }
+
+  @TaskLocal fileprivate static var current: ValueTrace?
+
+  /// Examining more would slow down `get --prefix`, so further values count as secret.
+  private static let examinedCountMax = 1000
+  private static let examinedBytesMax = 4 << 20
+
+  private let state = Mutex(State())
+  private let passesThroughProgram: Bool
+
+  package init(for invocation: Invocation) {
+    passesThroughProgram = invocation.inner?.allEffects.contains(.runsPrograms) == true
+  }
+
+  /// What is known about the output after the command has run.
+  package func result(_ output: [UInt8]) -> TracedValue {
+    let state = state.withLock { $0 }
+    // An edited document that is still recognised by its own fields can list its changes.
+    let isEdited = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
+    let evidence = max(state.inOtherValues, isEdited ? .none : state.inDocuments)
+    if evidence == .none, state.inEmptyValues != .none {
+      return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)
+    }
+    return TracedValue(output, evidence: evidence, sourceKeys: state.sourceKeys)
+  }
+
+  fileprivate func add(_ variable: TracedValue) {
+    state.withLock { state in
+      state.sourceKeys.formUnion(variable.sourceKeys)
+      if variable.bytes.isEmpty {
+        state.inEmptyValues = max(state.inEmptyValues, variable.evidence)
+      } else {
+        Self.add(variable.evidence, for: Data(variable.bytes), to: &state)
+      }
+    }
+  }
+
+  fileprivate func add(_ kv: KeyValue, under policy: SecretPolicy) {
+    state.withLock { state in
+      state.inOtherValues = max(state.inOtherValues, policy.markedEvidence(for: kv.value, named: kv.key))
+      guard state.examinedCount < Self.examinedCountMax, state.examinedBytes < Self.examinedBytesMax else {
+        if state.inOtherValues < .name { state.inOtherValues = Secrets.isSecretName(kv.key) ? .name : .content }
+        return
+      }
+      state.examinedCount += 1
+      state.examinedBytes += kv.value.count
+      state.sourceKeys.insert(Array(kv.key))
+      Self.add(Secrets.evidence(for: kv.value, named: kv.key), for: kv.value, to: &state)
+    }
+  }
+
+  private static func add(_ evidence: SecretEvidence, for value: Data, to state: inout State) {
+    if isDocument(value, with: evidence) {
+      state.inDocuments = max(state.inDocuments, evidence)
+    } else {
+      state.inOtherValues = max(state.inOtherValues, evidence)
+    }
+  }
+
+  /// True for a document whose fields alone give this much evidence.
+  private static func isDocument(_ value: Data, with evidence: SecretEvidence) -> Bool {
+    evidence != .none && StructuredValue(value) != nil && Secrets.evidence(for: value, named: []) >= evidence
+  }
+}
+
+extension Invocation {
+  /// Runs the command inside a wrapper, and collects the sources of its output.
+  package func runInner(on output: Console, tracedBy trace: ValueTrace) async throws {
+    for parsed in inner?.layers ?? [] {
+      let systemLine = parsed.command.runsSystemLine ? parsed.words.first?.text : parsed.redirection?.systemText
+      var variables = systemLine.map(session.variables.tracedValues) ?? []
+      if parsed.command.syntax == .literal || parsed.effects.contains(.runsPrograms) {
+        variables += parsed.words.flatMap(\.tracedValues)
+      }
+      variables.forEach(trace.add)
+    }
+    try await ValueTrace.$current.withValue(trace) { try await runInner(on: output) }
+  }
+
+  /// Every command that prints stored values must report them, here or through ``show(_:part:)``.
+  package func willPrint(_ kvs: @autoclosure () -> [KeyValue]) {
+    guard console.isRedirected, let trace = ValueTrace.current else { return }
+    let policy = secretPolicy
+    for kv in kvs() where !kv.key.isEmpty && !kv.value.isEmpty { trace.add(kv, under: policy) }
+  }
+
+  package func willPrint(variables: [TracedValue]) {
+    if console.isRedirected, let trace = ValueTrace.current { variables.forEach(trace.add) }
+  }
+}
+
+extension CommandOutput {
+  /// The stored keys and values in the response.
+  package var keyValues: [KeyValue] {
+    switch self {
+    case .range(let response, _, _): response.kvs
+    case .put(let response): [response.prevKv]
+    case .deleteRange(let response): response.prevKvs
+    case .watch(let response, _): response.events.flatMap { [$0.kv, $0.prevKv] }
+    case .txn(let response):
+      response.responses.flatMap { $0.responseRange.kvs + [$0.responsePut.prevKv] + $0.responseDeleteRange.prevKvs }
+    default: []
+    }
+  }
+}

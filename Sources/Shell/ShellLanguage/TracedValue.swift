@@ -1,0 +1,34 @@
+/// The reasons to hide a value, from the weakest to the strongest.
+package enum SecretEvidence: Comparable, Sendable {
+  case none
+  /// The value looks generated, or mentions a credential.
+  case appearance
+  /// The value contains a long run of random letters and digits, unlike a commit hash or a UUID.
+  case token
+  /// The value assigns or contains a credential.
+  case content
+  /// The name of a key or field suggests a credential.
+  case name
+  /// The user has put the value into a variable for a credential.
+  case variable
+}
+
+/// The value of a variable, with the facts that decide whether it stays hidden where it is used.
+package struct TracedValue: Sendable, Equatable {
+  /// Empty if the only secrets in the value are empty ones.
+  package var bytes: [UInt8]
+  package var evidence: SecretEvidence
+  /// The keys that the value was read from. A later line may show that they hold secrets.
+  package var sourceKeys: Set<[UInt8]>
+
+  package init(_ bytes: [UInt8], evidence: SecretEvidence = .none, sourceKeys: Set<[UInt8]> = []) {
+    self.bytes = bytes
+    self.evidence = evidence
+    self.sourceKeys = sourceKeys
+  }
+
+  package var isSecret: Bool { evidence != .none && !bytes.isEmpty }
+
+  /// True if the value stands in the place of a secret, as when a CI system passes an unset password.
+  package var isEmptySecret: Bool { evidence != .none && bytes.isEmpty }
+}
