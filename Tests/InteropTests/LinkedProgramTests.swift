@@ -23,6 +23,16 @@ struct LinkedProgramTests {
     #expect(try await run("etcdctl --endpoints \(etcd.clientURL) put a two words", of: .etch).status == 128)
   }
 
+  @Test("A range in a transaction gets a warning too")
+  func rangeInTransaction() async throws {
+    let server = try await RealEtcd.start(.etch)
+    defer { server.kill() }
+    let output = try await Program.run(
+      try #require(RealEtcd.program("etcdctl", .etch)), ["--endpoints", server.clientURL, "txn"],
+      input: Array("\ndel a b\n\n\n".utf8))
+    #expect(output.status == 0 && output.errorText.contains("every key from a up to"), "\(output)")
+  }
+
   @Test("Only etcdctl points to etcdutl", .needsEtcd35, arguments: ["etcdctl", "etcdutl"])
   func deprecation(program: String) async throws {
     let folder = TemporaryFolder()

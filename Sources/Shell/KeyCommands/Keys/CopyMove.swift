@@ -147,17 +147,13 @@ private struct Transfer {
     guard !isIntoDirectory, !invocation.isGiven(Command.replacedRevision),
       (try? await invocation.etcd.isDirectoryEmpty(name)) == false
     else { return nil }
-    let keys = [invocation.words[0].data, name + [DirectoryPath.separator]]
-    var start: SuggestedCommand = "\(syntax: invocation.command.name)"
-    if let revision = invocation.flags.given(Revision.start) { start = "\(start) --rev \(revision)" }
-    if invocation[DryRun.flag] { start = "\(start) --dry-run" }
     throw ShellError(
       "\(invocation.quoted(name)) is a directory",
       remedy: """
         add a slash to put the key inside the directory (or --if-rev 0 to create a key with the directory's name)
         """,
-      run: [invocation.suggestion(start, keys: keys)], status: ExitStatus.conditionFailed,
-      at: invocation.words[1])
+      run: invocation.correctedLines(replacing: [1: name + [DirectoryPath.separator]]),
+      status: ExitStatus.conditionFailed, at: invocation.words[1])
   }
 
   /// `.` and `..` lead somewhere only at the start of a name, after `cd`. Elsewhere they would become part of the key.

@@ -67,7 +67,7 @@ extension Invocation {
     try await show(.range(.with { $0.kvs = response.prevKvs }))
   }
 
-  fileprivate func warnOfImpliedRange() throws {
+  func warnOfImpliedRange() throws {
     if self[DryRun.flag] { return }
     try warn(Warning.impliedRange(from: quoted(words[0].bytes), to: quoted(words[1].bytes)))
   }

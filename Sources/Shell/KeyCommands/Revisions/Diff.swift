@@ -194,17 +194,17 @@ struct Comparer {
   func sides(isPrefix: Bool) async throws -> (Side, Side) {
     let key = invocation.words[0].data
     var sides: [Side] = invocation.given(Revision.start).map { [(key, $0)] } ?? []
-    for word in invocation.words.dropFirst() {
+    for (index, word) in invocation.words.enumerated().dropFirst() {
       if let typed = invocation.typedRevision(word) {
         sides.append((key, try await invocation.revision(typed, at: word)))
       } else {
         if sides.isEmpty { sides.append((key, invocation.viewpoint.revision)) }
         let (other, revision) = try await invocation.keyAtRevision(word, of: invocation.command.parameters[1])
-        if other.isEmpty, let revision {
+        if other.isEmpty, revision != nil {
           try invocation.refuseIfTyped(
             .badArguments(
               "\(word.shown) has no key before its revision", remedy: "write the revision without the @",
-              run: [invocation.suggestion("diff --rev \(revision)", keys: [key])], at: word))
+              run: invocation.correctedLines(replacing: [index: Data(word.bytes.dropFirst())]), at: word))
         }
         sides.append(
           (
@@ -218,12 +218,15 @@ struct Comparer {
         invocation.viewpoint.revision == 0 ? try await invocation.etcd.currentRevision() : invocation.viewpoint.revision
       sides = [(key, try await invocation.revisionOfPreviousValue(of: key, at: now)), (key, now)]
     }
-    guard let first = sides.first, sides.count <= 2 else {
+    guard let first = sides.first else {
       throw ShellError.badArguments(
-        sides.isEmpty ? "diff needs a revision" : "diff compares two revisions, but three were specified",
-        remedy: "specify a revision with --rev; the following command compares with the previous revision",
-        run: [invocation.suggestion(isPrefix ? "diff --prefix --rev -1" : "diff --rev -1", keys: [key])],
-        at: invocation.words.last)
+        "diff needs a revision", remedy: "specify a revision with --rev; --rev -1 compares with the previous revision",
+        run: invocation.correctedLines(revision: -1), at: invocation.words.last)
+    }
+    guard sides.count <= 2 else {
+      throw ShellError.badArguments(
+        "diff compares two revisions, but three were specified", remedy: "remove one of them", at: invocation.words.last
+      )
     }
     return (first, sides.count == 2 ? sides[1] : (key, invocation.viewpoint.revision))
   }

@@ -277,7 +277,10 @@ struct TransactionReader {
       }
       operation.requestPut = try await PutOptions(nested).request(for: nested)
     case "get": operation.requestRange = try GetOptions(nested).request(for: nested)
-    default: operation.requestDeleteRange = try DeleteOptions(nested).request(for: nested)
+    default:
+      let options = try DeleteOptions(nested)
+      if options.isRangeImplied { try nested.warnOfImpliedRange() }
+      operation.requestDeleteRange = options.request(for: nested)
     }
     return operation
   }

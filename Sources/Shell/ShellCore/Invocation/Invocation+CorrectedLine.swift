@@ -23,8 +23,8 @@ extension Invocation {
     guard divertedOutput == nil, let kept = keptFlags(beside: added), let operands = operands(replacing: replacements)
     else { return [] }
     var start: [SuggestedCommand] = ["\(syntax: command.name)"] + added.map { $0.spelled(with: nil) }
-    if let revision { start.append("--rev \(revision)") }
     start += kept
+    if let revision { start.append("--rev \(revision)") }
 
     let text = SuggestedCommand(joining: start + operands).text
     guard isValid(text), !SecretFinder(table: session.table).holdsSecret(text) else { return [] }

@@ -243,7 +243,7 @@ struct EveryCompletionTests {
       ("locks /locks/report/", "held"), ("role add r; role grant-permission r read /app/", "add --prefix"),
       ("del '/app/*'", "without the quotes"), ("get '/app/*/port'", "without the quotes"),
       ("watch /h/[id] &", #"/h/\[id]"#),
-      ("diff /app/ @2", "run: diff --rev 2 /app/"), ("diff /app/ /ap/", "there are no keys under /ap/"),
+      ("diff /app/ @2", "run: diff -r /app/ 2"), ("diff /app/ /ap/", "there are no keys under /ap/"),
       ("diff /app/timeout /x", "there is no key /x"), ("diff /app/ /etc/passwd", "--with /etc/passwd"),
       ("get /app/timeout;", "port /app/timeout"), ("cd /app; cd ..; put top 1", "created top"),
       ("cd /; cd app; cd ..; put top 1", "created /top"), ("ls -l /locks/report", "TTL"),

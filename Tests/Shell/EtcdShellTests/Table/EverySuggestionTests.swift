@@ -107,6 +107,7 @@ struct EverySuggestionTests {
     ("watch '/app*' --prev-kv -- echo -n 'a b' &", "watch --prefix --prev-kv /app -- echo -n 'a b' &"),
     ("grep -i -e new '/app*'", "grep --prefix -i -e new /app"),
     ("revert /routes/", "log -r /routes/"), ("revert -r /app --exclude keep", "log --prefix /app/"),
+    ("diff -r /app --exclude keep", "diff -r --exclude keep --rev -1 /app/"),
     ("lease grant 60\nundo --dry-run", "undo --partial --dry-run"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
