@@ -277,7 +277,7 @@ struct HostRuleTests {
     #expect(!listed.text.contains("member add") && !listed.text.contains("--force-new-cluster"))
     let withoutMember = stopped.with {
       $0.members.removeLast()
-      $0["c"].member = nil
+      $0.probes.removeLast()
     }
     let removed = diagnosis(withoutMember, log: log).text
     #expect(removed.contains("member add c") && !removed.contains("HTTP_PROXY"))
