@@ -54,10 +54,10 @@ extension HelpDocument {
   init(_ command: Command) {
     let flags = command.flags.map { "\($0.name) \($0.summary)" }
     // etcd's commands say member where many people say node.
-    let group = command.name.hasPrefix("member ") ? "members nodes" : command.group.rawValue
+    let synonym = command.name.hasPrefix("member ") ? "node" : ""
     self.init(
       name: command.name, summary: command.summary, heading: nil, title: SearchText(command.name),
-      subtitle: SearchText("\(command.summary) \(group)"),
+      subtitle: SearchText("\(command.summary) \(command.group.rawValue) \(synonym)"),
       body: SearchText(([command.details] + command.aliases + flags).joined(separator: " ")))
   }
 }

@@ -71,7 +71,6 @@ package enum HelpTopics {
     ("troubleshooting debugging runbook problem failure corruption skew", ["incidents", "health", "status"]),
     ("access security secure ssl https x509 certificate", ["access", "serving"]),
     ("membership reconfiguration scaling resize multi", ["clusters", "member add", "member remove"]),
-    ("delete", ["del", "member remove"]),
     ("bootstrap maintenance", ["clusters", "serving"]),
     ("disaster", ["recovery", "snapshot restore", "incidents"]),
     ("metrics prometheus grafana alerting observability monitoring", ["metrics", "health"]),

@@ -104,7 +104,7 @@ struct ScriptPreflight {
     let command = parsed.command
     let isHarmless = !isOwn || effects.writes || effects.contains(.configures) || command === Command.echo
     if !isHarmless || command.group == .members || effects.contains(.connects) { isConnectionKnown = false }
-    if parsed.redirection?.input == nil, effects.contains(.readsInput) || parsed.readsPassword {
+    if parsed.mayReadNextLines {
       mayBeData = true
       // `import -` may read all that is left.
       if effects.contains(.readsFiles) { isOver = true }
@@ -132,10 +132,6 @@ struct ScriptPreflight {
     status = error.status
     isOver = true
   }
-}
-
-extension CommandTable.Parsed {
-  fileprivate var readsPassword: Bool { command.flags.contains { $0.name == "interactive" && flags.isGiven($0) } }
 }
 
 /// The run itself prints the warnings and notes.

@@ -75,21 +75,29 @@ struct ValueSearch {
       result.hasHiddenMatch = selection != nil && shown.isEmpty && !stored.isEmpty
       return result
     }
-    if stored.isEmpty, asksForLayout, layoutUse != .never, let json = laidOut(value) {
-      let shown = pattern.lines(in: json)
-      // The value is one line, and that line matches.
-      if !shown.isEmpty { return isInverted ? Result() : result(in: json, with: shown, of: pattern) }
-    } else if !stored.isEmpty, showsPartsOfLongJSON, value.count > PrettyJSON.shortEnough, let json = laidOut(value) {
-      let shown = pattern.lines(in: json)
-      let areRealMatches = asksForLayout || shown.allSatisfy { !pattern.lines(in: $0.withoutLayout).isEmpty }
-      if !shown.isEmpty, areRealMatches { return result(in: json, with: shown, of: pattern) }
-    }
-    return result(in: value, with: stored, of: pattern)
+    let fromLayout = stored.isEmpty ? matchOfLayout(of: value, by: pattern) : partsToShow(of: value, matching: pattern)
+    return fromLayout ?? result(in: value, with: stored, of: pattern)
   }
 
-  /// `-v` and `-o` would have other results on the laid-out lines.
-  private var showsPartsOfLongJSON: Bool {
-    layoutUse == .alsoForDisplay && !isInverted && selection?.isOnlyMatching != true
+  /// The result for JSON that doesn't match as it is stored; nil unless the pattern asks for the layout and matches it.
+  private func matchOfLayout(of value: Data, by pattern: LinePattern) -> Result? {
+    guard asksForLayout, layoutUse != .never, let (json, matches) = layout(of: value, matching: pattern) else {
+      return nil
+    }
+    // The value is one line, and that line matches.
+    return isInverted ? Result() : result(in: json, with: matches, of: pattern)
+  }
+
+  /// The laid-out lines of long JSON that matches as it is stored; nil to print the stored line.
+  private func partsToShow(of value: Data, matching pattern: LinePattern) -> Result? {
+    // -v and -o would have other results on the laid-out lines.
+    let printsMatchingLines = !isInverted && selection?.isOnlyMatching != true
+    guard layoutUse == .alsoForDisplay, printsMatchingLines, value.count > PrettyJSON.shortEnough,
+      let (json, matches) = layout(of: value, matching: pattern)
+    else { return nil }
+    let dependsOnAddedSpace = matches.contains { pattern.lines(in: $0.withoutLayout).isEmpty }
+    if dependsOnAddedSpace, !asksForLayout { return nil }
+    return result(in: json, with: matches, of: pattern)
   }
 
   private func result(in text: Data, with matches: [Data], of pattern: LinePattern) -> Result {
@@ -104,10 +112,12 @@ struct ValueSearch {
     return objectLines == .any || (objectLines == .storedIfText && stored.allSatisfy(\.isText))
   }
 
-  /// Nil if the value is no JSON on one line, or its lines can't match.
-  private func laidOut(_ value: Data) -> Data? {
+  /// Nil if the value is no JSON on one line, or if none of its laid-out lines matches.
+  private func layout(of value: Data, matching pattern: LinePattern) -> (json: Data, matches: [Data])? {
     let mayMatch = value.withUnsafeBytes { bytes in jsonTraces.contains { bytes.contains(text: $0) } }
-    return mayMatch ? PrettyJSON.layOut(value, longerThan: 0).map { Data($0.utf8) } : nil
+    guard mayMatch, let json = PrettyJSON.layOut(value, longerThan: 0).map({ Data($0.utf8) }) else { return nil }
+    let matches = pattern.lines(in: json)
+    return matches.isEmpty ? nil : (json, matches)
   }
 
   /// Chooses among an object's matching lines. kubectl leaves out the managed fields, and prints secrets in Base64.

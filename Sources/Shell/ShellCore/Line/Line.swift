@@ -89,6 +89,12 @@ extension CommandTable.Parsed {
     return [self] + inner.layers
   }
 
+  /// True if the command may take a script's next lines as its input, or as a password.
+  package var mayReadNextLines: Bool {
+    guard redirection?.input == nil else { return false }
+    return effects.contains(.readsInput) || command.flags.contains { $0.name == "interactive" && flags.isGiven($0) }
+  }
+
   /// Everything that the line may do, including the commands that it runs and their pipes and files.
   package var allEffects: Effects {
     layers.reduce([]) { $0.union($1.effects).union($1.redirection?.effects ?? []) }

@@ -19,7 +19,7 @@ extension Statement {
     return statement
   }
 
-  /// The statement with the error's missing slash; nil if the error is not about one of the command's words. It has no
+  /// The statement with the error's missing slash; nil if the error is not about one of the command's words. It omits
   /// `--yes`, because the user has not agreed to change the keys that it now selects.
   package func corrected(for error: ShellError) -> Statement? {
     guard let offset = error.missingSlashOffset,
@@ -29,13 +29,7 @@ extension Statement {
     statement.words[index].bytes.insert(UInt8(ascii: "/"), at: offset)
     let command = statement.commandWords
     let beforeDashes = command.prefix { $0.text != "--" }
-    let asking = beforeDashes.compactMap { word -> Word? in
-      switch word.text {
-      case "--yes", "--yes=true", "-y": nil
-      case "-ry", "-yr": Word("-r")
-      default: word
-      }
-    }
+    let asking = beforeDashes.filter { $0.text != "--yes" && $0.text != "-y" }
     return statement.replacingCommand(with: asking + command.dropFirst(beforeDashes.count))
   }
 

@@ -24,7 +24,7 @@ extension Runbook {
   ///
   /// - Returns: false if nothing is left to run.
   package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
-    defer { if opensBlock(line) { mayBeInBlock = true } }
+    defer { recordBlock(openedBy: line) }
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:
@@ -63,11 +63,11 @@ extension Runbook {
     return "in a script, `etch get` passes on only the value, without the key"
   }
 
-  /// True for a refused line on which it depends whether Bash runs the following ones.
-  private func opensBlock(_ line: Line) -> Bool {
-    guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return false }
-    return ["then", "do", "in", "&&", "||"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
-      || line.statement.words.contains { $0.isKeyword("exit") }
+  /// Takes note of a refused line on which it depends whether Bash runs the following ones.
+  mutating func recordBlock(openedBy line: Line) {
+    guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
+    let opensBlock = ["then", "do", "in"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
+    if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
   }
 
   /// Nil for a mistyped command, unlike a line of a shell script.

@@ -69,7 +69,7 @@ package struct Runbook: Sendable {
       environment: pasted.environment, flags: pasted.connectionFlags, in: connected ?? session,
       exported: session.script.exported, expand: expanded)
     if connected != nil { try await named.verify(needsSameEndpoints: needsSameEndpoints) }
-    if pasted.isRangeImplied, let keys = layers.first?.words, keys.count == 2 {
+    if pasted.isRangeImplied, let keys = layers.first?.words, keys.count == 2, !keys[1].bytes.isEmpty {
       let message = Warning.impliedRange(from: Quoting.quoted(keys[0].bytes), to: Quoting.quoted(keys[1].bytes))
       session.note(Warning(message, at: keys[1], repetition: .once))
     }

@@ -71,7 +71,7 @@ package struct ScriptRunner {
         if outcome.isOver { continue }
       }
       if outcome.skipsNextLine {
-        skip(continuation: statement, &outcome)
+        skip(continuation: statement, &runbook, &outcome)
       } else if let line = session.plainLine(statement) {
         if isBatched, await add(line, to: &batch, &outcome) { continue }
         guard !outcome.isOver, begin(statement, &outcome) else { continue }
@@ -105,10 +105,18 @@ package struct ScriptRunner {
   }
 
   /// In a system shell, this statement would depend on the one that was refused.
-  private func skip(continuation statement: Statement, _ outcome: inout Outcome) {
+  private func skip(continuation statement: Statement, _ runbook: inout Runbook, _ outcome: inout Outcome) {
     outcome.skipsNextLine = statement.trailingOperator != nil
     guard begin(statement, &outcome) else { return }
-    end(statement, with: ShellError.badArguments("this line was skipped because it continues a refused line"), &outcome)
+    let line = runbook.read(statement).line
+    runbook.recordBlock(openedBy: line)
+    var error = ShellError.badArguments("this line was skipped because it continues a refused line")
+    // The next lines may be this command's input, or must not run after its `exit`.
+    let layers = (try? line.command.get().layers) ?? []
+    let endsScript = layers.contains { $0.mayReadNextLines || $0.command.name == "exit" }
+    if endsScript { error.cause = Self.notRun }
+    end(statement, with: error, &outcome)
+    if endsScript { outcome.isOver = true }
   }
 
   /// Returns false, after sending the batch, if the line has to run on its own.

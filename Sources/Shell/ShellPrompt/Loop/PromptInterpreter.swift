@@ -4,6 +4,7 @@ import EtcdClient
 import KeyCommands
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 
@@ -92,6 +93,9 @@ struct PromptInterpreter: Sendable {
         ? execute(command) : runbook.run(asEtcdctl: isForEtcdctl) { try await execute(command) }
     } catch let error as ShellError where error.missingSlashOffset != nil {
       guard let corrected = command.typed.corrected(for: error) else { throw error }
+      // `--yes` remains in an alias, or among other letters as in `-ry`.
+      let layers = session.translator.translate(command: corrected).layers
+      if layers.contains(where: { $0.flags[Confirmation.yes] }) { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
     } catch let error as ShellError where error.status == ExitStatus.conditionFailed {
       guard let listing = await resourceListing(for: command.typed) else { throw error }

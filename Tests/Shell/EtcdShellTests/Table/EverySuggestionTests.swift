@@ -103,7 +103,7 @@ struct EverySuggestionTests {
   @Test(arguments: [
     ("del /app/ --exclude keep -y", "del --prefix --exclude keep /app/"),
     ("del /routes/ --exclude '*p' --prev-kv=false", "del -r --exclude '*p' --prev-kv=false /routes/"),
-    ("cd /app\nmv keep new --dry-run", "mv -r --dry-run /app/keep /app/new"), ("del -ry app", "del -r /app"),
+    ("cd /app\nmv keep new --dry-run", "mv -r --dry-run /app/keep /app/new"), ("del -r -y app", "del -r /app"),
     ("watch '/app*' --prev-kv -- echo -n 'a b' &", "watch --prefix --prev-kv /app -- echo -n 'a b' &"),
     ("grep -i -e new '/app*'", "grep --prefix -i -e new /app"),
     ("revert /routes/", "log -r /routes/"), ("revert -r /app --exclude keep", "log --prefix /app/"),
@@ -118,6 +118,7 @@ struct EverySuggestionTests {
     "A correction that would lose a part of the line, or show a password, is only described",
     arguments: [
       ("del --range '/app*' /app+", Session.Mode.oneShot, "use --prefix with /app"),
+      ("del -ry app", .prompt, "add the slash"), ("alias nuke del -r -y\nnuke app", .prompt, "add the slash"),
       ("del /routes/ --prev-kv > out.txt", .prompt, "add -r"),
       ("watch '/app*' -- true --password hunter2 &", .prompt, "use --prefix with /app"),
       ("let DB_PASSWORD = echo hunter2\nwatch '/app*' -- true $DB_PASSWORD &", .prompt, "use --prefix with /app"),
