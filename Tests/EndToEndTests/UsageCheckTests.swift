@@ -47,7 +47,7 @@ struct UsageCheckTests {
   @Test(arguments: ["L=$(lease grant 60)", "let L = $(lease grant 60)"])
   func commandSubstitutionIsNoLiteral(line: String) async throws {
     let errors = try await folder.bash("etch --nodes 1 -c '\(line)'").errorText
-    #expect(errors.contains("`let L = COMMAND`") && !errors.contains("echo"), "\(errors)")
+    #expect(errors.contains("`let NAME = COMMAND`") && !errors.contains("echo"), "\(errors)")
   }
 
   @Test func keepGoingStillRunsTheOtherLines() async throws {

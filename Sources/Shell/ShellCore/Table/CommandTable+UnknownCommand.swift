@@ -53,7 +53,7 @@ extension CommandTable {
     if !word.isArgument, GlobalFlags.remote.contains(where: { $0.variable == name }) {
       error.remedy = "a variable does not change the cluster; use `connect ENDPOINTS` or `use CONTEXT`"
     } else if !word.isArgument, ["$(", "`"].contains(where: value.trimmingPrefix("'").hasPrefix) {
-      error.remedy = "to store the result of a command, use `let \(name) = COMMAND`, or `let \(name) = !PROGRAM`"
+      error.remedy = "to store the result of a command, use `let NAME = COMMAND`, or `let NAME = !PROGRAM`"
     } else if word.isArgument || Secrets.isSecretName(name.utf8) {
       // A single command cannot run `let`, and a password must not be repeated.
       error.remedy = "to set a variable at the prompt or in a script, use `let NAME = echo VALUE`"
