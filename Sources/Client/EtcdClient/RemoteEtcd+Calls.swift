@@ -130,7 +130,10 @@ extension RemoteEtcd {
       if error.code == .deadlineExceeded {
         let facts = CallFacts(
           method: RPCs.authenticate.method, endpoint: trusted.endpoint.text, commandTimeout: commandTimeout)
-        throw await explained(timeout: .unanswered(facts), facts, over: trusted, of: isTrusted ? owner : connector)
+        var timeout = await explained(
+          timeout: .unanswered(facts), facts, over: trusted, of: isTrusted ? owner : connector)
+        timeout.isLoginTimeout = true
+        throw timeout
       }
       if !isTrusted, error.code == .unavailable { connector.leave(trusted) }
       throw error

@@ -63,6 +63,8 @@ public struct EtcdError: Error, Sendable, Equatable {
   /// The commands that carry out the remedy.
   public var commands: [SuggestedCommand]
   public var connectionProblem: ConnectionProblem?
+  /// True if the login before a request has timed out, so that the request itself was never sent.
+  package var isLoginTimeout = false
 
   public init(
     _ code: Code, _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil,

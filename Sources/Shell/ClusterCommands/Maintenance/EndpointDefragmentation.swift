@@ -9,8 +9,8 @@ import ShellTerminal
 /// Defragments endpoints in turn, without checking quorum, for `defrag` without `--rolling`.
 struct EndpointDefragmentation {
   private static let remedyForTimeout = """
-    when `endpoint status` gets a response, check the database's size. For a large database, use \
-    `etch defrag --rolling`, which waits for each member, or allow more time with --command-timeout
+    the member's log shows the result. For a large database, use `etch defrag --rolling`, which waits for each member, \
+    or allow more time with --command-timeout
     """
 
   let endpoints: [String]
@@ -23,58 +23,70 @@ struct EndpointDefragmentation {
 
   /// The cause to report after a timeout, which doesn't stop a member's defragmentation.
   static func mayStillRun(at member: String) -> String {
-    "the defragmentation of \(member) may still be running, and a member serves no requests until it has finished"
+    "the defragmentation of \(member) may still be running, and etcd serves no keys until it has finished"
   }
 
   func run() async throws {
-    var failures: [EtcdError] = []
-    var timedOut: [String] = []
+    var failures: [(endpoint: String, error: EtcdError)] = []
     for (index, endpoint) in endpoints.enumerated() {
-      do throws(EtcdError) {
-        try await defragment(endpoint)
-        continue
-      } catch {
-        failures.append(error)
-        invocation.console.writeErrorLine("Failed to defragment etcd member[\(endpoint)] (\(error.message))")
-        // An endpoint that can't be reached fails with another code.
-        if error.code != .deadlineExceeded { continue }
+      guard let error = await failureToDefragment(endpoint) else { continue }
+      failures.append((endpoint, error))
+      if error.isTimeoutAfterDelivery, waitsAfterTimeout, let silence = try await waitForStatus(of: endpoint) {
+        let remaining = Array(endpoints[(index + 1)...])
+        throw stop(at: endpoint, after: silence, leaving: remaining, failureCount: failures.count)
       }
-      timedOut.append(endpoint)
-      guard waitsAfterTimeout, let silence = try await waitForStatus(of: endpoint) else { continue }
-      let remaining = Array(endpoints[(index + 1)...])
-      var cause = "\(endpoint) may still be defragmenting, or may have failed: \(silence.reason)"
-      if !remaining.isEmpty {
-        cause += ". To keep quorum, etch did not continue with \(remaining.joined(separator: ", "))"
-      }
-      throw ShellError(
-        message(failed: failures.count + remaining.count), cause: cause,
-        remedy: "check the member's log. When it responds again, use `etch defrag --rolling`")
     }
-    if failures.isEmpty { return }
-    if timedOut.isEmpty {
-      let problem = failures.first { $0.isDenial || $0.connectionProblem?.serverMayBeRunning == true }
-      throw ShellError(
-        message(failed: failures.count), cause: problem?.cause, remedy: problem?.remedy, run: problem?.commands ?? [])
+    if !failures.isEmpty { throw summary(of: failures) }
+  }
+
+  private func stop(at endpoint: String, after silence: EtcdError, leaving remaining: [String], failureCount: Int)
+    -> ShellError
+  {
+    var cause = "\(endpoint) may still be defragmenting, or may have failed: \(silence.reason)"
+    if !remaining.isEmpty {
+      cause += ". To keep quorum, etch did not continue with \(remaining.joined(separator: ", "))"
     }
-    let names = timedOut.joined(separator: ", ")
-    let unconfirmed = "the defragmentation of \(names) has ended after the timeout, so its result is unknown"
-    throw ShellError(
-      message(failed: failures.count), cause: waitsAfterTimeout ? unconfirmed : Self.mayStillRun(at: names),
-      remedy: Self.remedyForTimeout)
+    return ShellError(
+      message(failed: failureCount + remaining.count), cause: cause,
+      remedy: "check the member's log. When it responds again, use `etch defrag --rolling`")
+  }
+
+  private func summary(of failures: [(endpoint: String, error: EtcdError)]) -> ShellError {
+    let problem = failures.map(\.error).first {
+      $0.isDenial || $0.isLoginTimeout || $0.connectionProblem?.serverMayBeRunning == true
+    }
+    var error = ShellError(
+      message(failed: failures.count), cause: problem?.cause, remedy: problem?.remedy, run: problem?.commands ?? [])
+    let timedOut = failures.filter(\.error.isTimeoutAfterDelivery).map(\.endpoint).joined(separator: ", ")
+    if timedOut.isEmpty { return error }
+    // etch's own server responds while it defragments, so a response doesn't show that the work has ended.
+    let timeout =
+      waitsAfterTimeout
+      ? "\(timedOut) responded again after the timeout, but the result is unknown" : Self.mayStillRun(at: timedOut)
+    error.cause = [timeout, error.cause].compactMap(\.self).joined(separator: "; ")
+    error.remedy = error.remedy ?? Self.remedyForTimeout
+    return error
   }
 
   private func message(failed count: Int) -> String {
     "\(count) of \(endpoints.count) members could not be defragmented"
   }
 
-  private func defragment(_ endpoint: String) async throws(EtcdError) {
+  /// Prints the result, and returns nil for a success.
+  private func failureToDefragment(_ endpoint: String) async -> EtcdError? {
     let start = ContinuousClock.now
-    _ = try await invocation.etcd.defragment(DefragmentRequest(), at: endpoint)
+    do throws(EtcdError) {
+      _ = try await invocation.etcd.defragment(DefragmentRequest(), at: endpoint)
+    } catch {
+      invocation.console.writeErrorLine("Failed to defragment etcd member[\(endpoint)] (\(error.message))")
+      return error
+    }
     let took = await invocation.serverRelease >= .etcd36 ? ". took \(GoValue.text(.now - start))" : ""
     invocation.reportRow("Finished defragmenting etcd member[\(endpoint)]\(took)", ["endpoint": .text(endpoint)])
+    return nil
   }
 
-  /// Unlike the member list, the status needs the database, so it arrives only after the defragmentation.
+  /// Unlike the member list, the status needs the database, so etcd sends it only after the defragmentation.
   ///
   /// - Returns: nil if the member has responded, and otherwise the error.
   private func waitForStatus(of endpoint: String) async throws(CancellationError) -> EtcdError? {
@@ -89,4 +101,9 @@ struct EndpointDefragmentation {
       return error
     }
   }
+}
+
+extension EtcdError {
+  /// An endpoint that can't be reached fails with another code.
+  var isTimeoutAfterDelivery: Bool { code == .deadlineExceeded && !isLoginTimeout }
 }

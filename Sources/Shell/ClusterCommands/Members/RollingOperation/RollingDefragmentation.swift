@@ -149,7 +149,8 @@ struct RollingDefragmentation {
 
   private static func failure(_ error: EtcdError, of probe: Probe, word: String) -> ShellError {
     let message = "\(probe.name) could not be defragmented: \(error.message)"
-    if error.code == .deadlineExceeded {
+    if error.isLoginTimeout { return ShellError(message, cause: error.cause, remedy: error.remedy) }
+    if error.isTimeoutAfterDelivery {
       return ShellError(
         message, cause: EndpointDefragmentation.mayStillRun(at: probe.name),
         remedy: "check the member's log, and wait until it responds")
