@@ -52,6 +52,42 @@ struct SecretPreviewTests {
   }
 
   @Test(
+    "Only what comes from a secret is hidden",
+    arguments: [
+      ("let v = get /cfg | sed 's/.*://; s/}//'", "+1"), ("let v = get /cfg | cut -d '\"' -f 4", "+***"),
+      ("let v = grep -o --no-filename 'plum[a-z]*' /cfg", "+***"), ("let v = get --prefix /many/ | wc -l", "+2200"),
+    ])
+  func parts(line: String, expected: String) async throws {
+    let seed = [#"put /cfg {"password":"plumtree","pool":1}"#] + (0..<1100).map { "put /many/\($0) v" }
+    let preview = try await run(
+      line + "\nput /new $v", "--dry-run --run-let",
+      seed: seed.prefix(line.contains("many") ? .max : 1).joined(separator: "\n"))
+    #expect(changedLines(in: preview).map { $0.replacing(" ", with: "") } == [expected], "\(preview)")
+  }
+
+  @Test("set prints a value from a range that also has a secret")
+  func besideSecret() async throws {
+    let script = "put /app/login $DB_PASSWORD\nput /app/port 80\nlet a = get /app/ /app/z | tail -1\nset /k $a"
+    #expect(try await run(script, "") == "OK\nOK\n80\n")
+  }
+
+  @Test("Each key of a long here-document is traced to its own variables")
+  func longDocument() async throws {
+    let lines = (0..<2000).map { "k\($0): user\($0):$EMPTY_PASSWORD@host.$region" }.joined(separator: "\n")
+    let script = """
+      let region = get /k
+      let short = get /db/password
+      import - --into /a --format yaml <<E
+      a: $short
+      b: 8081
+      \(lines)
+      E
+      """
+    let preview = try await run(script, "--dry-run -v EMPTY_PASSWORD=", seed: "put /k eu\nput /db/password 808")
+    #expect(changedLines(in: preview).prefix(2) == ["+***", "+8081"], "\(preview.prefix(500))")
+  }
+
+  @Test(
     "A document with a secret variable shows its other changes, unless the secret has become syntax",
     arguments: [
       ("a: old\nn: 1", "a: x$PW\nn: 2", "new", "-a: ***|+a: ***|-n: 1|+n: 2"),

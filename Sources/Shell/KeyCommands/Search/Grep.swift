@@ -52,6 +52,8 @@ extension Command {
     while !page.isEmpty {
       for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
         tally.add(result, of: kv.key)
+        // A part of a value, as from -o, can't show by itself that it is a secret.
+        if options.form == .lines, !result.lines.isEmpty { invocation.willPrint([kv]) }
         if !result.isUnknown { printer.add(result.lines, of: kv.key) }
       }
       if stopsAtMatch, tally.hasMatch { return }

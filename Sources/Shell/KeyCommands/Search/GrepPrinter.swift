@@ -1,6 +1,4 @@
 import Essentials
-import EtcdAPI
-import Keyspace
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -37,9 +35,7 @@ struct GrepPrinter {
     case .keys: if !lines.isEmpty { listing.add(key) }
     case .otherKeys: if lines.isEmpty { listing.add(key) }
     case .counts: add([.key(key), .count(lines.count)], key: key, text: Data("\(lines.count)".utf8))
-    case .lines:
-      invocation.willPrint(lines.map { KeyValue(key, $0.text) })
-      for line in lines { add(line, of: key) }
+    case .lines: for line in lines { add(line, of: key) }
     }
   }
 

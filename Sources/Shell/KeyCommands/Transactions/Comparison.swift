@@ -35,7 +35,8 @@ package struct Comparison {
     self.isNumeric = isNumeric
     if compare.target == .value {
       let value = compare.value
-      invocation.traceComparison(of: compare.key, with: value, from: words.flatMap { $0.tracedValues(in: value) })
+      let variables = words.flatMap { VariableUses(in: $0).variables(in: value) }
+      invocation.traceComparison(of: compare.key, with: value, from: variables)
     }
     if isNumeric, Self.number(compare.value) == nil {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)

@@ -70,15 +70,13 @@ struct Importer {
     let changes = ChangeSet(isRepeatable: false) { takeUnchecked in
       try await withScope(checksFileFirst: !prunes) { scope, keys, history in
         var trace = RenamingTrace(from: renaming.strip, to: renaming.into, isCopy: false, by: invocation)
-        let hasVariables = document?.tracedValues.isEmpty == false
+        let uses = document.map(VariableUses.init)
         func take(_ step: ChangeSet.Step) async throws {
           for change in step.changes {
             guard let value = change.new?.value else { continue }
             // Without --strip, a key keeps all the words of its name.
             if !renaming.strip.isEmpty { trace.add(value, at: change.key) }
-            if hasVariables, let document {
-              invocation.traceWrite(of: value, to: change.key, from: document.tracedValues(in: value))
-            }
+            if let uses { invocation.traceWrite(of: value, to: change.key, from: uses.variables(in: value)) }
           }
           try await invocation.warnOfDeletionMarks(in: step, from: history)
           try await takeUnchecked(step)

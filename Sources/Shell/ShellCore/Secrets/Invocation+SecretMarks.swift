@@ -7,6 +7,8 @@ import ShellOutput
 extension Invocation {
   /// A script may copy millions of ordinary values, and only a dry run shows them all afterwards.
   private static let ordinaryLinksMax = 10_000
+  /// Each read of a key follows all of its links.
+  private static let ordinarySourcesMax = 100
 
   /// - Parameter variables: those that the value was built from.
   package func traceWrite(of value: Data, to key: Data, from variables: [TracedValue]) {
@@ -38,7 +40,9 @@ extension Invocation {
   fileprivate func link(_ key: Data, to sources: Set<[UInt8]>, copying copy: Data?, isSecret: Bool) {
     let isNeeded = isSecret || session.settings.writes.isDryRun
     session.script.changeSecretMarks { marks in
-      if isNeeded || marks.linkCount < Self.ordinaryLinksMax { marks.link(Array(key), to: sources, copying: copy) }
+      let hasRoom =
+        marks.linkCount < Self.ordinaryLinksMax && marks.sourceCount(of: Array(key)) < Self.ordinarySourcesMax
+      if isNeeded || hasRoom { marks.link(Array(key), to: sources, copying: copy) }
     }
   }
 }
@@ -77,30 +81,5 @@ package struct RenamingTrace {
       script.changeSecretMarks { $0.link(prefix: Array(target), to: Array(source), isCopy: isCopy) }
     }
     if evidence != .none { script.changeSecretMarks { $0.mark(Array(key), on: evidence) } }
-  }
-}
-
-extension Word {
-  /// The variables of this word that a value came from, if the value is only a part of the word.
-  package func tracedValues(in value: Data) -> [TracedValue] {
-    let newline = UInt8(ascii: "\n")
-    // An empty variable leaves no text, so only its line can tell.
-    func isOnLine(at position: Int) -> Bool {
-      let start = bytes[..<position].lastIndex(of: newline).map { $0 + 1 } ?? 0
-      let line = bytes[start...].prefix { $0 != newline }
-      return line.contains(value) || value.contains(line.trimmed)
-    }
-    return tracedValues.filter { variable in
-      let text = variable.bytes
-      if text.isEmpty {
-        return value.isEmpty
-          || valueParts.contains { $0.isEmpty && $0.endIndex <= bytes.count && isOnLine(at: $0.endIndex) }
-      }
-      // A variable at the start of a here-document supplies whole keys with their values.
-      if origin == .hereDocument, bytes.trimmed.starts(with: text.trimmed) { return true }
-      // YAML may have cut the text short.
-      let isCutShort = text.starts(with: value) && " \t\r\n,".utf8.contains(text.dropFirst(value.count).first ?? 0)
-      return value.contains(text) || isCutShort
-    }
   }
 }

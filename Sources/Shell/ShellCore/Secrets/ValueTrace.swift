@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
@@ -14,13 +15,15 @@ package final class ValueTrace: Sendable {
     var inOtherValues = SecretEvidence.none
     var inEmptyValues = SecretEvidence.none
     var sourceKeys: Set<[UInt8]> = []
+    /// The fields of the first value that a preview would show.
+    var visibleFields: Set<[UInt8]> = []
     var examinedCount = 0
     var examinedBytes = 0
   }
 
   @TaskLocal fileprivate static var current: ValueTrace?
 
-  /// Examining more would slow down `get --prefix`, so further values count as secret.
+  /// Examining more would slow down `get --prefix`, so only the names and marks of further keys count.
   private static let examinedCountMax = 1000
   private static let examinedBytesMax = 4 << 20
 
@@ -36,7 +39,9 @@ package final class ValueTrace: Sendable {
     let state = state.withLock { $0 }
     // An edited document that is still recognised by its own fields can list its changes.
     let isEdited = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
-    let evidence = max(state.inOtherValues, isEdited ? .none : state.inDocuments)
+    let isVisibleField = state.visibleFields.contains(
+      output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
+    let evidence = max(state.inOtherValues, isEdited || isVisibleField ? .none : state.inDocuments)
     if evidence == .none, state.inEmptyValues != .none {
       return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)
     }
@@ -54,17 +59,21 @@ package final class ValueTrace: Sendable {
     }
   }
 
-  fileprivate func add(_ kv: KeyValue, under policy: SecretPolicy) {
+  /// - Parameter marked: what the session knows about the value.
+  fileprivate func add(_ kv: KeyValue, marked: SecretEvidence, under policy: SecretPolicy) {
     state.withLock { state in
-      state.inOtherValues = max(state.inOtherValues, policy.markedEvidence(for: kv.value, named: kv.key))
+      state.inOtherValues = max(state.inOtherValues, marked)
       guard state.examinedCount < Self.examinedCountMax, state.examinedBytes < Self.examinedBytesMax else {
-        if state.inOtherValues < .name { state.inOtherValues = Secrets.isSecretName(kv.key) ? .name : .content }
+        if state.inOtherValues < .name, Secrets.isSecretName(kv.key) { state.inOtherValues = .name }
         return
       }
       state.examinedCount += 1
       state.examinedBytes += kv.value.count
       state.sourceKeys.insert(Array(kv.key))
       Self.add(Secrets.evidence(for: kv.value, named: kv.key), for: kv.value, to: &state)
+      if passesThroughProgram, state.examinedCount == 1, state.inDocuments != .none {
+        state.visibleFields = policy.changedFields(from: nil, to: kv.value, named: kv.key)?.visibleValues ?? []
+      }
     }
   }
 
@@ -100,7 +109,20 @@ extension Invocation {
   package func willPrint(_ kvs: @autoclosure () -> [KeyValue]) {
     guard console.isRedirected, let trace = ValueTrace.current else { return }
     let policy = secretPolicy
-    for kv in kvs() where !kv.key.isEmpty && !kv.value.isEmpty { trace.add(kv, under: policy) }
+    for kv in kvs() where !kv.key.isEmpty && !kv.value.isEmpty {
+      var marked = policy.markedEvidence(for: kv.value, named: kv.key)
+      // `set` prints a mask for the strongest evidence, which must not happen for a key that was only passed over.
+      if marked == .variable, !names(kv.key) { marked = .name }
+      trace.add(kv, marked: marked, under: policy)
+    }
+  }
+
+  /// True if the line has the key, or its prefix, as an argument. A transaction's keys are still as typed.
+  private func names(_ key: Data) -> Bool {
+    let hasPrefix = flags[Scope.prefix] || flags[Scope.directory] || command.effects.contains(.backsUp)
+    return words.flatMap { [$0.bytes, viewpoint.key($0.bytes)] }.contains { name in
+      hasPrefix ? key.starts(with: name) : key.elementsEqual(name)
+    }
   }
 
   package func willPrint(variables: [TracedValue]) {

@@ -48,6 +48,11 @@ package struct MaskedFields {
     return parts.joined(separator: "; ")
   }
 
+  /// The new values that are not masked.
+  package var visibleValues: Set<[UInt8]> {
+    Set(changes.compactMap { $0.new?.bytes }).subtracting([Array(Secrets.mask.utf8)])
+  }
+
   /// The changes in the form of a diff: `-db.pool: 10` and `+db.pool: 20`.
   package var lines: [LineDifference.Line] {
     changes.flatMap { change in

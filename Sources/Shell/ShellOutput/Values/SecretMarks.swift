@@ -37,6 +37,8 @@ package struct SecretMarks: Sendable {
 
   package var linkCount: Int { origins.count }
 
+  package func sourceCount(of key: Key) -> Int { origins[key]?.keys.count ?? 0 }
+
   // MARK: Recording
 
   /// Hides all values of the key from now on, including the one that a write replaces.

@@ -1,0 +1,69 @@
+import Essentials
+import ShellLanguage
+import StoredValues
+
+/// Finds the variables that a value came from, if the value is only a part of a word such as a here-document.
+package struct VariableUses {
+  private struct Use {
+    let variable: TracedValue
+    /// True at the start of a here-document, where a variable supplies whole keys with their values.
+    let suppliesKeys: Bool
+    var count = 1
+  }
+
+  /// Comparing each value with more lines would take quadratic time.
+  private static let linesMax = 100
+  /// A shorter text could be part of another word or number by chance.
+  private static let shortestInWord = 4
+
+  private var uses: [Use] = []
+  /// An empty variable leaves no text, so only its line can tell. Nil if there are too many such lines.
+  private let linesWithEmptyVariable: [Data]?
+
+  package init(in word: Word) {
+    for variable in word.tracedValues {
+      if let index = uses.firstIndex(where: { $0.variable == variable }) {
+        uses[index].count += 1
+      } else {
+        let isAtStart = !variable.bytes.isEmpty && word.bytes.trimmed.starts(with: variable.bytes.trimmed)
+        uses.append(Use(variable: variable, suppliesKeys: word.origin == .hereDocument && isAtStart))
+      }
+    }
+    let positions = word.valueParts.filter { $0.isEmpty && $0.endIndex <= word.bytes.count }.map(\.endIndex)
+    linesWithEmptyVariable = positions.count > Self.linesMax ? nil : positions.map(word.line(around:))
+  }
+
+  /// A variable appears once for each of its uses in the word, up to more than the value has room for.
+  package func variables(in value: Data) -> [TracedValue] {
+    uses.filter { $0.suppliesKeys || occurs($0.variable, in: value) }
+      .flatMap { repeatElement($0.variable, count: min($0.count, value.count + 1)) }
+  }
+
+  private func occurs(_ variable: TracedValue, in value: Data) -> Bool {
+    let text = variable.bytes
+    if text.isEmpty {
+      guard let lines = linesWithEmptyVariable, !value.isEmpty else { return true }
+      return lines.contains { $0.contains(text: value) || value.contains(text: $0) }
+    }
+    // YAML may have cut the text short.
+    if text.starts(with: value), " \t\r\n,".utf8.contains(text.dropFirst(value.count).first ?? 0) { return true }
+    guard value.contains(text: Data(text)) else { return false }
+    let mayBeChance = text.count < Self.shortestInWord && variable.evidence < .variable
+    if mayBeChance, text.allSatisfy(Word.isNameCharacter) {
+      return value.split { !Word.isNameCharacter($0) }.contains { $0.elementsEqual(text) }
+    }
+    return true
+  }
+}
+
+extension Word {
+  fileprivate func line(around position: Int) -> Data {
+    let newline = UInt8(ascii: "\n")
+    let start = bytes[..<position].lastIndex(of: newline).map { $0 + 1 } ?? 0
+    return Data(bytes[start...].prefix { $0 != newline }.trimmed)
+  }
+}
+
+extension Data {
+  fileprivate func contains(text: Data) -> Bool { withUnsafeBytes { $0.contains(text: Array(text)) } }
+}
