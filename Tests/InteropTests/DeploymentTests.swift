@@ -16,6 +16,7 @@ struct DeploymentTests {
 /// the controls of all cases, with etcd or etcdctl in place of etch.
 @Suite(
   .timeLimit(.minutes(20)), .releaseTier, .needsEtcd35, .needsProgram("python3"), .needsProgram("nginx"),
+  .needsProgram("strace"),
   .needsProgram("tc", package: "iproute2"), .needsProgram("nft", package: "nftables"),
   .needsProgram("sysctl", package: "procps"), .needsOpenSSL, .needsProgram("curl"), .needsUserNamespaces)
 struct LongDeploymentTests {

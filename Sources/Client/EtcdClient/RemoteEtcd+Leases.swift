@@ -25,12 +25,20 @@ extension RemoteEtcd: LeaseRenewalSource {
   }
 
   public func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
-    try await attempt(RPCs.leaseKeepAlive.method, needsLeader: true, fallback: openRenewalStream?.live) {
-      (live, metadata, timeLeft) async throws(GRPCStatus) in
-      let response = try await renew(request, over: live, metadata, until: .now + timeLeft)
-      detectProxyOnce(at: live, metadata)
-      return response
-    }.result
+    var lastUsed: Connector.Live?
+    do throws(EtcdError) {
+      return try await attempt(RPCs.leaseKeepAlive.method, needsLeader: true, fallback: openRenewalStream?.live) {
+        (live, metadata, timeLeft) async throws(GRPCStatus) -> LeaseKeepAliveResponse in
+        lastUsed = live
+        let response = try await renew(request, over: live, metadata, until: .now + timeLeft)
+        detectProxyOnce(at: live, metadata)
+        return response
+      }.result
+    } catch {
+      // The code doesn't tell whether another member can do better: a leader whose disk hangs answers with `unknown`.
+      if let lastUsed, !Task.isCancelled { connector.leave(lastUsed) }
+      throw error
+    }
   }
 
   private var openRenewalStream: RenewalStream? { renewals.withLock { $0.stream?.isOpen == true ? $0.stream : nil } }

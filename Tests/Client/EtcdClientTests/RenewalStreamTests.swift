@@ -15,6 +15,8 @@ import Testing
 
     let memberID: UInt64
     let nextFault = Mutex<Fault?>(nil)
+    /// Like a leader whose disk hangs.
+    let isDeposed = Atomic(false)
     let streamCount = Atomic<Int64>(0)
     let halfClosedCount = Atomic<Int64>(0)
 
@@ -47,6 +49,7 @@ import Testing
         call.send(MemberListResponse.with { $0.members = [.with { $0.id = server.memberID }] }.encoded())
         return
       }
+      if server.isDeposed.load(ordering: .relaxed) { return call.finish(GRPCStatus(.unknown, "not a primary lessor")) }
       switch server.nextFault.withLock({ $0.take() }) {
       case .silence: break
       case .expiredToken: call.finish(GRPCStatus(.unauthenticated, EtcdError.invalidAuthToken.message))
@@ -123,6 +126,24 @@ import Testing
         #expect(error?.code == .deadlineExceeded)
         server.nextFault.withLock { $0 = nil }
         #expect(try await streamOfRenewal(on: etcd) == 4)
+      }
+    }
+  }
+
+  @Test("After a renewal has failed, the next one goes to another member")
+  func failover() async throws {
+    try await withServer { _, first, firstListener in
+      try await withServer { _, second, secondListener in
+        let etcd = try RemoteEtcd("127.0.0.1:\(firstListener.port!)", "127.0.0.1:\(secondListener.port!)")
+        try await etcd.keepingRenewalStream { () async throws in
+          _ = try await streamOfRenewal(on: etcd)
+          let (used, other) = etcd.connector.live?.index == 0 ? (first, second) : (second, first)
+          used.isDeposed.store(true, ordering: .relaxed)
+          let error = await failure { () async throws(EtcdError) in try await streamOfRenewal(on: etcd) }
+          #expect(error?.message == "not a primary lessor")
+          _ = try await streamOfRenewal(on: etcd)
+          #expect(other.streamCount.load(ordering: .relaxed) == 1)
+        }
       }
     }
   }

@@ -4,11 +4,12 @@ import os
 import re
 import shutil
 import signal
+import subprocess
 import time
 
 from bench import wait_until
-from cluster import free_port
-from deployment import JOE, ROOT, case, count_watchers, metric, put
+from cluster import encoded, free_port
+from deployment import JOE, ROOT, Deployment, case, count_watchers, metric, put
 from matrix import NGINX
 
 RENEWAL = r"lease \w+ keepalived with TTL\(\d+\)"
@@ -191,6 +192,25 @@ def killed_leader(deployment):
     outlast(20)
     assert leases(deployment) == {lease}, "the lease has expired"
     assert job.finish() == ""
+
+
+@case("hung-leader")
+def hung_leader(deployment: Deployment) -> None:
+    """The old leader needs seven seconds to refuse a renewal. With a shorter TTL, a timeout would come first."""
+    ttl = 60
+    members = deployment.start(deployment.etcd, 3)
+    leader = deployment.cluster.leader()
+    deployment.endpoints = ",".join(member.endpoint for member in members if member is not leader)
+    keeper = keep_alive(deployment, ttl, endpoints=f"{leader.endpoint},{deployment.endpoints}")
+    [lease] = leases(deployment)
+    [wal] = leader.folder.glob("member/wal/*.wal")
+    subprocess.Popen(["strace", "-f", "-qq", "-o", "/dev/null", "-P", wal, "-e", "trace=fdatasync", "-e",
+                      "inject=fdatasync:delay_enter=300s", "-p", str(leader.process.pid)])
+    assert wait_until(lambda: not leader.ask("kv/put", {"key": encoded("other")})), "the leader's disk does not hang"
+    assert wait_until(lambda: deployment.etcdctl("put other value").wait() == 0), "no leader was elected"
+    outlast(ttl)
+    assert leases(deployment) == {lease}, "the lease has expired"
+    require_running(keeper)
 
 
 @case("wiped-lock", has_control=False)
