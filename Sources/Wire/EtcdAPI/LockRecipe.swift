@@ -16,11 +16,19 @@ public struct LockRecipe: Sendable {
 
   /// Waits until the lease has the lock.
   public func lock(_ request: LockRequest) async throws(EtcdError) -> LockResponse {
+    try await lock(request, until: nil)
+  }
+
+  /// - Parameter deadline: when to read the queue for the last time; nil for never. A free lock is acquired even later.
+  /// - Throws: ``EtcdError/lockIsHeld`` if another key is ahead at the deadline.
+  public func lock(
+    _ request: LockRequest, until deadline: ContinuousClock.Instant?
+  ) async throws(EtcdError) -> LockResponse {
     let place = try await join(request.name, lease: request.lease)
     var response = LockResponse.with { ($0.key, $0.header) = (place.key, place.header) }
     if place.isFirst { return response }
     do throws(EtcdError) {
-      try await waitForTurn(in: request.name, createdAt: place.createRevision)
+      try await waitForTurn(in: request.name, createdAt: place.createRevision, until: deadline)
       let own = try await etcd.range(.with { $0.key = place.key })
       if own.kvs.isEmpty { throw .sessionExpired }
       response.header = own.header
@@ -75,15 +83,41 @@ public struct LockRecipe: Sendable {
   }
 
   /// Waits until all older keys are gone. Waiting only for the newest of them wakes one client at a time.
-  func waitForTurn(in name: Data, createdAt createRevision: Int64) async throws(EtcdError) {
+  func waitForTurn(in name: Data, createdAt createRevision: Int64, until deadline: ContinuousClock.Instant? = nil)
+    async throws(EtcdError)
+  {
     var last = Self.first(in: name)
     last.sortOrder = .descend
     last.maxCreateRevision = createRevision - 1
     while true {
       let found = try await etcd.range(last)
       guard let ahead = found.kvs.first else { return }
-      try await waitForDeletion(of: ahead.key, from: found.header.revision)
+      if let deadline {
+        guard .now < deadline else { throw .lockIsHeld }
+        try await waitForDeletion(of: ahead.key, from: found.header.revision, until: deadline)
+      } else {
+        try await waitForDeletion(of: ahead.key, from: found.header.revision)
+      }
     }
+  }
+
+  /// Also returns at the deadline. The key may be gone by then, because a proxy can lose a watch without a word.
+  private func waitForDeletion(
+    of key: Data, from revision: Int64, until deadline: ContinuousClock.Instant
+  ) async throws(EtcdError) {
+    let failure = await withTaskGroup(of: EtcdError?.self) { group -> EtcdError? in
+      group.addTask {
+        do throws(EtcdError) { try await waitForDeletion(of: key, from: revision) } catch { return error }
+        return nil
+      }
+      group.addTask {
+        do { try await Task.sleep(until: deadline) } catch { return .cancelled }
+        return nil
+      }
+      defer { group.cancelAll() }
+      return await group.next()!
+    }
+    if let failure { throw failure }
   }
 
   /// Waits until a key is deleted, or until a compaction hides whether it was. Read the key again afterwards.
@@ -117,4 +151,5 @@ extension Compare {
 
 extension EtcdError {
   public static let sessionExpired = EtcdError(.unknown, "mutex: session is expired")
+  public static let lockIsHeld = EtcdError(.unknown, "mutex: Locked by another session")
 }

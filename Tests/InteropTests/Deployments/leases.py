@@ -18,11 +18,12 @@ RENEWAL = r"lease \w+ keepalived with TTL\(\d+\)"
 class Job:
     """Holds a lock until `finish`. It reads a named pipe, and prints nothing."""
 
-    def __init__(self, deployment, ttl, flags="", endpoints=None):
+    def __init__(self, deployment, ttl, flags="", endpoints=None, while_waiting=lambda: None):
         pipe = deployment.folder / "job"
         os.mkfifo(pipe)
         strict = "" if deployment.is_control else "--strict"
-        self.command = deployment.client(f"{flags} {strict} lock --ttl {ttl} /app/lock cat {pipe}", endpoints)
+        self.command = deployment.client(f"{strict} lock {flags} --ttl {ttl} /app/lock cat {pipe}", endpoints)
+        while_waiting()
         assert wait_until(lambda: self.connect(pipe)), "the job did not start"
 
     def connect(self, pipe):

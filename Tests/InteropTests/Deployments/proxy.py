@@ -1,8 +1,24 @@
-"""`await` tells the truth behind etcd's gRPC proxy, which loses its own watch if authentication is on and etcd restarts."""
+"""Commands that wait cope with etcd's gRPC proxy. It loses its own watch if authentication is on and etcd restarts."""
 
 from bench import wait_until
-from cluster import LOOPBACK, free_port
-from deployment import ROOT, case, count_watchers, put
+from cluster import LOOPBACK, Member, free_port
+from deployment import ROOT, Deployment, case, count_watchers, put
+from leases import Job
+
+
+def start_grpc_proxy(deployment: Deployment, member: Member) -> str:
+    port = free_port()
+    return deployment.start_proxy(
+        [*deployment.etcd, "grpc-proxy", "start", "--endpoints", member.endpoint, "--listen-addr", f"{LOOPBACK}:{port}",
+         "--advertise-client-url", f"{LOOPBACK}:{port}"], port)
+
+
+def break_watches(deployment: Deployment, member: Member) -> None:
+    # A restart revives the tokens of the logins that etcd applies again. A defragmentation commits them, which prevents that.
+    deployment.etcdctl(f"{ROOT} put /other value").result()
+    deployment.etcdctl(f"{ROOT} defrag").result()
+    member.kill()
+    deployment.start_again(member)
 
 
 @case("proxy-await", has_control=False)
@@ -12,19 +28,30 @@ def lost_watch(deployment):
     for key in keys:
         put(member, key, "old")
     deployment.enable_authentication()
-    port = free_port()
-    proxy = deployment.start_proxy(
-        [*deployment.etcd, "grpc-proxy", "start", "--endpoints", member.endpoint, "--listen-addr", f"{LOOPBACK}:{port}",
-         "--advertise-client-url", f"{LOOPBACK}:{port}"], port)
+    proxy = start_grpc_proxy(deployment, member)
     changed, deleted, unchanged = [deployment.etch(f"{ROOT} await {key} --timeout 25s", proxy) for key in keys]
     assert wait_until(lambda: count_watchers(member) >= len(keys)), "the watches did not start"
-    # A restart revives the tokens of the logins that etcd applies again. A defragmentation commits them, which prevents that.
-    deployment.etcdctl(f"{ROOT} put /other value").result()
-    deployment.etcdctl(f"{ROOT} defrag").result()
-    member.kill()
-    deployment.start_again(member)
+    break_watches(deployment, member)
     deployment.etcdctl(f"{ROOT} put /app/changed new").result()
     deployment.etcdctl(f"{ROOT} del /app/deleted").result()
     assert "no change" in unchanged.result(status=5)
     assert "could not see" in changed.result(status=1)
     assert "could not see" in deleted.result(status=1)
+
+
+@case("proxy-lock-timeout", has_control=False)
+def lock_with_lost_watch(deployment: Deployment) -> None:
+    [member] = deployment.start([*deployment.etcd, "--bcrypt-cost=4"])
+    put(member, "/app/lock/holder", "")
+    deployment.enable_authentication()
+    proxy = start_grpc_proxy(deployment, member)
+
+    def release_unnoticed() -> None:
+        assert wait_until(lambda: count_watchers(member)), "the waiter does not watch"
+        break_watches(deployment, member)
+        deployment.etcdctl(f"{ROOT} del /app/lock/holder").result()
+
+    job = Job(deployment, 60, f"{ROOT} --timeout 25s", proxy, while_waiting=release_unnoticed)
+    assert "another client holds" in deployment.etch(f"{ROOT} lock /app/lock --timeout 2s true").result(status=4)
+    job.finish()
+    assert deployment.etcdctl(f"{ROOT} get /app/lock --prefix").result() == "", "the lock was not released"

@@ -21,7 +21,7 @@ struct Contender: Sendable {
   /// - Parameter title: describes the background job, before the name.
   func acquire<Turn: Sendable>(
     as title: String, running program: [String] = [], timeToLive: Int64,
-    _ wait: @escaping @Sendable (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
+    _ wait: @escaping @Sendable (LockRecipe, _ name: Data, KeptLease) async throws -> Turn,
     then begin: (Turn, KeptLease) async throws -> Use
   ) async throws {
     let lease = try await KeptLease(invocation.etcd, timeToLive: timeToLive)
@@ -50,7 +50,7 @@ struct Contender: Sendable {
 
   /// A client that only waits can outlast any outage, as long as its lease turns out to have survived.
   private func waitForTurn<Turn: Sendable>(
-    on lease: KeptLease, _ wait: @escaping @Sendable (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn
+    on lease: KeptLease, _ wait: @escaping @Sendable (LockRecipe, _ name: Data, KeptLease) async throws -> Turn
   ) async throws -> Turn {
     let name = Data(invocation.words[0].bytes)
     let recipe = LockRecipe(invocation.etcd)
@@ -61,7 +61,7 @@ struct Contender: Sendable {
       return "waiting for \(Quoting.name(name)), which is held by \(Quoting.name(holder.key))\(proposal)"
     } _: {
       try await firstResult {
-        let turn = try await wait(recipe, name, lease.id)
+        let turn = try await wait(recipe, name, lease)
         try await lease.waitUntilCertain()
         return turn
       } or: {
@@ -120,27 +120,34 @@ struct Contender: Sendable {
   }
 
   /// - Parameter limit: how long to wait for another holder; nil for no limit.
-  func lock(_ name: Data, lease: Int64, by recipe: LockRecipe, within limit: Duration?) async throws -> LockResponse {
+  func lock(_ name: Data, lease: KeptLease, by recipe: LockRecipe, within limit: Duration?) async throws -> LockResponse
+  {
     let request = LockRequest.with {
       $0.name = name
-      $0.lease = lease
+      $0.lease = lease.id
     }
     guard let limit else { return try await recipe.lock(request) }
-    return try await firstResult {
-      try await recipe.lock(request)
-    } or: {
-      try await Task.sleep(for: limit)
-      // A free lock is acquired even if the request takes longer than the limit.
-      while true {
-        if let holder = try await holder(of: name, by: recipe), holder.lease != lease {
-          throw ShellError(
-            "could not acquire the lock \(invocation.quoted(name)) within \(GoValue.text(limit))",
-            cause: "another client holds the lock, with the key \(Quoting.name(holder.key))",
-            remedy: "try again later, or increase --timeout", status: ExitStatus.conditionFailed)
-        }
-        try await Task.sleep(for: .milliseconds(50))
-      }
+    let deadline = ContinuousClock.now + limit
+    let message = "could not acquire the lock \(invocation.quoted(name)) within \(GoValue.text(limit))"
+    let lock: LockResponse
+    do {
+      lock = try await recipe.lock(request, until: deadline)
+    } catch {
+      guard error.is(.lockIsHeld) else { throw error }
+      var cause = "another client holds the lock"
+      if let holder = try? await holder(of: name, by: recipe) { cause += ", with the key \(Quoting.name(holder.key))" }
+      throw ShellError(
+        message, cause: cause, remedy: "try again later, or increase --timeout", status: ExitStatus.conditionFailed)
     }
+    // After an outage, the lock is of no use before the next renewal, which gets the time of one request.
+    let renewalDeadline = max(deadline, .now + (CommandTimeout.current ?? invocation.session.connection.commandTimeout))
+    try await firstResult {
+      try await lease.waitUntilCertain()
+    } or: {
+      try await Task.sleep(until: renewalDeadline)
+      throw ShellError(message, cause: "the session's lease could not be renewed in time")
+    }
+    return lock
   }
 
   /// Locks and elections have the same queue, so the holder of a lock is its leader.

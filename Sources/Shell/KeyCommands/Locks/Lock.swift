@@ -85,7 +85,7 @@ extension Command {
         try await recipe.campaign(
           .with {
             $0.name = name
-            $0.lease = lease
+            $0.lease = lease.id
             $0.value = proposal
           })
       } then: { election, lease in

@@ -1,17 +1,61 @@
 import EtcdAPI
 import EtcdServer
 import Foundation
+import SwiftProtobuf
 import TestSupport
 import Testing
 
 @testable import EtcdShell
 @testable import KeyCommands
+@testable import Keyspace
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
 
 @Suite("Clients waiting for a lock", .timeLimit(.minutes(1)))
 struct LockTests {
+  /// Like a proxy that has lost its own watch.
+  private final class WithoutEvents: EtcdWrapper {
+    let base: any Etcd
+    let beforeWatch: @Sendable () async -> Void
+
+    init(_ base: any Etcd, beforeWatch: @escaping @Sendable () async -> Void) {
+      self.base = base
+      self.beforeWatch = beforeWatch
+    }
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      try await base.call(rpc, request, at: endpoint)
+    }
+
+    func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
+      await beforeWatch()
+      return try await base.watch(.with { $0.key = "never written".data })
+    }
+  }
+
+  @Test("At its timeout, a waiter whose watch is silent takes a lock that has become free, and keeps others out")
+  func silentWatch() async throws {
+    let etcd = try EtcdNode.boot()
+    let holder = try await KeptLease(etcd, timeToLive: 60)
+    let held = try await lock(holder, on: etcd)
+    let waiter = CapturedSession(WithoutEvents(etcd) { await holder.revoke() })
+    for statement in try Tokenizer.statements(in: "lock /lock --timeout 3s &") {
+      try await waiter.session.run(statement)
+    }
+    let queue = try await line(on: etcd)
+    #expect(queue.count == 1 && queue != [held.key])
+
+    let late = CapturedSession(etcd)
+    let attempt = Statement(words: ["lock", "/lock", "--timeout", "0", "true"].map { Word($0) })
+    let error = await #expect(throws: ShellError.self) { try await late.session.run(attempt) }
+    #expect(error?.status == ExitStatus.conditionFailed)
+    #expect(try await line(on: etcd) == queue)
+    await waiter.session.end()
+  }
+
   @Test("A client that waits for a lock below its own name is not listed as the holder")
   func nested() async throws {
     let etcd = try EtcdNode.boot()
