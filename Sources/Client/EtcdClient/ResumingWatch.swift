@@ -287,12 +287,14 @@ final class ResumingWatch: Sendable {
     return nil
   }
 
-  /// Throws if reopening the watch can't help. etcd's client continues only after `unavailable` and `internal`.
+  /// Throws if reopening the watch can't help.
   private func throwIfPermanent(_ status: GRPCStatus, over live: Connector.Live) throws(EtcdError) {
     switch status.origin {
     case .local(.refused, _), .local(.reset, _): break
     case .local where status.isBroken: break
     case .peer where status.code == .unavailable || status.code == .internal: etcd.connector.leave(live)
+    // etcd's gRPC proxy cancels a stream whose reader is too slow. The code depends on its release.
+    case .peer where status.message == EtcdError.cancelled.message: break
     case .local(.httpStatus, _) where status.code == .unavailable: etcd.connector.leave(live)
     default: throw EtcdError(status, facts(live))
     }

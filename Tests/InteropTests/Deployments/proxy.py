@@ -1,9 +1,11 @@
 """Commands that wait cope with etcd's gRPC proxy. It loses its own watch if authentication is on and etcd restarts."""
 
+import threading
+
 from bench import wait_until
 from cluster import LOOPBACK, Member, free_port
 from deployment import ROOT, Deployment, case, count_watchers, put
-from leases import Job
+from leases import Job, require_running
 
 
 def start_grpc_proxy(deployment: Deployment, member: Member) -> str:
@@ -55,3 +57,23 @@ def lock_with_lost_watch(deployment: Deployment) -> None:
     assert "another client holds" in deployment.etch(f"{ROOT} lock /app/lock --timeout 2s true").result(status=4)
     job.finish()
     assert deployment.etcdctl(f"{ROOT} get /app/lock --prefix").result() == "", "the lock was not released"
+
+
+@case("proxy-slow-reader")
+def slow_reader(deployment: Deployment) -> None:
+    """The proxy cancels a stream when 1,024 responses are waiting. etcdctl keeps reading, and holds them in memory."""
+    count = 1600
+    [member] = deployment.start(deployment.etcd)
+    command = deployment.client("watch /app/ --prefix", start_grpc_proxy(deployment, member))
+    assert wait_until(lambda: put(member, "/app/first", "") or "/app/first" in command.text), "the watch did not start"
+    watcher_count = count_watchers(member)
+    may_read, note = threading.Event(), command.note
+    command.note = lambda line: may_read.wait() and note(line)
+    keys = [f"/app/{number:04}" for number in range(count)]
+    for key in keys:
+        put(member, key, "x" * 8000)
+    assert deployment.is_control or wait_until(lambda: count_watchers(member) < watcher_count), "the proxy kept the watch"
+    may_read.set()
+    command.await_text(keys[-1])
+    assert [line for _, line in command.lines if line.startswith("/app/") and line != "/app/first"] == keys
+    require_running(command)
