@@ -1,5 +1,6 @@
 import DiskIO
 import EtcdAPI
+import EtcdServer
 
 /// The directory of an embedded cluster, with a data directory for each node:
 ///
@@ -56,6 +57,13 @@ struct ClusterDirectory: Sendable {
     do throws(DiskError) { return try disk.exists("\(path)/member") } catch {
       throw EtcdError("cannot read the data directory", error)
     }
+  }
+
+  /// Whether a node has a WAL or a database. If only one of them is left, the node reports that when it starts.
+  func holdsData(of name: String) throws(EtcdError) -> Bool {
+    let directory = "\(path)/\(name)"
+    if try FolderStorage.isInitialized(directory, on: disk) { return true }
+    return (try? disk.exists(FolderStorage.checkpointPath(directory))) != false
   }
 
   /// Removes a member from the list and sets aside its data, because its name may be used again.

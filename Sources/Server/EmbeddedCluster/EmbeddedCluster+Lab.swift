@@ -129,7 +129,10 @@ extension EmbeddedCluster: Lab {
       throw EtcdError(
         .failedPrecondition, "\(name) is already running", run: slot?.isPaused == true ? ["lab resume \(name)"] : [])
     }
-    if slot != nil { return try await start(name, .alone) }
+    if slot != nil {
+      try checkHasData(name)
+      return try await start(name, .alone)
+    }
 
     guard let member = board.read({ $0.membership.unstarted(for: name) }) else {
       throw EtcdError(
@@ -155,6 +158,16 @@ extension EmbeddedCluster: Lab {
       board.change { state in state.slots.removeAll { $0.name == name } }
       throw error
     }
+  }
+
+  /// Without its data, a node would found a second cluster beside the other members.
+  private func checkHasData(_ name: String) throws(EtcdError) {
+    let hasOthers = board.read { $0.slots.count > 1 || $0.membership.members.count > 1 }
+    guard hasOthers, try !folder.holdsData(of: name) else { return }
+    throw EtcdError(
+      .failedPrecondition, "\(name) has lost its data", cause: "\(folder.path)/\(name) has no WAL and no database",
+      remedy: "move the data directory back, or replace the member if the other members have a quorum",
+      run: ["member replace \(name)"])
   }
 
   private func start(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {

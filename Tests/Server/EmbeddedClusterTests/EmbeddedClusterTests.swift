@@ -217,6 +217,24 @@ import Testing
     #expect(error?.message == "\(folder.file("single")) holds the data of a single node")
   }
 
+  @Test("A node that has lost its data starts only if it is the sole member", arguments: [1, 3])
+  func lostData(nodeCount: Int) async throws {
+    let folder = TemporaryFolder()
+    let cluster = try await EmbeddedCluster.boot(.init(nodeCount: nodeCount, folder: folder.file("d")))
+    try await put("kept", on: cluster)
+    try await cluster.perform(.stop("node-1"))
+    try FileManager.default.moveItem(atPath: folder.file("d/node-1"), toPath: folder.file("aside"))
+    if nodeCount > 1 {
+      let error = await #expect(throws: EtcdError.self) { try await cluster.perform(.start("node-1")) }
+      #expect(error?.commands.map(\.text) == ["member replace node-1"])
+      // This fails if the refused start has left a directory.
+      try FileManager.default.moveItem(atPath: folder.file("aside"), toPath: folder.file("d/node-1"))
+    }
+    try await cluster.perform(.start("node-1"))
+    #expect(cluster.members.first?.condition == .up)
+    await cluster.close()
+  }
+
   @Test("A call to a node that can't answer fails at once, and suggests a command")
   func refusals() async throws {
     let cluster = try await EmbeddedCluster.boot(.init(nodeCount: 3))
