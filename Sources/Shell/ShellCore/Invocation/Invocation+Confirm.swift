@@ -23,10 +23,11 @@ extension Invocation {
     throw ExitAfterReport(status: ExitStatus.error, message: state)
   }
 
-  /// Asks before an in-memory node is left with the keys that it holds.
+  /// Asks before an embedded node is left with the last copy of its keys.
   package func confirmLeaving() async throws {
     guard asks, let loss = await session.lossOnLeaving() else { return }
-    try await confirm(Question("\(loss). Continue?"), otherwise: "still using the in-memory node")
+    let kind = session.node.isInMemory ? "in-memory" : "embedded"
+    try await confirm(Question("\(loss). Continue?"), otherwise: "still using the \(kind) node")
   }
 
   /// The same before a switch to another cluster, which also ends the service for the embedded node's clients.
@@ -96,7 +97,7 @@ extension Invocation {
 extension Session {
   /// A warning about the keys that would be lost by leaving the current node; nil if there are none.
   package func lossOnLeaving() async -> String? {
-    guard node.isInMemory else { return nil }
+    guard node.isInMemory || node.hasLostDataDirectory else { return nil }
     let all = KeyRange.all
     // An embedded cluster may have no quorum.
     let request = RangeRequest(all) {
@@ -104,7 +105,20 @@ extension Session {
       $0.serializable = true
     }
     let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await node.wholeCluster.range(request) }
-    guard let count = found?.count, count > 0 else { return nil }
-    return "The in-memory node and its \(keyCount(Int(count))) will be lost"
+    if found?.count == 0 { return nil }
+    // The keys can't be counted without a running node, or without the permission to read them all.
+    let keys = found.map { keyCount(Int($0.count)) } ?? "keys"
+    if node.isInMemory { return "The in-memory node and its \(keys) will be lost" }
+    return "The node has lost its data directory, so its \(keys) may be lost"
+  }
+}
+
+extension Session.Node {
+  /// True if no running node has its directory. A stopped node may still have one, but with older data.
+  fileprivate var hasLostDataDirectory: Bool {
+    guard dataDirectory != nil else { return false }
+    let lostCount = etcd.embeddedStorageFailures.count { $0.error.message == StorageFailure.lostDirectory }
+    let runningCount = lab?.members.count { $0.condition == .up || $0.condition == .paused } ?? 1
+    return lostCount > 0 && lostCount >= runningCount
   }
 }
