@@ -45,14 +45,7 @@ public final class RemoteEtcd: Etcd {
       if !parsed.contains(endpoint) { parsed.append(endpoint) }
     }
     self.configuration = configuration
-    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket. Most
-    // of them end the process if they can't be opened.
-    let descriptorsNeeded = 12
-    if (0..<descriptorsNeeded).contains(sysconf(Int32(_SC_OPEN_MAX))) {
-      throw EtcdError(
-        .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
-        run: [.system("ulimit -n 1024")])
-    }
+    try Self.startLoop()
     let tls = try TLSSetup(configuration.tls, for: parsed, through: configuration.tunnel)
     let dialer = Dialer(
       loop: Self.loop, executor: Self.executor, timeout: configuration.dialTimeout,
@@ -83,6 +76,22 @@ public final class RemoteEtcd: Etcd {
   /// All clients of the process share a thread that is never stopped, because tasks on it may outlive them.
   static let loop: any EventLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
   private static let executor = EventLoopTaskExecutor(loop)
+  private static let isLoopRunning = Atomic(false)
+
+  /// Checks first that the event loop can open its descriptors, because it ends the process otherwise.
+  private static func startLoop() throws(EtcdError) {
+    if isLoopRunning.load(ordering: .relaxed) { return }
+    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket.
+    let descriptorsNeeded = 12
+    let isLimitTooLow = (0..<descriptorsNeeded).contains(sysconf(Int32(_SC_OPEN_MAX)))
+    guard !isLimitTooLow, canOpenDescriptors(3) else {
+      throw EtcdError(
+        .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
+        run: [.system("ulimit -n 1024")])
+    }
+    _ = loop
+    isLoopRunning.store(true, ordering: .relaxed)
+  }
 
   /// How long a unary call of the current task may take.
   package var commandTimeout: Duration { CommandTimeout.current ?? configuration.commandTimeout }
@@ -112,4 +121,15 @@ public final class RemoteEtcd: Etcd {
     guard let single else { throw .closedLocally }
     return single
   }
+}
+
+private func canOpenDescriptors(_ count: Int) -> Bool {
+  var opened: [Int32] = []
+  defer { for descriptor in opened { close(descriptor) } }
+  for _ in 0..<count {
+    let descriptor = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
+    guard descriptor >= 0 else { return errno != EMFILE }
+    opened.append(descriptor)
+  }
+  return true
 }

@@ -38,17 +38,22 @@ public final class FullScreen: Sendable {
   private let report: @Sendable (Event) -> Void
   private let state = Mutex(State())
   /// The pipe for messages, and the one on which the thread reports its end.
-  private let messages = Pipe()
-  private let ends = Pipe()
+  private let messages: WakeUpPipe
+  private let ends: WakeUpPipe
   private let signals: [SignalWatch]
 
   /// - Parameter report: called on a thread of its own, one event at a time.
-  public init(input: Int32 = 0, output: Int32 = 1, report: @escaping @Sendable (Event) -> Void) {
+  public init(input: Int32 = 0, output: Int32 = 1, report: @escaping @Sendable (Event) -> Void) throws(LineEditor
+    .Failure)
+  {
+    let messages = try WakeUpPipe()
+    ends = try WakeUpPipe()
+    self.messages = messages
     self.input = input
     self.output = output
     self.report = report
     CharacterSet.prepare()
-    signals = [(SIGWINCH, Message.resized), (SIGCONT, .continued)].map { [messages] number, message in
+    signals = [(SIGWINCH, Message.resized), (SIGCONT, .continued)].map { number, message in
       SignalWatch(number) { messages.write(message.rawValue) }
     }
   }
@@ -194,38 +199,5 @@ public final class FullScreen: Sendable {
       tcsetattr(input, TCSANOW, &state.usualModes)
       TerminalGuard.endFullScreen()
     }
-  }
-}
-
-/// A pipe for single bytes between threads. Writing and reading never wait.
-private final class Pipe: Sendable {
-  let readEnd: Int32
-  private let writeEnd: Int32
-
-  init() {
-    var ends: [Int32] = [-1, -1]
-    precondition(pipe(&ends) == 0, "no file descriptor is left for a pipe")
-    for end in ends {
-      _ = fcntl(end, F_SETFD, FD_CLOEXEC)
-      _ = fcntl(end, F_SETFL, O_NONBLOCK)
-    }
-    (readEnd, writeEnd) = (ends[0], ends[1])
-  }
-
-  deinit {
-    close(readEnd)
-    close(writeEnd)
-  }
-
-  func write(_ byte: UInt8) { SystemCalls.write([byte], to: writeEnd, waits: false) }
-
-  func read() -> [UInt8] { SystemCalls.read(from: readEnd, limit: 64) ?? [] }
-
-  /// Waits for a byte, and returns all that are there.
-  @discardableResult
-  func wait() -> [UInt8] {
-    var waiting = pollfd(fd: readEnd, events: Int16(POLLIN), revents: 0)
-    while poll(&waiting, 1, -1) < 0 {}
-    return read()
   }
 }

@@ -11,7 +11,7 @@ public final class LineEditor: Sendable {
     public var description: String { message }
   }
 
-  private let mailbox = Mailbox()
+  private let mailbox: Mailbox
   private let output: Int32
   private let signals: [SignalWatch]
   private let isClosed = Mutex(false)
@@ -23,13 +23,14 @@ public final class LineEditor: Sendable {
     return !["", "dumb"].contains(String(cString: kind))
   }
 
-  /// - Throws: if the descriptors aren't a terminal.
+  /// - Throws: if the descriptors aren't a terminal, or no more files can be opened.
   public init(_ configuration: Configuration, input: Int32 = 0, output: Int32 = 1) throws(Failure) {
     guard isatty(input) == 1, isatty(output) == 1 else {
       throw Failure(message: "lines can only be edited at a terminal")
     }
+    let mailbox = try Mailbox()
+    self.mailbox = mailbox
     self.output = output
-    let mailbox = mailbox
     signals = [(SIGWINCH, Mailbox.Message.resized), (SIGCONT, .continued)].map { number, message in
       SignalWatch(number) { mailbox.post(message) }
     }

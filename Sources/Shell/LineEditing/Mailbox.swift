@@ -1,4 +1,3 @@
-import Platform
 import Synchronization
 
 /// Passes messages from other threads to the edit thread, and wakes it.
@@ -29,31 +28,15 @@ final class Mailbox: Sendable {
   }
 
   /// Readable while there are messages.
-  let wakeDescriptor: Int32
-  private let writeDescriptor: Int32
+  var wakeDescriptor: Int32 { wakeUps.readEnd }
+  private let wakeUps: WakeUpPipe
   private let messages = Mutex<[Message]>([])
 
-  init() {
-    var ends: (Int32, Int32) = (0, 0)
-    let result = withUnsafeMutablePointer(to: &ends) {
-      $0.withMemoryRebound(to: Int32.self, capacity: 2) { pipe($0) }
-    }
-    precondition(result == 0, "can't create a pipe for the editor: \(SystemCalls.errorText())")
-    (wakeDescriptor, writeDescriptor) = ends
-    for descriptor in [wakeDescriptor, writeDescriptor] {
-      _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
-      _ = fcntl(descriptor, F_SETFL, O_NONBLOCK)
-    }
-  }
-
-  deinit {
-    close(wakeDescriptor)
-    close(writeDescriptor)
-  }
+  init() throws(LineEditor.Failure) { wakeUps = try WakeUpPipe() }
 
   func post(_ message: Message) {
     messages.withLock {
-      if $0.isEmpty { SystemCalls.write("!", to: writeDescriptor) }
+      if $0.isEmpty { wakeUps.write(0) }
       $0.append(message)
     }
   }
@@ -61,7 +44,7 @@ final class Mailbox: Sendable {
   /// Returns all messages so far, without waiting.
   func take() -> [Message] {
     messages.withLock { messages in
-      _ = SystemCalls.read(from: wakeDescriptor, limit: 16)
+      _ = wakeUps.read()
       defer { messages = [] }
       return messages
     }

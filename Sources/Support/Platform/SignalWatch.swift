@@ -45,7 +45,12 @@ private final class SignalHub: Sendable {
 
   private init() {
     var ends: [Int32] = [-1, -1]
-    precondition(pipe(&ends) == 0, "no file descriptor is left for a pipe")
+    guard pipe(&ends) == 0 else {
+      // The first watch is made when a session or a server starts, so there is no data to lose yet.
+      let reason = SystemCalls.errorText()
+      SystemCalls.write("Error: cannot watch for signals: \(reason)\n", to: STDERR_FILENO)
+      exit(1)
+    }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     // A blocking write in the handler would suspend the interrupted code.
     _ = fcntl(ends[1], F_SETFL, O_NONBLOCK)

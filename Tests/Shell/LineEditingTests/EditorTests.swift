@@ -147,7 +147,7 @@ struct EditorTests {
       close(master)
       close(slave)
     }
-    let mailbox = Mailbox()
+    let mailbox = try Mailbox()
     let input = await withCheckedContinuation { continuation in
       mailbox.post(.read(.init(id: 1, prompt: { Prompt("> ") }) { continuation.resume(returning: $0) }))
       mailbox.post(.print("an event\n"))

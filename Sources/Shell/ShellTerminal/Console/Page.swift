@@ -71,7 +71,15 @@ package final class Page: Console.Sink {
         guard rows >= size.rows else { return }
         screen.lendTerminal()
         let owner = ChildProcess.Owner(console: screen, warn: { [screen] in screen.writeAtOnce($0 + "\n") }) { false }
-        let pager = Pager(program, for: owner) { [self] in command.withLock { $0 }?.cancel() }
+        let pager = Pager(program, for: owner) { [self] in
+          if self.pager != nil { command.withLock { $0 }?.cancel() }
+        }
+        guard pager.startFailure == nil else {
+          screen.takeTerminalBack()
+          screen.writeRaw(held + bytes)
+          state = .passing
+          return
+        }
         pager.write(held + bytes)
         state = .paging(pager)
       case .paging(let pager): pager.write(bytes)

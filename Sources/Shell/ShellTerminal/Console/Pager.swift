@@ -8,7 +8,8 @@ package final class Pager: Sendable {
   package let startFailure: String?
   private let child: ChildProcess?
   private let process: Task<Int32, Never>
-  private let input: Int32
+  /// Nil if there was no descriptor left for a pipe.
+  private let input: Int32?
   /// Writes block until the user scrolls, so they run on a separate queue.
   private let queue = DispatchQueue(label: "etch.pager")
   /// The status that shells report for a program that could not be started.
@@ -39,10 +40,11 @@ package final class Pager: Sendable {
   ) {
     // Leaving the pager early must not end this process.
     signal(SIGPIPE, SIG_IGN)
-    let pipe = ChildProcess.Pipe()
-    input = pipe.write
+    var input: Int32?
     var child: ChildProcess?
-    do {
+    do throws(ShellError) {
+      let pipe = try ChildProcess.Pipe(for: program[0])
+      input = pipe.write
       child = try ChildProcess.start(
         program, adding: [("LESS", Self.lessOptions)] + variables, for: owner, printingOn: output, withErrors: false,
         input: .pipe(pipe.read))
@@ -50,6 +52,7 @@ package final class Pager: Sendable {
     } catch {
       startFailure = error.message
     }
+    self.input = input
     self.child = child
     process = Task { [child] in
       let status = await child?.wait()
@@ -59,8 +62,9 @@ package final class Pager: Sendable {
   }
 
   package func write(_ bytes: [UInt8]) {
+    guard let input else { return }
     // The rest is lost if the user has left the pager.
-    queue.async { [input] in SystemCalls.write(bytes, to: input) }
+    queue.async { SystemCalls.write(bytes, to: input) }
   }
 
   /// Returns when all text so far is in the program's pipe, or the program has ended.
@@ -70,8 +74,9 @@ package final class Pager: Sendable {
 
   /// Writes the rest of an open file, and returns when the file is no longer needed.
   package func write(contentsOf file: Int32) async {
+    guard let input else { return }
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-      queue.async { [input] in
+      queue.async {
         while let chunk = SystemCalls.read(from: file), !chunk.isEmpty, SystemCalls.write(chunk, to: input) {}
         continuation.resume()
       }
@@ -91,7 +96,7 @@ package final class Pager: Sendable {
 
   /// Ends the text, and returns when the user leaves the pager.
   package func end() async {
-    queue.async { [input] in close(input) }
+    if let input { queue.async { close(input) } }
     _ = await status
   }
 }

@@ -22,9 +22,13 @@ extension ChildProcess {
     let read: Int32
     let write: Int32
 
-    init() {
+    /// - Parameter program: the one that can't be run without this pipe.
+    init(for program: String) throws(ShellError) {
       var ends: [Int32] = [0, 0]
-      precondition(pipe(&ends) == 0, "no pipe for a program's output: \(String(cString: strerror(errno)))")
+      guard pipe(&ends) == 0 else {
+        let reason = SystemCalls.errorText()
+        throw ShellError("cannot run \(program): \(reason)")
+      }
       for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
       read = ends[0]
       write = ends[1]

@@ -79,7 +79,13 @@ package final class ChildProcess: Sendable {
     Termination.watch(SIGTERM, SIGHUP)
     // If etch's parent ignored this signal, the system would discard the program's status.
     if Termination.isIgnored(SIGCHLD) { signal(SIGCHLD, SIG_DFL) }
-    let output = console.map { _ in Pipe() }
+    let output: Pipe?
+    do {
+      output = console == nil ? nil : try Pipe(for: words[0])
+    } catch {
+      if case .pipe(let end) = input { close(end) }
+      throw error
+    }
     var input = input
     if output != nil, case .own = input { input = .nothing }
     let tag = String(UInt64.random(in: (1 << 63)...UInt64.max), radix: 36)

@@ -32,7 +32,7 @@ enum SignalWitness {
       if let process = state.process, ProcessTable.isRunning(child: process.id) { return }
       state.end()
       state.signal = nil
-      let pipe = ChildProcess.Pipe()
+      guard let pipe = try? ChildProcess.Pipe(for: "cat") else { return }
       defer { close(pipe.read) }
       var spawner = ProcessSpawner()
       spawner.redirections = [

@@ -23,7 +23,7 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
   /// - Parameter perform: carries out a request. Cancelled when the user leaves the view.
   /// - Returns: the view as the user left it.
   package func run(_ view: View, perform: @escaping Perform) async throws -> View {
-    let screen = FullScreen { [self] event in
+    let screen = try FullScreen { [self] event in
       switch event {
       case .keys(let keys): post(keys.map { .key($0) })
       case .cleared: postSize()
