@@ -52,6 +52,9 @@ public final class LogWriter {
     self.state = state
   }
 
+  /// Includes the tail, but no segment that was released.
+  public var segmentCount: Int { segments.count }
+
   /// Whether the directory contains a log.
   public static func exists(_ folder: String, on disk: any Disk) throws(LogError) -> Bool {
     try logErrors { () throws(DiskError) in

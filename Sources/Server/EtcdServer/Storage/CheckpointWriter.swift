@@ -61,6 +61,8 @@ final class CheckpointWriter: Sendable {
   var last: LastCheckpoint { outcome.withLock { $0 } }
   var placedIndex: UInt64 { placed.withLock { $0 } }
   var isWriting: Bool { jobs.withLock { $0.underWay > 0 } }
+  /// The last log entry that is not needed for recovery.
+  var recordedIndex: UInt64 { jobs.withLock { $0.recordedIndex } }
   /// The last log entry that is needed neither for recovery nor as history.
   var releasableIndex: UInt64 { jobs.withLock { min($0.expendableIndex, $0.recordedIndex) } }
 

@@ -6,10 +6,10 @@ public struct FileRetention: Sendable {
 
   public init() {}
 
-  /// - Parameter hasRoom: false if the disk is nearly full. History is then worth less than the next write.
-  func minimumSegmentCount(hasRoom: Bool) -> Int {
+  /// The number of WAL files to keep while the disk has room.
+  var minimumSegmentCount: Int {
     if keepsEverything { return .max }
-    guard hasRoom, let walCount else { return 1 }
+    guard let walCount else { return 1 }
     return walCount == 0 ? .max : walCount
   }
 }

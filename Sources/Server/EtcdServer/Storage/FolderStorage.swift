@@ -4,6 +4,7 @@ import EtcdAPI
 import EtcdState
 import Logging
 import ProtobufWire
+import Synchronization
 import WAL
 
 /// A node's data directory, with etcd's layout:
@@ -60,6 +61,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// The entries of earlier runs, which are released once this run has appended `byteCount` bytes. A short run never
   /// has a checkpoint that is due by size, so the length of the last segment counts the bytes across runs.
   private var inherited: (index: UInt64, byteCount: Int)?
+  /// The removals of segments that have not finished yet. The free space doesn't include their files.
+  private let pendingRemovalCount = Atomic(0)
 
   public private(set) var isFull = false
 
@@ -99,7 +102,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   package static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
 
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
-    do { _ = try writer() } catch { throw isFull ? error.endingTheNode : error }
+    let writer: LogWriter
+    do { writer = try self.writer() } catch { throw isFull ? error.endingTheNode : error }
+    try? release(from: writer)?.remove()
     guard wasMisleading, let recovered, !checkpoints.isWriting else { return }
     noteCheckpoint(of: recovered.state, at: recovered.position)
     checkpoints.write(recovered)
@@ -127,7 +132,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
       log = .open(writer)
-      inherited = (checkpoints.placedIndex, hasRoomForHistory ? writer.distanceToMultiple(of: checkpointLogSize) : 0)
+      inherited = (checkpoints.placedIndex, writer.distanceToMultiple(of: checkpointLogSize))
       return writer
     }
   }
@@ -191,9 +196,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   public func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {
     guard case .open(let writer) = log else { return }
-    if let released = recordCheckpoint() ?? releaseInherited(from: writer) {
-      runtime.run(on: .checkpoint) { try? released.remove() }
-    }
+    if let released = recordCheckpoint() ?? releaseInherited(from: writer) { removeInBackground(released) }
     guard !checkpoints.isWriting else { return }
     let isDueBySize =
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
@@ -212,17 +215,21 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       bytesSinceCheckpoint = 0
       checkpoints.allowRelease(upTo: position.index)
     }
-    // The files that --max-wals has kept so far may take the room for this checkpoint.
-    if !hasRoomForHistory, let released = release(from: writer) {
-      runtime.run(on: .checkpoint) { try? released.remove() }
-    }
+    // The history may take the room for this checkpoint.
+    if excessSegmentCount > 0, let released = release(from: writer) { removeInBackground(released) }
     let isTimed = !isDue && failure == nil
     if !isTimed { noteCheckpoint(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
   }
 
-  /// History must leave room for the next segment, a checkpoint and a backup.
-  private var hasRoomForHistory: Bool { disk.hasRoomBesideWAL(for: LogWriter.segmentSize + 2 * lastCheckpoint.size) }
+  /// How many segments must go to leave room for the next segment, a checkpoint and a backup.
+  private var excessSegmentCount: Int {
+    guard !retention.keepsEverything, pendingRemovalCount.load(ordering: .acquiring) == 0,
+      let freeBytes = disk.freeBytesBesideWAL
+    else { return 0 }
+    let missingBytes = Double(LogWriter.segmentSize + 2 * lastCheckpoint.size) - freeBytes
+    return missingBytes > 0 ? Int((missingBytes / Double(LogWriter.segmentSize)).rounded(.up)) : 0
+  }
 
   private func releaseInherited(from writer: LogWriter) -> ReleasedSegments? {
     guard let (index, byteCount) = inherited, writer.byteCount >= byteCount else { return nil }
@@ -231,9 +238,25 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     return release(from: writer)
   }
 
+  /// Gives up the segments that aren't kept as history. On a nearly full disk, it also gives up the oldest of the others,
+  /// because history is worth less than the next write.
   private func release(from writer: LogWriter) -> ReleasedSegments? {
-    writer.release(
-      upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount(hasRoom: hasRoomForHistory))
+    let fittingCount = max(1, writer.segmentCount - excessSegmentCount)
+    let surplus = writer.release(upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount)
+    let keptCount = writer.segmentCount
+    guard let history = writer.release(upTo: checkpoints.recordedIndex, keeping: fittingCount) else { return surplus }
+    logger.warning(
+      "the disk is nearly full; removing the oldest WAL files",
+      metadata: ["removed": "\(keptCount - writer.segmentCount)", "kept": "\(writer.segmentCount)"])
+    return history
+  }
+
+  private func removeInBackground(_ released: ReleasedSegments) {
+    pendingRemovalCount.add(1, ordering: .relaxed)
+    runtime.run(on: .checkpoint) { [self] in
+      try? released.remove()
+      pendingRemovalCount.subtract(1, ordering: .releasing)
+    }
   }
 
   private func noteCheckpoint(of state: ClusterState, at position: LogPosition) {
@@ -306,7 +329,6 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       case .open(let writer):
         let isDue = checkpoints.placedIndex < lastChangeIndex || wasMisleading && lastCheckpoint.failure != nil
         if let checkpoint, isDue, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
-        if !hasRoomForHistory { checkpoints.allowRelease(upTo: checkpoints.placedIndex) }
         try? (recordCheckpoint() ?? release(from: writer))?.remove()
         writer.close()
       }

@@ -46,9 +46,8 @@ final class GuardedDisk: Disk {
     return isOwnOrMissing && (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
   }
 
-  func hasRoomBesideWAL(for byteCount: Int) -> Bool {
-    pins.withLock { $0.tail }?.freeBytes ?? .infinity >= Double(byteCount)
-  }
+  /// Nil if the space is unlimited or unknown.
+  var freeBytesBesideWAL: Double? { pins.withLock { $0.tail }?.freeBytes }
 
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
     if access != .read { try check(.open, path) }

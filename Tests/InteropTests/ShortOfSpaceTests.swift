@@ -1,0 +1,33 @@
+import TestSupport
+import Testing
+
+@Suite(.needsUserNamespaces, .timeLimit(.minutes(10))) struct ShortOfSpaceTests {
+  @Test("A nearly full disk costs only as many WAL files as free the missing space, and the log says so")
+  func oldestFileGoes() async throws {
+    let folder = TemporaryFolder()
+    let script = """
+      cd "$1"; mkdir -p disk; mount -t tmpfs -o size=300m tmpfs disk
+      head -c 1000000 /dev/zero | tr '\\0' x >value
+      echo 'max-wals: 5' >five-wals.yaml
+      for revision in $(seq 2 140); do printf 'put k < value\\ncompaction %d\\n' $revision; done >writes.etch
+      "$0" --data-dir disk/d --config-file five-wals.yaml -f writes.etch >/dev/null
+      sequences() { ls disk/d/member/wal | cut -c 16 | xargs; }
+      sequences
+      head -c $(($(df -B1 --output=avail disk | tail -1) - 55000000)) /dev/zero >disk/other
+      "$0" serve --data-dir disk/d $2 --listen-peer-urls http://127.0.0.1:0 \\
+        --listen-client-urls http://127.0.0.1:$3 --advertise-client-urls http://127.0.0.1:$3 2>log &
+      until "$0" --endpoints 127.0.0.1:$3 put k small &>/dev/null; do kill -0 $!; done
+      kill $!; wait $!
+      sequences
+      grep -c 'removing the oldest WAL files' log
+      "$0" --data-dir disk/d get k --print-value-only
+      """
+    for flags in ["--max-wals 5", ""] {
+      let output = try await Program.run(
+        "unshare",
+        ["--map-root-user", "--mount", "bash", "-ec", script, Program.etch, folder.path, flags, "\(FreePort.pick())"],
+        timeout: .seconds(280))
+      #expect(output.text == "0 1 2\n1 2\n1\nsmall\n", "\(flags): \(output)")
+    }
+  }
+}
