@@ -47,7 +47,7 @@ extension EmbeddedCluster: Lab {
     case .stop(let name):
       _ = try running(name)
       board.note(.done(action))
-      await board.takeNode(name)?.stop()
+      if let process = board.takeNode(name), let failure = await stop(process, named: name) { throw failure }
     case .kill(let name):
       if try slot(name).process == nil { throw .stopped(name) }
       board.note(.done(action))
@@ -109,13 +109,25 @@ extension EmbeddedCluster: Lab {
         board.takeNode(name)?.kill(because: error)
         return board.remove(name, member: current)
       }
-      let failure = StorageFailure(
-        endpoint: name, error: error.explained(remedy: error.remedy, run: ["lab start \(name)"]), needsRestart: true)
-      board.change { state in
-        if let index = state.slots.firstIndex(where: { $0.name == name }) { state.slots[index].failure = failure }
-      }
+      noteFailure(of: name, error.explained(remedy: error.remedy, run: ["lab start \(name)"]))
       board.takeNode(name)?.kill(because: error)
       board.note(.failed(name, reason: error.message))
+    }
+  }
+
+  /// - Parameter goesOn: whether the other nodes keep running.
+  /// - Returns: the error if the node could not leave its data complete.
+  func stop(_ process: NodeProcess, named name: String, goesOn: Bool = true) async -> EtcdError? {
+    await process.stop(goesOn: goesOn)
+    guard let failure = process.node.closingFailure else { return nil }
+    noteFailure(of: name, failure)
+    return failure
+  }
+
+  private func noteFailure(of name: String, _ error: EtcdError) {
+    let failure = StorageFailure(endpoint: name, error: error, needsRestart: true)
+    board.change { state in
+      if let index = state.slots.firstIndex(where: { $0.name == name }) { state.slots[index].failure = failure }
     }
   }
 

@@ -153,13 +153,13 @@ public final class EmbeddedCluster: Sendable {
     board.close()
     // A slow disk would delay the end.
     network.setFaults { $0.syncDelays = [:] }
-    let processes = board.read { $0.slots.map(\.name) }.compactMap { board.takeNode($0) }
+    let processes = board.read { $0.slots.map(\.name) }.compactMap { name in board.takeNode(name).map { (name, $0) } }
     await withTaskGroup { group in
-      for process in processes {
-        group.addTask {
+      for (name, process) in processes {
+        group.addTask { [self] in
           // A paused node wouldn't notice.
           process.resume()
-          await process.stop(goesOn: false)
+          _ = await stop(process, named: name, goesOn: false)
         }
       }
     }

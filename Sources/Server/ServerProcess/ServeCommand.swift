@@ -111,6 +111,9 @@ public struct ServeCommand: Sendable {
     let isRemoved = if case .removed = reason { true } else { false }
     await server.close(isRemoved: isRemoved)
     secondSignal.cancel()
+    if !isRemoved, let failure = server.node.closingFailure {
+      return Self.report(failure, "failed to save the data", logger, level: .critical)
+    }
     if case .signal(let signal) = reason, name == .etcd { Termination.end(by: signal) }
     return 0
   }

@@ -81,6 +81,8 @@ extension EtcdError {
 
   /// The message that Go's clients return if the caller cancels.
   public static let cancelled = EtcdError(.cancelled, "context canceled")
+  /// etch's own error, for a node that had to stop without writing its database file again.
+  public static let lostDatabase = EtcdError(.dataLoss, "the node has stopped without its database file")
 }
 
 extension EtcdError {

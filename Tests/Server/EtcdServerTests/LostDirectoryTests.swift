@@ -88,4 +88,22 @@ import Testing
     node.follow(.failed(EtcdError(.unavailable, "cannot begin a segment")))
     #expect(hasEnded.withLock { $0 } != isLost)
   }
+
+  @Test("An idle node writes a deleted database again, but not at once", arguments: [false, true])
+  func deletedDatabase(stopsAtOnce: Bool) async throws {
+    let first = try boot("d")
+    for index in 0..<4 { _ = try await first.put(PutRequest("k\(index)", String(repeating: "x", count: 17_000))) }
+    await first.close()
+    let node = try boot("d")
+    let snapshots = folder.file("d/member/snap")
+    for name in try disk.list(snapshots) { try disk.remove("\(snapshots)/\(name)") }
+    for seconds in 1...(stopsAtOnce ? 1 : 3) {
+      runtime.pass(.seconds(1))
+      runtime.fireTimers()
+      if seconds != 2 { #expect(try disk.exists("\(snapshots)/db") == (seconds == 3)) }
+    }
+    await node.closeWithOthers()
+    #expect(node.closingFailure == nil)
+    #expect(try await FolderStorageTests.all(on: boot("d")).count == 4)
+  }
 }

@@ -25,6 +25,7 @@ final class NullStorage: Storage {
   func beginWriting(_ recovered: Checkpoint?) {}
   func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {}
   func findLoss() -> EtcdError? { nil }
+  var isCheckpointMissing: Bool { false }
   var isFull: Bool { false }
   var logByteCount: Int { 0 }
   var lastCheckpoint: LastCheckpoint { LastCheckpoint(size: 0) }

@@ -32,6 +32,22 @@ extension EtcdNode: StorageFailureSource {
       ])
   }
 
+  /// The error of a node that has stopped without a database file; nil while it runs.
+  public var closingFailure: EtcdError? { duties.withLock { $0.failure?.is(.lostDatabase) == true ? $0.failure : nil } }
+
+  /// Called after the last attempt to write the checkpoint.
+  func noteMissingCheckpoint() {
+    guard let storage = replicator?.storage, storage.isCheckpointMissing else { return }
+    let reason = storage.lastCheckpoint.failure?.cause.map { ": \($0)" } ?? ""
+    let failure = EtcdError.lostDatabase.explained(
+      cause: "member/snap/db was deleted or moved, and could not be written again\(reason)",
+      remedy: "move the file back. If it is gone and the node doesn't start, see `help recovery`")
+    duties.withLock { duties in
+      duties.failure = failure
+      duties.isReadOnly = false
+    }
+  }
+
   /// Ends the node, unless its memory may be the last copy of the data.
   func fail(with error: EtcdError) {
     duties.withLock { $0.failure = error }

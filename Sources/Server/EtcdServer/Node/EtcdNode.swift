@@ -222,12 +222,13 @@ public final class EtcdNode: Sendable {
     await close(savesCheckpoint: true)
   }
 
-  /// Stops the node together with all others of its cluster, when none is left to lead. Writes no checkpoint, so that
-  /// the shell exits quickly.
+  /// Stops the node together with all others of its cluster, when none is left to lead. Writes a checkpoint only if it
+  /// is missing, so that the shell exits quickly.
   public func closeWithOthers() async { await close(savesCheckpoint: false) }
 
   private func close(savesCheckpoint: Bool) async {
     stateMachine.close()
     await replicator?.close(savesCheckpoint: savesCheckpoint)
+    noteMissingCheckpoint()
   }
 }

@@ -349,7 +349,8 @@ final class Replicator: Sendable {
     let links = await withCheckedContinuation { continuation in
       runtime.run(on: .commit) { [self] in
         let (links, isWhole) = worker.withLock { ($0.links, $0.end()) }
-        let checkpoint = isWhole && savesCheckpoint ? stateMachine.checkpoint : nil
+        let needsCheckpoint = savesCheckpoint || storage.isCheckpointMissing
+        let checkpoint = isWhole && needsCheckpoint ? stateMachine.checkpoint : nil
         storage.close(with: checkpoint) { continuation.resume(returning: links) }
       }
     }

@@ -42,6 +42,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var hardState: RaftHardState
   private var nextIndex: UInt64
   private var timer = CheckpointTimer()
+  private var missingCheckpoint = MissingCheckpointDetector()
   /// The bytes of entries appended since the last checkpoint began, not counting those that keep the log.
   private var bytesSinceCheckpoint: Int
   /// A checkpoint is due when the log is larger than the last one and larger than this,
@@ -191,6 +192,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   public func findLoss() -> EtcdError? { disk.findLoss() }
+  public var isCheckpointMissing: Bool { disk.isCheckpointMissing }
   public var logByteCount: Int { if case .open(let writer) = log { writer.byteCount } else { 0 } }
   public var lastCheckpoint: LastCheckpoint { checkpoints.last }
 
@@ -201,12 +203,19 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     let isDueBySize =
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
       || entriesSinceCheckpoint >= checkpointEntryCount ?? .max
+    let now = runtime.now
+    // After a failure, the timer decides when to try again.
+    let isMissing = missingCheckpoint.detects(now: now) { lastCheckpoint.failure == nil && disk.isCheckpointMissing }
+    if isMissing {
+      logger.warning(
+        "the database file is missing; writing it again", metadata: ["path": "\(Self.checkpointPath(folder))"])
+    }
     let isDue =
-      isDueBySize || position.index >= misleadingIndex ?? .max
+      isMissing || isDueBySize || position.index >= misleadingIndex ?? .max
       // A new cluster is complete once it has a version.
       || lacksCheckpoint && !state.membership.clusterVersion.isEmpty
     let hasChanges = checkpoints.placedIndex < min(lastChangeIndex, position.index)
-    guard isDue || timer.hasRunOut(hasChanges: hasChanges, after: lastCheckpoint, now: runtime.now) else { return }
+    guard isDue || timer.hasRunOut(hasChanges: hasChanges, after: lastCheckpoint, now: now) else { return }
     timer.reset()
     guard disk.allowsCheckpoints else { return }
     let failure = lastCheckpoint.failure
@@ -328,7 +337,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       case .recovered(let recovered): recovered.close()
       case .open(let writer):
         let isDue = checkpoints.placedIndex < lastChangeIndex || wasMisleading && lastCheckpoint.failure != nil
-        if let checkpoint, isDue, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
+        if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
         try? (recordCheckpoint() ?? release(from: writer))?.remove()
         writer.close()
       }

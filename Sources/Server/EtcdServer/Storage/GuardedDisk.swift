@@ -31,6 +31,11 @@ final class GuardedDisk: Disk {
       remedy: "the keys are still in memory; save them before you exit", run: ["snapshot save rescued.db"])
   }
 
+  /// True if the database file has been deleted or moved, but the directories are in their places.
+  var isCheckpointMissing: Bool {
+    checkpoint.withLock { $0 }?.isDisplaced == true && displaced == nil && (try? exists(checkpointPath)) == false
+  }
+
   /// If the WAL is gone, only a checkpoint can save its writes. But one must neither end up beside another WAL,
   /// nor replace the checkpoint of a restore that is under way.
   var allowsCheckpoints: Bool {

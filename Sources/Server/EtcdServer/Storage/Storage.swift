@@ -46,6 +46,10 @@ public protocol Storage: AnyObject, Sendable {
   /// start won't find them. May be called on any thread, and may wait for the disk.
   func findLoss() -> EtcdError?
 
+  /// Whether the directory has lost only its checkpoint. The next start may be impossible until a new one is written.
+  /// May be called on any thread, and may wait for the disk.
+  var isCheckpointMissing: Bool { get }
+
   /// Bytes written to the log since it was opened.
   var logByteCount: Int { get }
 
@@ -54,7 +58,7 @@ public protocol Storage: AnyObject, Sendable {
 
   /// Closes the directory after any unfinished checkpoint.
   /// - Parameters:
-  ///   - checkpoint: the final state. It is written if the last checkpoint is older, so that a copy of the backend file
+  ///   - checkpoint: the final state. It is written if the last checkpoint is older or missing, so that a copy of the backend file
   ///     is complete.
   ///   - then: called when the directory is closed.
   func close(with checkpoint: Checkpoint?, then: @escaping @Sendable () -> Void)

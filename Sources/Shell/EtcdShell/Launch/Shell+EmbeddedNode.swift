@@ -54,8 +54,12 @@ extension Shell {
 extension Session.Node {
   /// The exit status of a session on this node. A session whose node could not store a write has not succeeded.
   func exitStatus(after status: Int32) -> Int32 {
-    guard status == ExitStatus.success, dataDirectory != nil, lab == nil else { return status }
-    return etcd.embeddedStorageFailures.contains { $0.needsRestart && !$0.isSinceStart } ? ExitStatus.io : status
+    guard status == ExitStatus.success, dataDirectory != nil else { return status }
+    let hasFailed = etcd.embeddedStorageFailures.contains { failure in
+      // A cluster stores its writes without one of its nodes.
+      lab == nil ? failure.needsRestart && !failure.isSinceStart : failure.error.is(.lostDatabase)
+    }
+    return hasFailed ? ExitStatus.io : status
   }
 }
 

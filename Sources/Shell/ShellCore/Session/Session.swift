@@ -314,6 +314,10 @@ package final class Session: Sendable {
       }
     }
     await node.etcd.close()
+    guard node.dataDirectory != nil else { return }
+    for failure in node.etcd.embeddedStorageFailures where failure.error.is(.lostDatabase) {
+      warnAfterwards(Warning(failure.text))
+    }
   }
 
   /// Keeps a client other than the session's own from writing while writes are held back.
