@@ -15,6 +15,9 @@ struct Pace: Sendable {
     let fitting = Double(size) * min(Self.growthFactorMax, Self.targetDuration / max(time, .microseconds(1)))
     bytes = min(max(Int(fitting), Self.bounds.lowerBound), Self.bounds.upperBound)
   }
+
+  /// A timeout shows only that the link is too slow for this size, not by how much.
+  mutating func learn(thatTimedOut size: Int) { bytes = max(min(bytes, size) / 4, Self.bounds.lowerBound) }
 }
 
 extension Etcd {

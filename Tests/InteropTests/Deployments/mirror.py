@@ -4,7 +4,8 @@ import time
 
 from bench import wait_until
 from cluster import Cluster, Member, prefix_range
-from deployment import JOE, case, count_watchers, fill, put
+from deployment import JOE, Deployment, case, count_watchers, fill, put
+from processes import run
 
 
 def start_mirror(deployment, flags="", destination_flags=()):
@@ -32,6 +33,20 @@ def source_restarts_in_first_copy(deployment):
     deployment.start_again(source)
     wait_until(lambda: mirror.process.poll() is not None or count_keys(destination) == keys)
     destination.require_keys("/app/", keys)
+
+
+@case("mirror-slow-small-values", keys=3000, size=100)
+@case("mirror-slow-large-values", keys=40, size=20_000)
+def slow_destination(deployment: Deployment, keys: int, size: int) -> None:
+    [destination] = deployment.start(deployment.etcd)
+    source = Member(deployment.etcd, deployment.folder / "source")
+    Cluster([source])
+    fill(source, keys, size)
+    run(f"tc qdisc add dev {destination.name} root tbf rate 256kbit burst 4kb limit 1mb".split())
+    deployment.client(f"make-mirror {destination.endpoint} --prefix /app/", source.endpoint)
+    assert wait_until(lambda: time.sleep(1) or count_keys(destination) == keys, 120), "the copy did not finish"
+    versions = [int(pair["version"]) for pair in destination.call("kv/range", prefix_range("/app/"))["kvs"]]
+    assert sum(versions) < 2 * keys, "the keys were written again and again"
 
 
 @case("mirror-source-absent", has_control=False)

@@ -25,6 +25,8 @@ package struct ChangeWriter: Sendable {
   package private(set) var writtenCount = 0
   package private(set) var unknownCount = 0
   package private(set) var revisions: ClosedRange<Int64>?
+  /// False to send steps in smaller batches on a slow link, even if they fit into one transaction.
+  package var keepsStepsTogether = true
 
   private let etcd: any Etcd
   private let didWrite: @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void
@@ -98,7 +100,8 @@ package struct ChangeWriter: Sendable {
     pending = Batch()
     pendingKeys = BatchKeys()
     var rest = whole.steps[...]
-    if !rest.isEmpty, whole.size <= limits.bytes, whole.operationCount <= limits.operations {
+    let bytesMax = keepsStepsTogether ? limits.bytes : min(limits.bytes, pace.bytes)
+    if !rest.isEmpty, whole.size <= bytesMax, whole.operationCount <= limits.operations {
       rest = try await send([whole])[...]
     }
     while !rest.isEmpty {
@@ -151,8 +154,12 @@ package struct ChangeWriter: Sendable {
         failure = error
       }
     }
-    if let failure { throw failure }
-    if refused.isEmpty { pace.learn(that: batches.reduce(0) { $0 + $1.size }, took: .now - start) }
+    let size = batches.reduce(0) { $0 + $1.size }
+    if let failure {
+      if (failure as? EtcdError)?.code == .deadlineExceeded { pace.learn(thatTimedOut: size) }
+      throw failure
+    }
+    if refused.isEmpty { pace.learn(that: size, took: .now - start) }
     return refused
   }
 

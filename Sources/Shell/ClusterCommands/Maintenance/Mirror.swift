@@ -38,6 +38,8 @@ final class Mirror: Sendable {
     var destinationRevision: Int64 = 0
     /// The most that its revision can have been before the current write, going by the answers.
     var revisionBeforeWrite = Int64.max
+    /// The batches of the current write that the destination has confirmed.
+    var confirmed: [[ChangeSet.Step]] = []
   }
 
   /// The outages are told while the mirror waits for a cluster. After the first copy, the source's watch reports its own.
@@ -70,7 +72,10 @@ final class Mirror: Sendable {
     var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
       // A put always makes a new revision, but a deletion may find nothing to delete.
       let hasPut = steps.contains { $0.changes.contains { $0.new != nil } }
-      progress.withLock { $0.revisionBeforeWrite = min($0.revisionBeforeWrite, hasPut ? revision - 1 : revision) }
+      progress.withLock { progress in
+        progress.revisionBeforeWrite = min(progress.revisionBeforeWrite, hasPut ? revision - 1 : revision)
+        progress.confirmed.append(steps)
+      }
     }
     do {
       let first = start > 1 ? start : try await copyAll(by: &writer) + 1
@@ -96,6 +101,9 @@ final class Mirror: Sendable {
   ///
   /// - Returns: the revision that was copied.
   private func copyAll(by writer: inout ChangeWriter) async throws -> Int64 {
+    // A page has keys from many revisions, so nothing is lost by splitting it.
+    writer.keepsStepsTogether = false
+    defer { writer.keepsStepsTogether = true }
     var scan = KeyScan(KeyRange(prefix: prefix), on: source)
     do {
       while let page = try await retrying(if: scan.header != nil, reportingTo: sourceOutage, { try await scan.next() })
@@ -142,7 +150,7 @@ final class Mirror: Sendable {
     let known = progress.withLock { $0.destinationRevision }
     do {
       try await retrying(if: known > 0, reportingTo: destinationOutage) {
-        for step in steps { try await writer.add(step) }
+        for step in unconfirmed(among: steps) { try await writer.add(step) }
         try await writer.flush()
       }
     } catch let error as EtcdError where error.code != .cancelled {
@@ -152,8 +160,16 @@ final class Mirror: Sendable {
       if progress.revisionBeforeWrite < known { throw EtcdError.destinationWentBack }
       progress.destinationRevision = max(progress.destinationRevision, writer.revisions?.upperBound ?? 0)
       progress.revisionBeforeWrite = .max
+      progress.confirmed = []
       progress.count += steps.count
     }
+  }
+
+  private func unconfirmed(among steps: [ChangeSet.Step]) -> [ChangeSet.Step] {
+    let confirmed = progress.withLock { $0.confirmed }
+    if confirmed.isEmpty { return steps }
+    let keys = KeySet(keys: confirmed.joined().map { $0.changes[0].key })
+    return steps.filter { !keys.contains($0.changes[0].key) }
   }
 
   /// Waits for a cluster that is unavailable, but only if it has answered before, because its address may be wrong.

@@ -31,6 +31,22 @@ struct MirrorTests {
     }
   }
 
+  /// Like a slow link: a transaction above a size times out.
+  private final class Slow: EtcdWrapper {
+    let base: any Etcd
+    let bytesMax = Atomic(20_000)
+
+    init(_ base: any Etcd) { self.base = base }
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      let size = (request as? TxnRequest)?.success.reduce(0) { $0 + $1.requestPut.value.count } ?? 0
+      if size > bytesMax.load(ordering: .relaxed) { throw EtcdError(.deadlineExceeded, "context deadline exceeded") }
+      return try await base.call(rpc, request, at: endpoint)
+    }
+  }
+
   private func put(_ etcd: EtcdNode, _ key: String, _ value: String) async throws {
     _ = try await etcd.put(PutRequest(key, value))
   }
@@ -61,6 +77,30 @@ struct MirrorTests {
     defer { running.cancel() }
     try await eventually { mirror.resumeRevision != nil }
     #expect(try await contents(destination) == contents(source))
+  }
+
+  @Test("After a timeout, the first copy sends less and repeats no confirmed write, but a revision stays whole")
+  func slowDestination() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    let value = String(repeating: "x", count: 1000)
+    for number in 0..<100 { try await put(source, "old\(number)", value) }
+    let link = Slow(destination)
+    let hasTimedOut = Atomic(false)
+    let mirror = Mirror(
+      from: source, Data(), to: link, Data(),
+      destinationOutage: Outage { if $0 != nil { hasTimedOut.store(true, ordering: .relaxed) } })
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision != nil }
+    let copied = try await destination.range(RangeRequest("old", "ole")).kvs
+    #expect(copied.count == 100 && copied.allSatisfy { $0.version == 1 })
+
+    hasTimedOut.store(false, ordering: .relaxed)
+    _ = try await source.txn(.with { $0.success = (0..<100).map { RequestOp.put("new\($0)", value) } })
+    try await eventually { hasTimedOut.load(ordering: .relaxed) }
+    link.bytesMax.store(.max, ordering: .relaxed)
+    try await eventually { mirror.count == 200 }
+    #expect(try await Set(destination.range(RangeRequest("new", "nex")).kvs.map(\.modRevision)).count == 1)
   }
 
   @Test("A destination's error names it, and advises its own flags")
