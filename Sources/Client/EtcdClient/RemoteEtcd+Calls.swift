@@ -47,9 +47,12 @@ extension RemoteEtcd {
     let hasOthers = connector.hasOthers
     let requiresLeader = hasOthers && needsLeader()
     let timeout = commandTimeout
-    let deadline = ContinuousClock.now + timeout
+    let callStart = ContinuousClock.now
+    var deadline = callStart + timeout
     var attempts = 0
     var hasRenewedToken = false
+    /// Stays true while a server that starts again accepts connections, but doesn't answer yet.
+    var wasRefused = false
     /// The server's last error. If the time runs out after it, it explains more than a timeout does.
     var refusal: (status: GRPCStatus, facts: CallFacts)?
     var loginFailure: EtcdError?
@@ -64,6 +67,13 @@ extension RemoteEtcd {
           live = try await connection(of: connector, isSingle: single != nil, until: deadline)
         } catch {
           guard error.code == .unavailable else { throw error }
+          if error.connectionProblem == .refused { wasRefused = true }
+          if single == nil, wasRefused, let later = deadlineAfterStop(ofCallAt: callStart, timeout: timeout),
+            later > deadline
+          {
+            deadline = later
+            continue
+          }
           if let refusal { throw EtcdError(refusal.status, refusal.facts) }
           throw loginFailure ?? error
         }

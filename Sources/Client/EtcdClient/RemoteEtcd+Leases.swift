@@ -41,6 +41,19 @@ extension RemoteEtcd: LeaseRenewalSource {
     }
   }
 
+  /// etcd waits seven seconds for open streams when it stops, with its default election timeout.
+  private static let stopDelayMax = Duration.seconds(10)
+
+  /// A stopping etcd refuses connections, but keeps running for the renewal stream, and so can't be started again. That
+  /// time doesn't count against a call that waits for the restart.
+  ///
+  /// - Returns: the deadline of a call that began at `start`, and whose connections were refused; nil for no change.
+  func deadlineAfterStop(ofCallAt start: ContinuousClock.Instant, timeout: Duration) -> ContinuousClock.Instant? {
+    // Shorter limits belong to probes, whose callers need a prompt answer.
+    guard timeout >= configuration.commandTimeout, let stream = renewals.withLock({ $0.stream }) else { return nil }
+    return min(stream.lastOpen, start + Self.stopDelayMax) + timeout
+  }
+
   private var openRenewalStream: RenewalStream? { renewals.withLock { $0.stream?.isOpen == true ? $0.stream : nil } }
 
   /// The server may begin to shut down before the first renewal is due. If this fails, that renewal opens a stream.

@@ -11,6 +11,7 @@ final class RenewalStream: Sendable {
     /// By lease ID, in the order of their requests.
     var waiters: [Int64: [Waiter]] = [:]
     var end: GRPCStatus?
+    var endTime: ContinuousClock.Instant?
   }
 
   private static let closeTimeout = Duration.milliseconds(500)
@@ -28,6 +29,8 @@ final class RenewalStream: Sendable {
   }
 
   var isOpen: Bool { state.withLock { $0.end == nil } }
+  /// The last time at which the stream was open.
+  var lastOpen: ContinuousClock.Instant { state.withLock { $0.endTime } ?? .now }
 
   /// Ends the stream at the deadline, so that a late response can't confirm a later renewal.
   func renew(
@@ -84,7 +87,9 @@ final class RenewalStream: Sendable {
   }
 
   private func end(with status: GRPCStatus) {
-    let waiters = state.withLock { exchange(&$0, with: State(end: $0.end ?? status)).waiters }
+    let waiters = state.withLock {
+      exchange(&$0, with: State(end: $0.end ?? status, endTime: $0.endTime ?? .now)).waiters
+    }
     for waiter in waiters.values.joined() { waiter.fail(status) }
     stream.cancel()
     ended.succeed()

@@ -167,6 +167,21 @@ def restart_under_keep_alive(deployment):
     require_running(keeper)
 
 
+@case("restart-script", has_control=False)
+def restart_under_script(deployment: Deployment) -> None:
+    """Only the script's own stream delays the stop, for longer than a command waits."""
+    [member] = deployment.start(deployment.etcd)
+    lease = deployment.etcdctl("lease grant 30").result().split()[1]
+    script = deployment.folder / "writes.etch"
+    script.write_text(f"lease keep-alive {lease} &\n" + "put /app/key value\nsleep 0.5s\n" * 10)
+    command = deployment.etch(f"-f {script}")
+    assert wait_until(lambda: member.revision() > 2), "the script did not start"
+    member.stop()
+    deployment.start_again(member)
+    assert command.result().count("OK") == 10
+    assert leases(deployment) == {lease}, "the lease has expired"
+
+
 @case("restart-elect")
 def restart_under_election(deployment):
     member = start_with_watcher(deployment)
