@@ -13,7 +13,10 @@ extension RemoteEtcd {
     let size = request.responseSize
     let answer = try await attempt(rpc.method, at: single, needsLeader: !request.isServedLocally) {
       (live, metadata, left) async throws(GRPCStatus) -> ByteBuffer in
-      try await live.connection.unary(
+      if CommandTimeout.excludesUpload {
+        return try await live.connection.upload(path: rpc.path, metadata: metadata, message: message, timeout: left)
+      }
+      return try await live.connection.unary(
         path: rpc.path, metadata: metadata, message: message, timeout: left, expecting: size)
     }
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)

@@ -42,6 +42,8 @@ public protocol Etcd: Sendable {
 /// A limit on the time that unary calls of the current task may take; nil: the client's own.
 public enum CommandTimeout {
   @TaskLocal public static var current: Duration?
+  /// True if the limit starts again for as long as the request's bytes keep leaving.
+  @TaskLocal public static var excludesUpload = false
 
   /// As good as no limit: 68 years.
   public static let unlimited = Duration.seconds(Int64(Int32.max))

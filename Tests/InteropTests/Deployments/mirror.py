@@ -1,10 +1,13 @@
 """`make-mirror` waits for its source, and its errors are about the cluster that caused them."""
 
+import json
+import signal
+import subprocess
 import time
 
 from bench import wait_until
 from cluster import Cluster, Member, prefix_range
-from deployment import JOE, Deployment, case, count_watchers, fill, put
+from deployment import JOE, Command, Deployment, case, count_watchers, fill, put
 from processes import run
 
 
@@ -35,15 +38,40 @@ def source_restarts_in_first_copy(deployment):
     destination.require_keys("/app/", keys)
 
 
-@case("mirror-slow-small-values", keys=3000, size=100)
-@case("mirror-slow-large-values", keys=40, size=20_000)
-def slow_destination(deployment: Deployment, keys: int, size: int) -> None:
+def count_sent_bytes(member: Member) -> int:
+    [link] = json.loads(subprocess.check_output(["ip", "-j", "-s", "link", "show", member.name]))
+    return link["stats64"]["tx"]["bytes"]
+
+
+def start_slow_mirror(deployment: Deployment, keys: int, size: int) -> tuple[Command, Member]:
     [destination] = deployment.start(deployment.etcd)
     source = Member(deployment.etcd, deployment.folder / "source")
     Cluster([source])
     fill(source, keys, size)
     run(f"tc qdisc add dev {destination.name} root tbf rate 256kbit burst 4kb limit 1mb".split())
-    deployment.client(f"make-mirror {destination.endpoint} --prefix /app/", source.endpoint)
+    return deployment.client(f"make-mirror {destination.endpoint} --prefix /app/", source.endpoint), destination
+
+
+@case("mirror-upload-interrupted", has_control=False, is_frozen=False)
+@case("mirror-upload-stalls", has_control=False, is_frozen=True)
+def upload_ends(deployment: Deployment, is_frozen: bool) -> None:
+    """The value needs over 40 seconds."""
+    mirror, destination = start_slow_mirror(deployment, 1, 1_400_000)
+    assert wait_until(lambda: count_sent_bytes(destination) > 250_000), "the upload did not begin"
+    assert mirror.text == "", "the mirror did not wait for its upload"
+    if is_frozen:
+        destination.process.send_signal(signal.SIGSTOP)
+        mirror.await_text("cannot write to the destination", 25)
+    else:
+        mirror.process.terminate()
+        mirror.wait(5)
+        assert "gave up" not in mirror.text
+
+
+@case("mirror-slow-small-values", keys=3000, size=100)
+@case("mirror-slow-large-values", keys=2, size=400_000)
+def slow_destination(deployment: Deployment, keys: int, size: int) -> None:
+    _, destination = start_slow_mirror(deployment, keys, size)
     assert wait_until(lambda: time.sleep(1) or count_keys(destination) == keys, 120), "the copy did not finish"
     versions = [int(pair["version"]) for pair in destination.call("kv/range", prefix_range("/app/"))["kvs"]]
     assert sum(versions) < 2 * keys, "the keys were written again and again"

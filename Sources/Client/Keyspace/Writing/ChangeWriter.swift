@@ -27,6 +27,9 @@ package struct ChangeWriter: Sendable {
   package private(set) var revisions: ClosedRange<Int64>?
   /// False to send steps in smaller batches on a slow link, even if they fit into one transaction.
   package var keepsStepsTogether = true
+  /// True to let large writes outlast the timeout while their bytes keep leaving. A cancellation then ends them without
+  /// an answer, so this suits only steps that may be written again.
+  package var waitsForUploads = false
 
   private let etcd: any Etcd
   private let didWrite: @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void
@@ -135,10 +138,14 @@ package struct ChangeWriter: Sendable {
   private mutating func send(_ batches: [Batch]) async throws -> [ChangeSet.Step] {
     try Task.checkCancellation()
     let start = ContinuousClock.now
-    let answers = await askAll(batches) { [etcd] batch in
-      await uncancelledOutcome { () async throws(EtcdError) in
+    let size = batches.reduce(0) { $0 + $1.size }
+    let isUpload = waitsForUploads && size > Pace.bounds.lowerBound
+    let answers = await askAll(batches) { [etcd] batch -> Result<TxnResponse, EtcdError> in
+      @Sendable func write() async throws(EtcdError) -> TxnResponse {
         try await etcd.txn(etcd.isKine ? batch.requestForKine : batch.request)
       }
+      guard isUpload else { return await uncancelledOutcome(of: write) }
+      return await CommandTimeout.$excludesUpload.withValue(true) { await outcome(of: write) }
     }
     var refused: [ChangeSet.Step] = []
     var failure: (any Error)?
@@ -154,7 +161,6 @@ package struct ChangeWriter: Sendable {
         failure = error
       }
     }
-    let size = batches.reduce(0) { $0 + $1.size }
     if let failure {
       if (failure as? EtcdError)?.code == .deadlineExceeded { pace.learn(thatTimedOut: size) }
       throw failure

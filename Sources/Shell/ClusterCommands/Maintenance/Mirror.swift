@@ -77,6 +77,7 @@ final class Mirror: Sendable {
         progress.confirmed.append(steps)
       }
     }
+    writer.waitsForUploads = true
     do {
       let first = start > 1 ? start : try await copyAll(by: &writer) + 1
       try await copyChanges(from: first, by: &writer)

@@ -35,6 +35,20 @@ public final class GRPCConnection: Sendable {
     await handler.read { $0.lastBulkRead + TimeAmount(time) > .now() }
   }
 
+  /// Whether data is on its way, and the peer's host has acknowledged some during this time. Only the kernel knows,
+  /// because its buffer can hold many seconds of data. False except for TCP on Linux.
+  public func isUploading(acknowledgedInLast time: Duration) async -> Bool {
+    #if os(Linux)
+      let channel = await handler.read { $0.context?.channel }
+      guard let socket = channel as? any SocketOptionProvider, let info = try? await socket.getTCPInfo().get() else {
+        return false
+      }
+      return info.tcpi_unacked > 0 && Duration.milliseconds(info.tcpi_last_ack_recv) < time
+    #else
+      return false
+    #endif
+  }
+
   /// Waits until the connection has ended.
   public func closed() async -> GRPCConnectionEnd {
     // The promise is never failed.
