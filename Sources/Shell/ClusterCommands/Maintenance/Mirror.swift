@@ -146,7 +146,7 @@ final class Mirror: Sendable {
     }
   }
 
-  /// Writes steps that name each key once, so that writing them again after a failure changes nothing.
+  /// Writes steps without conditions, so that they can be written again after a failure.
   private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
     let known = progress.withLock { $0.destinationRevision }
     do {
@@ -169,8 +169,14 @@ final class Mirror: Sendable {
   private func unconfirmed(among steps: [ChangeSet.Step]) -> [ChangeSet.Step] {
     let confirmed = progress.withLock { $0.confirmed }
     if confirmed.isEmpty { return steps }
-    let keys = KeySet(keys: confirmed.joined().map { $0.changes[0].key })
-    return steps.filter { !keys.contains($0.changes[0].key) }
+    var keys = KeySet(keys: confirmed.joined().map { $0.changes[0].key })
+    var rest: [ChangeSet.Step] = []
+    for step in steps {
+      // One revision can delete a key and put it again. A confirmation then counts only for the first step.
+      let isConfirmed = keys.remove(HashedKey(step.changes[0].key)) != nil
+      if !isConfirmed { rest.append(step) }
+    }
+    return rest
   }
 
   /// Waits for a cluster that is unavailable, but only if it has answered before, because its address may be wrong.

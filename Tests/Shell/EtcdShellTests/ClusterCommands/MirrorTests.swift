@@ -103,6 +103,24 @@ struct MirrorTests {
     #expect(try await Set(destination.range(RangeRequest("new", "nex")).kvs.map(\.modRevision)).count == 1)
   }
 
+  @Test("A key that one revision deletes and puts again survives a retry")
+  func deletedAndPut() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    try await put(source, "a", "old")
+    let link = Slow(destination)
+    let outage = Outage { _ in link.bytesMax.store(.max, ordering: .relaxed) }
+    let mirror = Mirror(from: source, Data(), to: link, Data(), destinationOutage: outage)
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision != nil }
+
+    link.bytesMax.store(0, ordering: .relaxed)
+    let deletion = RequestOp.with { $0.requestDeleteRange.range = KeyRange(from: "a".data) }
+    _ = try await source.txn(.with { $0.success = [deletion, .put("a", "new")] })
+    try await eventually { mirror.count == 3 }
+    #expect(try await contents(destination) == contents(source))
+  }
+
   @Test("A destination's error names it, and advises its own flags")
   func destinationError() async throws {
     let destination = try await RealEtcd.start(.etch)
