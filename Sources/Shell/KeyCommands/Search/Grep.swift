@@ -22,8 +22,8 @@ extension Command {
       `'"port": 80'`, also matches JSON as `get` lays it out.
 
       Kubernetes objects are searched both as YAML and in their stored form. A script gets the stored lines if they
-      match and are text; -w yaml always prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C or
-      --no-filename, only the YAML is searched.
+      match and are text; -w yaml always prints lines of YAML. With -v, -o, -c, -L, -n, -q, -A, -B, -C
+      or --no-filename, only the YAML is searched.
 
       The pattern is an extended regular expression, as in `grep -E`, with Perl's additions such as `\\d` and `(?i)`.
       `\\<` and `\\>` match at the start and the end of a word, and also match the angle bracket itself. Inside square

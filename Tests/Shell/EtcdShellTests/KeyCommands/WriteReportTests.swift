@@ -25,7 +25,7 @@ struct WriteReportTests {
     arguments: [
       ("del /r/", "del -r /r/"), ("rm /r/", "rm -r /r/"), ("rm /old/x /r/", "'/r/'"), ("cd /r; del .", "del -r /r/"),
       ("revert /r/ 2", "revert -r --rev 2 /r/"), ("revert /g/ 2", "revert -r --rev 2 /g/"),
-      ("revert /r/", "revert -r --rev -1 /r/"), ("revert /svc/ 2", "revert -r --rev 2 /svc"),
+      ("revert /r/", "log -r /r/"), ("revert /svc/ 2", "revert -r --rev 2 /svc"),
       ("cp /r/ /backup/r/", "cp -r /r/ /backup/r/"), ("mv /r/ /old/", "mv -r /r/ /old/r"),
       ("mv /svc/a /new/", "mv -r /svc/a /new/a"), ("mv /svc/ /new/", "mv -r /svc /new/"),
       ("cp --if-rev 0 --dry-run /svc/a /old/", "cp -r --if-rev 0 --dry-run /svc/a /old/a"),

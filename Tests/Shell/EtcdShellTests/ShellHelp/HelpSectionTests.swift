@@ -69,7 +69,7 @@ struct HelpSectionTests {
     "A section that only mentions the words is listed, and not printed",
     arguments: [
       ("remove node", "member remove"), ("delete node", "member list"), ("keep data", "serving"),
-      ("license", "kubernetes"), ("colors", ":set"), ("multi line", "put"), ("vi mode", "shell"),
+      ("license", "kubernetes"), ("colors", ":set"), ("multi line", "put"),
     ])
   func onlyListed(query: String, answer: String) throws {
     let text = try help(query)

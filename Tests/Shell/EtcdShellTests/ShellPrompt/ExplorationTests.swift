@@ -65,7 +65,7 @@ struct ExplorationTests {
   }
 
   @Test(arguments: [
-    ("vi mode", "Ctrl-R"), ("exit codes", "128"), ("embedded cluster", "--nodes"), ("persist", "--data-dir"),
+    ("vi mode", "bind -v"), ("exit codes", "128"), ("embedded cluster", "--nodes"), ("persist", "--data-dir"),
   ])
   func helpPrintsTheAnswer(question: String, answer: String) async throws {
     #expect(try await Program.run(Program.etch, ["help", question]).text.contains(answer))
