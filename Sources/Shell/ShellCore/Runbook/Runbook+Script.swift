@@ -66,7 +66,7 @@ extension Runbook {
   /// Takes note of a refused line on which it depends whether Bash runs the following ones.
   mutating func recordBlock(openedBy line: Line) {
     guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
-    let opensBlock = ["then", "do", "in"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
+    let opensBlock = ["then", "do", "in", "&&", "||"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
     if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
   }
 

@@ -71,7 +71,7 @@ struct TrailingOperatorTests {
     stage.session.change { $0.writes = isBatched ? .batched : .direct }
     var expected = try await stage.contents()
     expected["/after"] = "1@3"
-    let outcome = await stage.run(":set keep-going on\n\(line)\n  del /app/port\netcdctl put /after 1")
+    let outcome = await stage.run(":set keep-going on\n\(line)\n  del /app/port\nput /after 1")
     #expect(outcome.status != 0 && outcome.errors.contains("skipped because it continues"), "\(outcome.errors)")
     #expect(try await stage.contents() == expected)
     await stage.session.end()
@@ -79,10 +79,13 @@ struct TrailingOperatorTests {
 
   @Test(
     "Lines that depend on a skipped line don't run either",
-    arguments: ["exit 1\ndel /top", "txn\nmod(\"/top\") = \"0\"\n\ndel /top\n\n", "{\netcdctl del /top\n}"])
+    arguments: [
+      "exit 1\ndel /other", "txn\nmod(\"/other\") = \"0\"\n\ndel /other\n\n", "(\netcdctl del /other\n)",
+      "export ETCDCTL_ENDPOINTS=127.0.0.1:1\netcdctl del /other",
+    ])
   func dependent(lines: String) async throws {
     let (outcome, contents) = try await run(":set keep-going on\nget /none ||\n\(lines)", in: .script)
-    #expect(outcome.status == 128 && contents["/top"] != nil, "\(outcome.errors)")
+    #expect(outcome.status == 128 && contents["/other"] != nil, "\(outcome.errors)")
   }
 
   @Test(
