@@ -24,7 +24,8 @@ struct ScriptLineTests {
   @Test(
     "A system shell's operator is never the end of a range", arguments: ["del a >/dev/null", "get / 2>&1", "del a ||"])
   func operators(arguments: String) async throws {
-    let script = "put /k 1\nput b 1\netcdctl \(arguments)\nkeys"
+    // The line after a final `||` is skipped.
+    let script = "put /k 1\nput b 1\netcdctl \(arguments)\nsleep 0\nkeys"
     let output = try await etch(["--nodes", "1", "--keep-going", "-c", script])
     #expect(output.status != 0 && output.text == "OK\nOK\n/k\nb\n", "\(output)")
   }
