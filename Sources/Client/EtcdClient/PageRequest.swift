@@ -8,6 +8,8 @@ package struct PageResponse: Sendable {
   package var text: String
   /// The `Date` header.
   package var date: String?
+  /// The time from the first byte to the last. It excludes the time that the member took to produce the page.
+  package var downloadTime: Duration
 }
 
 /// A request for one of a member's HTTP pages, over a connection of its own. It carries no password or token.
@@ -43,7 +45,8 @@ struct PageRequest {
       }
       return page.futureResult.always { _ in channel.close(promise: nil) }
     }.get()
-    return PageResponse(text: try page.text(), date: page.headers.first(name: "Date"))
+    let downloadTime = ContinuousClock.now - page.start
+    return PageResponse(text: try page.text(), date: page.headers.first(name: "Date"), downloadTime: downloadTime)
   }
 
   struct Failure: Error, CustomStringConvertible {
@@ -56,6 +59,7 @@ struct PageRequest {
 
   private struct Page {
     let headers: HTTPHeaders
+    let start = ContinuousClock.now
     var body = ByteBuffer()
 
     func text() throws(Failure) -> String {

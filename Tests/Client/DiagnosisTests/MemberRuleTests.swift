@@ -216,6 +216,20 @@ struct MemberRuleTests {
   }
 
   @Test(
+    "A timeout counts against a member unless etch's own downloads may have caused it",
+    arguments: [
+      (0.1, EtcdError.Code.deadlineExceeded, Diagnosis.Verdict.unhealthy), (3, .deadlineExceeded, .unknown),
+      // The member itself has reported this timeout.
+      (3, .unavailable, .unhealthy),
+    ])
+  func timeoutsBehindMetrics(downloadSeconds: Double, code: EtcdError.Code, verdict: Diagnosis.Verdict) {
+    var scene = Scene()
+    scene["a"].metrics?.downloadTime = .seconds(downloadSeconds)
+    for name in ["a", "b", "c"] { scene[name].read = .failure(EtcdError(code, "timed out")) }
+    #expect(scene.diagnosis.verdict == verdict)
+  }
+
+  @Test(
     "A member without metrics is taken for etcd only if etch never reports its version",
     arguments: [EtcdRelease.version, "3.5.30"])
   func unknownProgram(version: String) {

@@ -95,6 +95,16 @@ def degraded_cluster(deployment):
     assert (report["status"], report["verdict"]) == (1, "degraded") and "link-down" in report["codes"]
 
 
+@case("slow-health-own-traffic", has_control=False)
+def reads_behind_pages(deployment):
+    """The metrics pages of three members fill this link for 20 seconds, so all responses wait behind them."""
+    deployment.start(deployment.server, 3)
+    assert wait_until(lambda: deployment.health()["status"] == 0), "the cluster is not healthy even on a fast network"
+    deployment.network.limit_downloads("256kbit")
+    report = deployment.health()
+    assert report["verdict"] in ("healthy", "unknown") and set(report["codes"]) <= {"member-unknown"}, report
+
+
 @case("slow-health-unfinished", has_control=False)
 def unfinished_pages(deployment):
     """etch's metrics pages aren't compressed, so they begin to arrive but outlast the command's timeout."""

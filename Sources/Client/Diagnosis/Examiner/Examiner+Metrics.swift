@@ -62,6 +62,7 @@ extension Examiner {
       var page: MetricsPage
       if let response = try await remote?.metricsResponse(at: url, extendedDeadline: pageDeadline) {
         page = MetricsPage(response.text)
+        page.downloadTime = response.downloadTime
         page.clock = response.date.flatMap { ServerClock(header: $0, sent: sent, received: .now) }
       } else {
         page = MetricsPage(try await source.metrics(at: url))

@@ -34,6 +34,7 @@ package struct MetricsPage: Sendable {
   /// The member produced the page between the request and this time.
   let time: ContinuousClock.Instant
   var requestTime: ContinuousClock.Instant
+  var downloadTime = Duration.zero
   /// Where to get the next page.
   var url = ""
   /// In the result of ``growth(since:)``, the time between the two pages.

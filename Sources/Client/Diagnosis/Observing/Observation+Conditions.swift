@@ -27,6 +27,12 @@ extension Observation {
   }
 
   package func condition(of probe: Probe) -> Condition {
+    let condition = apparentCondition(of: probe)
+    if condition == .stalled || condition == .down, mayBeDelayedByMetrics(probe) { return .unknown }
+    return condition
+  }
+
+  private func apparentCondition(of probe: Probe) -> Condition {
     if isFromExpectedMember(probe) { return condition(ofResponding: probe) }
     if isForeign(probe) { return condition(ofForeign: probe) }
     if probe.member?.name == "" { return .unstarted }

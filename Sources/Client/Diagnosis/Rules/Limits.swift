@@ -37,6 +37,8 @@ package enum Limits {
   static let singleRequestLatency = 0.25
   /// How much longer than usual a single request may take. This is etcd's default election timeout.
   static let longestWait = 1.0
+  /// A metrics page that takes longer to download has filled the link, and other responses have waited behind it.
+  static let pageDownload = 1.0
   /// A request counts as delayed if it takes this much longer than usual, as it does after a TCP retransmission.
   static let noticeableWait = 0.2
   /// The fraction of the requests that may be delayed.

@@ -41,6 +41,7 @@ extension Rules {
       case .down where !observation.isAnyMemberResponding: [noResponse(probe, observation)]
       case .down where probe.member == nil && !observation.members.isEmpty: [staleEndpoint(probe, observation)]
       case .down: [absentInitialMember(probe, observation) ?? down(probe, observation)]
+      case .unknown where observation.mayBeDelayedByMetrics(probe): [delayedByMetrics(probe)]
       case .unknown: [unknown(probe, observation)]
       case .unstarted: [unstarted(probe, observation)]
       case .leaderless where !observation.serving.isEmpty: [partitioned(probe, observation)]
@@ -135,9 +136,19 @@ extension Rules {
     return [
       Finding(
         .memberUnknown, .unknown, of: names.only, "the metrics of \(proseList(names)) arrived too slowly to be checked",
-        remedy: "allow more time with --command-timeout and --dial-timeout, or run etch closer to the cluster")
+        remedy: slowLinkRemedy)
     ]
   }
+
+  private static func delayedByMetrics(_ probe: Probe) -> Finding {
+    Finding(
+      .memberUnknown, .unknown, of: probe,
+      "a request to \(probe.name) timed out, possibly because downloading the metrics filled a slow link",
+      remedy: slowLinkRemedy)
+  }
+
+  private static let slowLinkRemedy =
+    "allow more time with --command-timeout and --dial-timeout, or run etch closer to the cluster"
 
   private static func unknown(_ probe: Probe, _ observation: Observation) -> Finding {
     var remedy = "pass a reachable address for \(probe.name) with --endpoints"

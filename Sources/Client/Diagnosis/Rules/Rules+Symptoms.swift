@@ -68,6 +68,7 @@ extension Rules {
   }
 
   static func slowResponses(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    if observation.hasAbandonedDownload { return [] }
     guard let window = observation.window else { return slowWrites(observation) }
     if window.isBrief { return [] }
     // Requests wait during an election.
