@@ -114,6 +114,8 @@ extension RemoteEtcd {
           message: error.message,
           isUnsent: lacksLeader || error.isSafeToRetry && error.code == .unavailable,
           hasUser: authenticator.user != nil, hasRenewedToken: hasRenewedToken, hasOthers: hasOthers)
+        // The time of an upload doesn't count, and the token may have expired during it.
+        if decision == .againWithNewToken, CommandTimeout.excludesUpload { deadline = .now + timeout }
         // An election can take longer than the permitted number of attempts.
         let isExhausted = deadline <= .now || attempts >= RetryPolicy.attemptsMax && !lacksLeader
         switch decision {

@@ -77,6 +77,30 @@ def slow_destination(deployment: Deployment, keys: int, size: int) -> None:
     assert sum(versions) < 2 * keys, "the keys were written again and again"
 
 
+@case("mirror-token-expires", has_control=False)
+def token_expires_during_upload(deployment: Deployment) -> None:
+    """The value needs longer than the command's timeout, and the token expires while it is on its way."""
+    key = deployment.folder / "token.key"
+    key.write_text("secret" * 8)
+    token = f"--auth-token=jwt,sign-method=HS256,priv-key={key},ttl=20s"
+    [destination] = deployment.start([*deployment.etcd, "--bcrypt-cost=4", token])
+    deployment.enable_authentication()
+    source = Member(deployment.etcd, deployment.folder / "source")
+    Cluster([source])
+    put(source, "/app/small", "x")
+    run(f"tc qdisc add dev {destination.name} root tbf rate 256kbit burst 4kb limit 1mb".split())
+    mirror = deployment.etch(f"make-mirror {destination.endpoint} --prefix /app/ --dest-user joe:secret", source.endpoint)
+
+    def has_arrived(key: str) -> bool:
+        return key in deployment.etcdctl(f"{JOE} get {key} --keys-only").result()
+
+    assert wait_until(lambda: has_arrived("/app/small")), "the copy did not begin"
+    time.sleep(13)
+    put(source, "/app/large", "x" * 320_000)
+    assert wait_until(lambda: time.sleep(1) or mirror.process.poll() is not None or has_arrived("/app/large"), 60)
+    assert mirror.process.poll() is None, "the mirror has ended"
+
+
 @case("mirror-source-absent", has_control=False)
 def source_never_answers(deployment):
     deployment.lay_out(deployment.etcd)
