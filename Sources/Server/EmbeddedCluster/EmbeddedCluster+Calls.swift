@@ -21,8 +21,11 @@ extension EmbeddedCluster {
     let deadline = runtime.now + timeout
     while true {
       let process = try await leader(until: deadline)
+      let isSoleMember = board.read { $0.membership.members.count == 1 }
       do throws(EtcdError) {
-        return try await process.calls.wait(until: deadline) { begin(process.node, $0) }
+        return try await process.calls.wait(until: deadline) { complete in
+          process.submit(asSoleMember: isSoleMember) { begin($0, complete) }
+        }
       } catch {
         // A node returns these errors only for requests without effect.
         let isUnsent = error.is(.noLeader, .leaderChanged)

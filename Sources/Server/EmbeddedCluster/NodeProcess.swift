@@ -13,6 +13,7 @@ final class NodeProcess: Sendable {
   private let runtime: ProcessRuntime
   private let world: any NodeRuntime
   private let disk: ProcessDisk
+  private let isInMemory: Bool
   private let network: LabNetwork
   private let ports: ClusterPorts?
 
@@ -26,8 +27,13 @@ final class NodeProcess: Sendable {
     self.name = name
     self.network = network
     self.world = world
+    isInMemory = disk is MemoryDisk
     runtime = ProcessRuntime(SystemRuntime())
-    self.disk = ProcessDisk(disk) { network.faults.syncDelays[name] }
+    self.disk = ProcessDisk(disk) { [runtime] in
+      guard let delay = network.faults.syncDelays[name] else { return nil }
+      // A commit on a caller's thread began before the fault, and must not hang there.
+      return runtime.commitMustYield ? nil : delay
+    }
     calls = PendingCalls(runtime: world)
     watches = PendingCalls(runtime: world)
     var environment = NodeEnvironment(runtime: runtime, disk: self.disk) { node, identity in
@@ -48,6 +54,12 @@ final class NodeProcess: Sendable {
 
   /// The URLs for clients in other processes.
   var urls: [String] { ports?.urls ?? [] }
+
+  /// Passes a request to the node. A sole member whose disk never waits answers most requests before this returns.
+  func submit(asSoleMember isSoleMember: Bool, _ request: (EtcdNode) -> Void) {
+    guard isSoleMember, isInMemory, network.faults.syncDelays[name] == nil else { return request(node) }
+    runtime.committingOnCallersThread { request(node) }
+  }
 
   func pause() {
     ports?.setReading(false)

@@ -15,8 +15,17 @@ final class ProcessRuntime: NodeRuntime {
     case ended
   }
 
+  /// What a caller of ``committingOnCallersThread(_:)`` is doing. Only one caller at a time can commit.
+  private enum Caller {
+    case none
+    case collecting
+    case hasWork(@Sendable () -> Void)
+    case committing
+  }
+
   private let runtime: any NodeRuntime
   private let condition = Mutex(Condition.runs)
+  private let caller = Mutex(Caller.none)
 
   init(_ runtime: any NodeRuntime) { self.runtime = runtime }
 
@@ -27,10 +36,40 @@ final class ProcessRuntime: NodeRuntime {
   }
 
   func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
-    runtime.run(on: lane) { [self] in
-      // Work that has waited returns to its lane before newer work.
-      begin(work, orHold: { [self] in runtime.run(on: lane) { [self] in if !isEnded { work() } } })
+    if lane == .commit, handToCaller(work) { return }
+    runtime.run(on: lane) { [self] in begin(work, on: lane) }
+  }
+
+  var commitMustYield: Bool { caller.withLock { if case .committing = $0 { true } else { false } } }
+
+  /// Submits a request, and then runs the commit that it has started, which saves two thread switches.
+  ///
+  /// Neither a timeout nor Ctrl-C can interrupt that commit, so use this only with a disk that never waits.
+  func committingOnCallersThread(_ submit: () -> Void) {
+    let isFirstCaller = caller.withLock { caller in
+      guard case .none = caller else { return false }
+      caller = .collecting
+      return true
     }
+    submit()
+    guard isFirstCaller else { return }
+    let collected = caller.withLock { exchange(&$0, with: .committing) }
+    if case .hasWork(let work) = collected { begin(work, on: .commit) }
+    caller.withLock { $0 = .none }
+  }
+
+  /// Returns false if no caller is waiting for work.
+  private func handToCaller(_ work: @escaping @Sendable () -> Void) -> Bool {
+    caller.withLock { caller in
+      guard case .collecting = caller else { return false }
+      caller = .hasWork(work)
+      return true
+    }
+  }
+
+  private func begin(_ work: @escaping @Sendable () -> Void, on lane: NodeLane) {
+    // Work that has waited returns to its lane before newer work.
+    begin(work, orHold: { [self] in runtime.run(on: lane) { [self] in if !isEnded { work() } } })
   }
 
   func pause() {

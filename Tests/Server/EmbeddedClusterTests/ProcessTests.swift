@@ -31,6 +31,39 @@ import Testing
     #expect(done.withLock { $0.count } == 3)
   }
 
+  @Test("A caller runs the commit that it has started, unless the process is paused", arguments: [false, true])
+  func commitsOnCallersThread(isPaused: Bool) {
+    let clock = ManualRuntime()
+    let process = ProcessRuntime(clock)
+    let done = Mutex<[String]>([])
+    if isPaused { process.pause() }
+    process.committingOnCallersThread {
+      process.run(on: .reads) { done.withLock { $0.append("read") } }
+      process.run(on: .commit) {
+        done.withLock { $0.append("commit, must yield: \(process.commitMustYield)") }
+        process.run(on: .commit) { done.withLock { $0.append("rest, must yield: \(process.commitMustYield)") } }
+      }
+    }
+    #expect(done.withLock { $0 } == (isPaused ? [] : ["commit, must yield: true"]))
+    process.resume()
+    clock.pass()
+    #expect(done.withLock { $0.count } == 3)
+    #expect(done.withLock { $0.last } == "rest, must yield: false")
+  }
+
+  @Test("A write to a sole member whose disk hangs times out, and later writes keep their order")
+  func soleMemberWithHungDisk() async throws {
+    let cluster = try await EmbeddedCluster.boot(.init(nodeCount: 1))
+    _ = try await cluster.put(PutRequest("/a", "1"))
+    try await cluster.perform(.slowDisk("node-1", by: .seconds(20)))
+    await CommandTimeout.$current.withValue(.milliseconds(100)) {
+      _ = await #expect(throws: EtcdError.self) { try await cluster.put(PutRequest("/a", "2")) }
+    }
+    try await cluster.perform(.heal)
+    #expect(try await cluster.put(PutRequest("/a", "3")).header.revision == 4)
+    await cluster.close()
+  }
+
   @Test("A node that is killed during an fsync is not reported as having a failed disk")
   func killedWhileSyncing() async throws {
     let cluster = try await EmbeddedCluster.boot(.init(nodeCount: 3))
