@@ -47,7 +47,11 @@ struct LogEntry: Sendable {
 
     /// Before its logger is configured, etcd may write the time in seconds.
     var time: Date? {
-      if let text = self[.time] { return try? Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(text) }
+      if let text = self[.time] {
+        // On macOS 15, each style accepts only its own form.
+        let precise = try? Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(text)
+        return precise ?? (try? Date.ISO8601FormatStyle().parse(text))
+      }
       return (try? values.decode(Double.self, forKey: .time)).map(Date.init(timeIntervalSince1970:))
     }
   }
