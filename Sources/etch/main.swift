@@ -15,6 +15,14 @@ if arguments.isEmpty {
   exit(1)
 }
 
+do {
+  // Dispatch crashes without its three descriptors, and signals need a pipe.
+  try requireDescriptors(5)
+  try ThreadStack.enlargeForTasks()
+} catch {
+  error.endProcess()
+}
+
 var environment: [String: String] = [:]
 var entry = environ
 while let text = entry.pointee {

@@ -60,7 +60,7 @@ extension RemoteEtcd: LeaseRenewalSource {
   private func openStreamInAdvance() async {
     guard openRenewalStream == nil, let live = connector.live, let login = authenticator.metadata else { return }
     let metadata = login.fields + (connector.hasOthers ? Self.requireLeaderMetadata : [])
-    guard let stream = try? await RenewalStream(over: live, metadata) else { return }
+    guard let stream = try? await RenewalStream(over: live, metadata, on: dialer.loop) else { return }
     await keepOrClose(stream)
   }
 
@@ -76,7 +76,7 @@ extension RemoteEtcd: LeaseRenewalSource {
         if error == .deadlineExceeded || Task.isCancelled { throw error }
       }
     }
-    let stream = try await RenewalStream(over: live, metadata)
+    let stream = try await RenewalStream(over: live, metadata, on: dialer.loop)
     do throws(GRPCStatus) {
       let response = try await stream.renew(request, until: deadline)
       await keepOrClose(stream)

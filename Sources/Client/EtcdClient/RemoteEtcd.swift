@@ -1,7 +1,6 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
-import NIOPosix
 import Platform
 import SwiftProtobuf
 import Synchronization
@@ -45,10 +44,10 @@ public final class RemoteEtcd: Etcd {
       if !parsed.contains(endpoint) { parsed.append(endpoint) }
     }
     self.configuration = configuration
-    try Self.startLoop()
+    let executor = try Self.sharedExecutor()
     let tls = try TLSSetup(configuration.tls, for: parsed, through: configuration.tunnel)
     let dialer = Dialer(
-      loop: Self.loop, executor: Self.executor, timeout: configuration.dialTimeout,
+      loop: executor.loop, executor: executor, timeout: configuration.dialTimeout,
       keepAlive: GRPCKeepAlive(
         interval: max(configuration.keepAliveInterval, .seconds(10)), timeout: configuration.keepAliveTimeout),
       tls: tls, improveRemedy: configuration.improveRemedy)
@@ -71,26 +70,32 @@ public final class RemoteEtcd: Etcd {
 
   /// Tasks on this executor make calls without switching threads. It stays valid when the shell connects to another
   /// cluster.
-  public var preferredExecutor: any TaskExecutor { Self.executor }
+  public var preferredExecutor: any TaskExecutor { dialer.executor }
 
   /// All clients of the process share a thread that is never stopped, because tasks on it may outlive them.
-  static let loop: any EventLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
-  private static let executor = EventLoopTaskExecutor(loop)
-  private static let isLoopRunning = Atomic(false)
+  private static let executor = Mutex<EventLoopTaskExecutor?>(nil)
 
-  /// Checks first that the event loop can open its descriptors, because it ends the process otherwise.
-  private static func startLoop() throws(EtcdError) {
-    if isLoopRunning.load(ordering: .relaxed) { return }
-    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket.
-    let descriptorsNeeded = 12
-    let isLimitTooLow = (0..<descriptorsNeeded).contains(sysconf(Int32(_SC_OPEN_MAX)))
-    guard !isLimitTooLow, canOpenDescriptors(3) else {
-      throw EtcdError(
-        .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
-        run: [.system("ulimit -n 1024")])
+  /// Starts the event loop unless it is running.
+  static func sharedExecutor() throws(EtcdError) -> EventLoopTaskExecutor {
+    try executor.withLock { executor throws(EtcdError) in
+      if let executor { return executor }
+      let started = EventLoopTaskExecutor(try startLoop())
+      executor = started
+      return started
     }
-    _ = loop
-    isLoopRunning.store(true, ordering: .relaxed)
+  }
+
+  private static func startLoop() throws(EtcdError) -> any EventLoop {
+    let tooManyFiles = EtcdError(
+      .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
+      run: [.system("ulimit -n 1024")])
+    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket.
+    if ResourceLimit.openFiles.current < 12 { throw tooManyFiles }
+    do {
+      return try EventLoops.startOne()
+    } catch {
+      throw error.code == EMFILE ? tooManyFiles : EtcdError(.resourceExhausted, error.description)
+    }
   }
 
   /// How long a unary call of the current task may take.
@@ -121,15 +126,4 @@ public final class RemoteEtcd: Etcd {
     guard let single else { throw .closedLocally }
     return single
   }
-}
-
-private func canOpenDescriptors(_ count: Int) -> Bool {
-  var opened: [Int32] = []
-  defer { for descriptor in opened { close(descriptor) } }
-  for _ in 0..<count {
-    let descriptor = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
-    guard descriptor >= 0 else { return errno != EMFILE }
-    opened.append(descriptor)
-  }
-  return true
 }

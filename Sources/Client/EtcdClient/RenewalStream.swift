@@ -21,9 +21,9 @@ final class RenewalStream: Sendable {
   private let state = Mutex(State())
   private let ended: EventLoopPromise<Void>
 
-  init(over live: Connector.Live, _ metadata: Authenticator.Metadata) async throws(GRPCStatus) {
+  init(over live: Connector.Live, _ metadata: Authenticator.Metadata, on loop: any EventLoop) async throws(GRPCStatus) {
     stream = try await live.connection.open(path: RPCs.leaseKeepAlive.path, metadata: metadata)
-    ended = RemoteEtcd.loop.makePromise()
+    ended = loop.makePromise()
     self.live = live
     Task { end(with: await readResponses()) }
   }
@@ -36,7 +36,7 @@ final class RenewalStream: Sendable {
   func renew(
     _ request: LeaseKeepAliveRequest, until deadline: ContinuousClock.Instant
   ) async throws(GRPCStatus) -> LeaseKeepAliveResponse {
-    let waiter: Waiter = RemoteEtcd.loop.makePromise()
+    let waiter: Waiter = ended.futureResult.eventLoop.makePromise()
     state.withLock { state in
       if let end = state.end { waiter.fail(end) } else { state.waiters[request.id, default: []].append(waiter) }
     }
@@ -56,7 +56,7 @@ final class RenewalStream: Sendable {
   /// Half-closes the stream. etcd counts a stream that is reset as a failed request, which raises its alerts.
   func close() async {
     stream.finish()
-    let timer = StreamTimer(stream, Self.closeTimeout, on: RemoteEtcd.loop)
+    let timer = StreamTimer(stream, Self.closeTimeout, on: ended.futureResult.eventLoop)
     try? await ended.futureResult.get()
     timer.stop()
   }

@@ -2,6 +2,7 @@ import EtcdServer
 import GRPCWire
 import NIOCore
 import NIOPosix
+import Platform
 import Synchronization
 
 /// The clock and the threads of a server. While there is only one connection, its event loop commits the client's writes
@@ -25,11 +26,7 @@ public final class ServerRuntime: NodeRuntime {
 
   /// Not a dispatch queue, which moves from thread to thread. malloc has a heap for each of them, and each heap would in
   /// turn grow to the size of the history between two compactions.
-  private static let commitThread = {
-    let pool = NIOThreadPool(numberOfThreads: 1)
-    pool.start()
-    return pool
-  }()
+  private static let commitThread = try? ThreadPool()
 
   public init(_ connections: OpenConnections, on threads: any NodeRuntime = SystemRuntime()) {
     self.connections = connections
@@ -49,9 +46,11 @@ public final class ServerRuntime: NodeRuntime {
   public var commitMustYield: Bool { isCommittingOnLoop.load(ordering: .relaxed) }
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
-    guard lane == .commit else { return threads.run(on: lane, work) }
-    guard !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop, now >= slowUntil.withLock({ $0 })
-    else { return Self.commitThread.submit { _ in work() } }
+    guard lane == .commit, let commitThread = Self.commitThread else { return threads.run(on: lane, work) }
+    // Entries from etcd may be nested too deeply for a small stack.
+    guard ThreadStack.isDefaultLarge, !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop,
+      now >= slowUntil.withLock({ $0 })
+    else { return commitThread.submit(work) }
     // Runs once everything that the loop has read is in the batch.
     loop.execute { [self] in
       let begun = now

@@ -51,14 +51,15 @@ public final class PeerNetwork: Sendable {
     tls = try configuration.tls.map { settings throws(EtcdError) in
       try ReloadingTLS(settings, logger: configuration.logger)
     }
+    loop = try Self.sharedLoop.mapError { EtcdError(.resourceExhausted, $0.description) }.get()
     counts = PeerMetrics(metrics)
-    connections = .makeEmptyBox(valueType: PeerConnections.self, eventLoop: Self.thread.next())
+    connections = .makeEmptyBox(valueType: PeerConnections.self, eventLoop: loop)
   }
 
   /// Runs everything but the reading and writing of snapshots. Clients don't use this thread, so heartbeats are sent on
   /// time.
-  private static let thread = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-  private var loop: any EventLoop { Self.thread.next() }
+  private static let sharedLoop = Result(catching: EventLoops.startOne)
+  private let loop: any EventLoop
 
   /// Opens a port for the other members. Until there is a node, they are asked to try again.
   ///

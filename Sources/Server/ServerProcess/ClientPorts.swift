@@ -17,15 +17,16 @@ public struct ClientPorts: Sendable {
   public private(set) var urls: [String] = []
 
   /// One core is left for the thread that commits. Every write waits while that thread waits for a core.
-  private static let loops = MultiThreadedEventLoopGroup(
-    numberOfThreads: min(max(1, System.coreCount - 1), ConnectionBudget.process.maxEventLoops))
+  private static let loops = Result {
+    try EventLoops.startGroup(count: min(max(1, System.coreCount - 1), ConnectionBudget.process.maxEventLoops))
+  }
   /// Health checks are answered even while clients keep their event loops busy.
-  private static let metricsLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+  private static let metricsLoop = Result(catching: EventLoops.startOne)
 
   private init() {}
 
   /// Opens the file descriptors of the event loops, before connections to another port can take them.
-  static func startEventLoops() { _ = loops }
+  static func startEventLoops() throws { _ = try loops.get() }
 
   /// Opens all ports that the flags name, or none. Clients that connect before the node can serve them wait.
   /// - Parameters:
@@ -53,12 +54,12 @@ public struct ClientPorts: Sendable {
       _ url: EtcdURL, takesPlainText: Bool = false, checksAddresses: Bool = false, _ calls: any CallRouter,
       _ http: ClientHTTP, kind: ConnectionBudget.PortKind
     ) async throws -> ClientListener {
+      let group: any EventLoopGroup = kind == .metrics ? try metricsLoop.get() : try loops.get()
       let listener = try await url.bind { address in
         try await ClientListener.bind(
           address, tls: url.scheme.isTLS ? tls?.serverTLS(checkingAddresses: checksAddresses) : nil,
           takesPlainText: takesPlainText, limits: settings.limits,
-          node: node, calls: calls, http: http, group: kind == .metrics ? metricsLoop : loops,
-          sharesPort: settings.sharesPorts,
+          node: node, calls: calls, http: http, group: group, sharesPort: settings.sharesPorts,
           isReading: kind == .metrics, openConnections: connections, kind: kind, report: log.report,
           whenFull: log.reportFull)
       }

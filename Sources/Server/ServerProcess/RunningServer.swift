@@ -41,7 +41,7 @@ struct RunningServer {
     checkIPv6(of: settings.advertisePeerURLs, servedAt: settings.listenPeerURLs, flag: "--listen-peer-urls", logger)
     checkIPv6(
       of: settings.advertiseClientURLs, servedAt: settings.listenClientURLs, flag: "--listen-client-urls", logger)
-    ClientPorts.startEventLoops()
+    try ClientPorts.startEventLoops()
     let peers = try PeerNetwork(settings.peerConfiguration(logger))
     let termination = Termination()
     let connections = OpenConnections()

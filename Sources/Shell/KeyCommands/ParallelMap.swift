@@ -25,7 +25,7 @@ enum ParallelMap {
     for thread in 0..<min(threadCount, elements.count) {
       let (part, continuation) = AsyncStream<[(index: Int, output: Output)]>.makeStream()
       parts.append(part)
-      startThread { @Sendable in
+      try startDedicatedThread { @Sendable in
         var outputs: [(index: Int, output: Output)] = []
         while case let index = next.add(1, ordering: .relaxed).oldValue, index < elements.count {
           outputs.append((index, transform(elements[index], thread)))

@@ -410,13 +410,8 @@ final class EditLoop {
       pollfd(fd: mailbox.wakeDescriptor, events: Int16(POLLIN), revents: 0),
       pollfd(fd: forInput ? input : -1, events: Int16(POLLIN), revents: 0),
     ]
-    let count = systemPoll(&descriptors, milliseconds)
+    let count = SystemCalls.pollInput(&descriptors, milliseconds: milliseconds)
     guard count > 0 else { return (false, count < 0) }
     return (descriptors[1].revents != 0, descriptors[0].revents != 0)
   }
-}
-
-// Within the type, this name refers to its own method.
-private func systemPoll(_ descriptors: inout [pollfd], _ milliseconds: Int32) -> Int32 {
-  poll(&descriptors, nfds_t(descriptors.count), milliseconds)
 }

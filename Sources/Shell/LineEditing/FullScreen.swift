@@ -40,6 +40,7 @@ public final class FullScreen: Sendable {
   /// The pipe for messages, and the one on which the thread reports its end.
   private let messages: WakeUpPipe
   private let ends: WakeUpPipe
+  private let thread: ThreadPool
   private let signals: [SignalWatch]
 
   /// - Parameter report: called on a thread of its own, one event at a time.
@@ -48,6 +49,7 @@ public final class FullScreen: Sendable {
   {
     let messages = try WakeUpPipe()
     ends = try WakeUpPipe()
+    thread = try LineEditor.reserveThread()
     self.messages = messages
     self.input = input
     self.output = output
@@ -71,7 +73,7 @@ public final class FullScreen: Sendable {
     enter()
     // Left over from signals that arrived while the terminal was lent.
     _ = messages.read()
-    startThread { [self] in
+    thread.submit { [self] in
       readKeys()
       leave()
       if ownsGuard { TerminalGuard.release() }
@@ -118,7 +120,7 @@ public final class FullScreen: Sendable {
         pollfd(fd: messages.readEnd, events: Int16(POLLIN), revents: 0),
         pollfd(fd: input, events: Int16(POLLIN), revents: 0),
       ]
-      let count = poll(&descriptors, 2, decoder.timeout ?? -1)
+      let count = SystemCalls.pollInput(&descriptors, milliseconds: decoder.timeout ?? -1)
       if count == 0 { decoder.expire() }
       if descriptors[0].revents != 0 {
         for message in messages.read().compactMap(Message.init) {

@@ -23,11 +23,12 @@ public final class LineEditor: Sendable {
     return !["", "dumb"].contains(String(cString: kind))
   }
 
-  /// - Throws: if the descriptors aren't a terminal, or no more files can be opened.
+  /// - Throws: if the descriptors aren't a terminal, or the system refuses a pipe or a thread.
   public init(_ configuration: Configuration, input: Int32 = 0, output: Int32 = 1) throws(Failure) {
     guard isatty(input) == 1, isatty(output) == 1 else {
       throw Failure(message: "lines can only be edited at a terminal")
     }
+    let thread = try Self.reserveThread()
     let mailbox = try Mailbox()
     self.mailbox = mailbox
     self.output = output
@@ -35,11 +36,16 @@ public final class LineEditor: Sendable {
       SignalWatch(number) { mailbox.post(message) }
     }
     if JobControl.isInBackground(of: input) {
-      startThread { Self.runOnceInForeground(configuration, input: input, output: output, mailbox: mailbox) }
+      thread.submit { Self.runOnceInForeground(configuration, input: input, output: output, mailbox: mailbox) }
     } else {
       let loop = try EditLoop(configuration: configuration, input: input, output: output, mailbox: mailbox)
-      startThread { loop.run() }
+      thread.submit { loop.run() }
     }
+  }
+
+  /// Starts a thread before the terminal is taken, so that a failure leaves the terminal unchanged.
+  static func reserveThread() throws(Failure) -> ThreadPool {
+    do { return try ThreadPool() } catch { throw Failure(message: error.description) }
   }
 
   /// libedit saves and changes the terminal's modes when it starts, and in the background they are another program's.

@@ -76,8 +76,8 @@ package final class InputFile: Sendable {
     if state.withLock({ $0.hasStarted }) { return }
     let flags = fcntl(descriptor, F_GETFL)
     guard flags & O_NONBLOCK != 0 else { return }
-    var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-    while poll(&request, 1, 0) <= 0 {
+    var sources = [pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)]
+    while SystemCalls.pollInput(&sources, milliseconds: 0) <= 0 {
       do { try await Task.sleep(for: .milliseconds(5)) } catch { throw ShellError(any: error) }
     }
     _ = fcntl(descriptor, F_SETFL, flags & ~O_NONBLOCK)
@@ -113,8 +113,12 @@ package final class InputFile: Sendable {
   private func take() -> ([UInt8]?, Bool, ShellError?) {
     state.withLock { state in
       if !state.hasStarted {
+        do {
+          try startDedicatedThread { self.readAll() }
+        } catch {
+          return (nil, true, ShellError("cannot read \(name): \(error)", status: ExitStatus.io))
+        }
         state.hasStarted = true
-        startThread { self.readAll() }
       }
       if state.pieces.isEmpty { return (nil, state.isAtEnd, state.failure) }
       return (state.pieces.removeFirst(), false, nil)

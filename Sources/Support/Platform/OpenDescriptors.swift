@@ -5,6 +5,17 @@ public func openDescriptors() -> [Int32] {
   return numberedEntries(in: directory).filter { $0 != dirfd(directory) }
 }
 
+/// Throws unless this many more descriptors can be opened. Use it before a library that crashes if it can't open them.
+public func requireDescriptors(_ count: Int) throws(ResourceShortage) {
+  var opened: [Int32] = []
+  defer { for descriptor in opened { close(descriptor) } }
+  for _ in 0..<count {
+    let descriptor = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
+    if descriptor < 0, errno == EMFILE { throw ResourceShortage("cannot open a file descriptor", code: EMFILE) }
+    if descriptor >= 0 { opened.append(descriptor) }
+  }
+}
+
 #if canImport(Darwin)
   typealias DirectoryStream = UnsafeMutablePointer<DIR>
 #else

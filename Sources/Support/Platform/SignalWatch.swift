@@ -45,19 +45,15 @@ private final class SignalHub: Sendable {
 
   private init() {
     var ends: [Int32] = [-1, -1]
-    guard pipe(&ends) == 0 else {
-      // The first watch is made when a session or a server starts, so there is no data to lose yet.
-      let reason = SystemCalls.errorText()
-      SystemCalls.write("Error: cannot watch for signals: \(reason)\n", to: STDERR_FILENO)
-      exit(1)
-    }
+    // The first watch is made when a session or a server starts, so there is no data to lose yet.
+    guard pipe(&ends) == 0 else { ResourceShortage("cannot watch for signals", code: errno).endProcess() }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     // A blocking write in the handler would suspend the interrupted code.
     _ = fcntl(ends[1], F_SETFL, O_NONBLOCK)
     writeEnd.store(ends[1], ordering: .sequentiallyConsistent)
 
     let readEnd = ends[0]
-    startThread { Self.read(from: readEnd) }
+    do { try startDedicatedThread { Self.read(from: readEnd) } } catch { error.endProcess() }
   }
 
   /// Reads the signals written by the handler, forever.

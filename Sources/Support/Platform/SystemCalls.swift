@@ -1,3 +1,5 @@
+import CPlatform
+
 /// System calls on file descriptors that handle interruption by signals.
 public enum SystemCalls {
   /// Writes all bytes. Returns false if the descriptor accepts no more; `errno` has the reason.
@@ -63,6 +65,11 @@ public enum SystemCalls {
   }
 
   public static func errorText(_ code: Int32 = errno) -> String { String(cString: strerror(code)) }
+
+  /// Like `poll` for input, but on macOS it also works with terminals and named pipes.
+  public static func pollInput(_ sources: inout [pollfd], milliseconds: Int32) -> Int32 {
+    etch_poll_input(&sources, Int32(sources.count), milliseconds)
+  }
 
   /// The files that match a shell pattern.
   public static func paths(matching pattern: String) -> [String] {

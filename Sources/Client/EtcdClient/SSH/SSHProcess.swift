@@ -28,7 +28,11 @@ final class SSHProcess: Sendable {
     let loggedIn = loop.makePromise(of: SSHControlConnections.self)
     self.isInteractive = isInteractive
     controlSocket = loggedIn.futureResult
-    startThread { self.run(to: destination, loggedIn) }
+    do {
+      try startDedicatedThread { self.run(to: destination, loggedIn) }
+    } catch {
+      fail(loggedIn, with: .notStarted(reason: error.description))
+    }
   }
 
   var phase: Phase { state.withLock { $0.phase } }
@@ -59,8 +63,12 @@ final class SSHProcess: Sendable {
       if !isStopped { session.waitForEnd() }
       state.withLock { $0 = State(phase: .disconnected) }
     } catch {
-      state.withLock { $0.phase = .failed(error, at: .now) }
-      loggedIn.fail(error)
+      fail(loggedIn, with: error)
     }
+  }
+
+  private func fail(_ loggedIn: EventLoopPromise<SSHControlConnections>, with failure: SSHFailure) {
+    state.withLock { $0.phase = .failed(failure, at: .now) }
+    loggedIn.fail(failure)
   }
 }

@@ -16,7 +16,7 @@ extension SSHTunnel {
   /// Runs a program on the SSH host, without input. Each word arrives as one argument.
   package func run(_ words: [String]) async throws(EtcdError) -> Output {
     let line = "echo \(Self.outputMarker); " + words.map(Self.quoted).joined(separator: " ")
-    let loop = RemoteEtcd.loop
+    let loop = try RemoteEtcd.sharedExecutor().loop
     // On the event loop, so that the collector is added before any output arrives.
     let finished = loop.flatSubmit {
       self.openChannel(for: .command(line), on: loop, timeout: Self.commandTimeout).flatMap(Self.collectOutput)

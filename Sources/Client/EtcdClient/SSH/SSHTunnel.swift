@@ -64,7 +64,7 @@ package final class SSHTunnel: Tunnel, Equatable {
 
   /// Logs in unless ssh is connected. Only this login can ask questions, so nothing else may be reading the terminal.
   package func logIn() async throws(EtcdError) {
-    let process = process(isInteractive: true)
+    let process = process(isInteractive: true, on: try RemoteEtcd.sharedExecutor().loop)
     do {
       _ = try await process.controlSocket.getUnlessCancelled()
     } catch {
@@ -85,7 +85,7 @@ package final class SSHTunnel: Tunnel, Equatable {
   func openChannel(
     for purpose: SSHChannelHandler.Purpose, on loop: any EventLoop, timeout: Duration
   ) -> EventLoopFuture<any Channel> {
-    let process = process(isInteractive: false)
+    let process = process(isInteractive: false, on: loop)
     let loggedIn = process.controlSocket.hop(to: loop).failing(after: timeout, with: SSHFailure.loginTimedOut)
     return loggedIn.flatMap { connections in
       let connection: SSHControlConnections.Connection
@@ -127,7 +127,7 @@ package final class SSHTunnel: Tunnel, Equatable {
   }
 
   /// Returns the running process, a new one, or the one that failed if it is too early to try again.
-  private func process(isInteractive: Bool) -> SSHProcess {
+  private func process(isInteractive: Bool, on loop: any EventLoop) -> SSHProcess {
     state.withLock { state in
       if let process = state.process {
         switch process.phase {
@@ -143,7 +143,7 @@ package final class SSHTunnel: Tunnel, Equatable {
         case .disconnected: state.retryDelay = .zero
         }
       }
-      let process = SSHProcess(to: destination, isInteractive: isInteractive, on: RemoteEtcd.loop)
+      let process = SSHProcess(to: destination, isInteractive: isInteractive, on: loop)
       state.process = process
       return process
     }

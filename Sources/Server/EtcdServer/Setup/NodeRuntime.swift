@@ -1,4 +1,5 @@
 import Dispatch
+import Platform
 
 /// The clock and the threads of a node. A simulation has its own clock, and runs everything on one thread.
 public protocol NodeRuntime: AnyObject, Sendable {
@@ -64,7 +65,10 @@ public final class SystemRuntime: NodeRuntime {
   }
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
-    queues[lane.rawValue].async(execute: work)
+    let queue = queues[lane.rawValue]
+    guard lane == .commit else { return queue.async(execute: work) }
+    // Entries from etcd may be nested too deeply for a small stack.
+    queue.async { ThreadStack.withLargeStack(work) }
   }
 }
 

@@ -2,6 +2,7 @@ import EtcdAPI
 import GRPCWire
 import JSONSyntax
 import NIOCore
+import Platform
 
 /// Converts JSON requests below `/v3` into gRPC calls, and their responses into JSON, like etcd's grpc-gateway.
 ///
@@ -40,7 +41,9 @@ struct Gateway: Sendable {
       if timeout == nil { return gatewayCall.refuse(GRPCStatus(.invalidArgument, "invalid grpc-timeout: \(written)")) }
     }
     do throws(GRPCStatus) {
-      let messages = try messages(in: request, for: method)
+      let decoded = try withEnoughStack(for: request.body) { () throws(GRPCStatus) in
+        try messages(in: request, for: method)
+      }
       // The client's certificate doesn't identify a user here.
       var peer = request.peer
       peer.certificate = nil
@@ -49,12 +52,22 @@ struct Gateway: Sendable {
           path: method.path, metadata: Self.metadata(request), deadline: timeout.map { .now() + .nanoseconds($0) },
           peer: peer,
           eventLoop: answer.exchange.eventLoop, transport: gatewayCall),
-        with: messages, router: calls)
+        with: decoded, router: calls)
     } catch {
       let reason = error.code == .resourceExhausted ? "the request is too large" : "invalid JSON or base64"
       monitoring?.reportRefusal(of: request, because: reason)
       gatewayCall.refuse(error)
     }
+  }
+
+  /// An event loop's stack may be too small for deep JSON. A body with few brackets can't be deep.
+  private func withEnoughStack(
+    for body: ByteBuffer, _ decode: () throws(GRPCStatus) -> [ByteBuffer]
+  ) throws(GRPCStatus) -> [ByteBuffer] {
+    if ThreadStack.isDefaultLarge { return try decode() }
+    let bracketCount = body.withUnsafeReadableBytes { $0.count { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "[") } }
+    if bracketCount <= 32 { return try decode() }
+    return try ThreadStack.withLargeStack { Result(catching: decode) }.get()
   }
 
   /// The messages of a request: the first JSON value, or all if the client may stream. An empty body is an empty

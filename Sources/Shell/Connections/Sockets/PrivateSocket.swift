@@ -20,6 +20,8 @@ package final class PrivateSocket: Sendable {
   package init(for purpose: String, serve: @escaping @Sendable (Int32) -> Void) throws(ShellError) {
     // A client that leaves early must not end this process.
     signal(SIGPIPE, SIG_IGN)
+    let thread: ThreadPool
+    do { thread = try ThreadPool() } catch { throw ShellError("cannot create the socket for \(purpose): \(error)") }
     Self.removeAbandoned()
     guard let directory = UnixSocket.makePrivateDirectory(prefix: Self.directoryPrefix) else {
       throw Self.creationFailure(purpose)
@@ -32,7 +34,7 @@ package final class PrivateSocket: Sendable {
       defer { remove() }
       throw Self.creationFailure(purpose)
     }
-    startThread { [self] in acceptConnections(from: listener, serve) }
+    thread.submit { [self] in acceptConnections(from: listener, serve) }
   }
 
   /// Must be called exactly once.
@@ -54,7 +56,7 @@ package final class PrivateSocket: Sendable {
         return
       }
       if connection >= 0 {
-        startThread { serve(connection) }
+        do { try startDedicatedThread { serve(connection) } } catch { close(connection) }
       } else {
         // A node's clients may be using all file descriptors for a moment.
         usleep(10_000)

@@ -80,9 +80,12 @@ package final class ChildProcess: Sendable {
     // If etch's parent ignored this signal, the system would discard the program's status.
     if Termination.isIgnored(SIGCHLD) { signal(SIGCHLD, SIG_DFL) }
     let output: Pipe?
-    do {
+    let supervisor: ThreadPool
+    do throws(ShellError) {
+      do { supervisor = try ThreadPool() } catch { throw ShellError("cannot run \(words[0]): \(error)") }
       output = console == nil ? nil : try Pipe(for: words[0])
     } catch {
+      if let descriptor { close(descriptor) }
       if case .pipe(let end) = input { close(end) }
       throw error
     }
@@ -100,7 +103,7 @@ package final class ChildProcess: Sendable {
         running.append(child)
         return child
       }
-      startThread {
+      supervisor.submit {
         if let console, let output {
           printLines(from: output.read, on: console)
           if console.isFull { child.stop() }

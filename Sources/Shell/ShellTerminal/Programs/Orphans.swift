@@ -22,7 +22,8 @@ struct Orphans {
   /// program that waits for its daemon to stop.
   func startReaping() {
     #if os(Linux)
-      startThread {
+      // Without the thread, the orphans are collected only when etch exits.
+      try? startDedicatedThread {
         var info = siginfo_t()
         while true {
           guard waitid(P_ALL, 0, &info, WEXITED | WNOWAIT) == 0 else {

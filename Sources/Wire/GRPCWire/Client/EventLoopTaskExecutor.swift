@@ -8,7 +8,7 @@ import NIOCore
 ///
 /// These tasks must not block, because they delay all connections of the loop.
 public final class EventLoopTaskExecutor: TaskExecutor {
-  private let loop: any EventLoop
+  public let loop: any EventLoop
 
   public init(_ loop: any EventLoop) {
     self.loop = loop

@@ -1,7 +1,6 @@
 import Platform
 import GRPCWire
 import NIOCore
-import NIOPosix
 import X509
 
 /// The address that another member, or a reader of metrics, connects from. As in etcd, its certificate must be valid for it: a certificate that
@@ -36,7 +35,9 @@ struct PeerAddress: Sendable {
     let names = certificate.hosts.compactMap { if case .dnsName(let name) = $0 { name } else { nil } }
     if names.isEmpty { return loop.makeFailedFuture(refusal) }
     // Don't block the event loop while the resolver works.
-    var isValid = NIOThreadPool.singleton.runIfActive(eventLoop: loop) { hasReverseName(among: names) }
+    let reverseMatch = loop.makePromise(of: Bool.self)
+    startThread { reverseMatch.succeed(hasReverseName(among: names)) }
+    var isValid = reverseMatch.futureResult
     // The resolver would end a name at a zero byte.
     for host in names where !host.hasPrefix("*") && host.printable == host {
       isValid = isValid.flatMap { $0 ? loop.makeSucceededFuture(true) : isAddress(of: host, on: loop) }

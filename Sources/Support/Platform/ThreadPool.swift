@@ -1,0 +1,41 @@
+import Dispatch
+import Synchronization
+
+/// Threads that are started in advance, so that submitting work can't fail. Work begins in the order of submission.
+/// When the pool is released, its threads finish the remaining work and end.
+public final class ThreadPool: Sendable {
+  private final class Queue: Sendable {
+    let bodies = Mutex<[ThreadBody]>([])
+    /// Signalled once for each body, and at the end once for each thread.
+    let wakeUps = DispatchSemaphore(value: 0)
+
+    func runNext() -> Bool {
+      wakeUps.wait()
+      guard let body = bodies.withLock({ $0.isEmpty ? nil : $0.removeFirst() }) else { return false }
+      body.run()
+      return true
+    }
+  }
+
+  private let queue = Queue()
+  private let threadCount: Int
+
+  public init(threadCount: Int = 1) throws(ResourceShortage) {
+    self.threadCount = threadCount
+    for _ in 0..<threadCount {
+      try startDedicatedThread { [queue] in
+        while queue.runNext() {}
+      }
+    }
+  }
+
+  deinit {
+    for _ in 0..<threadCount { queue.wakeUps.signal() }
+  }
+
+  public func submit(_ work: sending @escaping () -> Void) {
+    let body = ThreadBody(work)
+    queue.bodies.withLock { $0.append(body) }
+    queue.wakeUps.signal()
+  }
+}

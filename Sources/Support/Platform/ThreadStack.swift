@@ -1,0 +1,51 @@
+import CPlatform
+import Dispatch
+
+/// Gives code that follows nested input a stack that is large enough for etch's nesting limits.
+///
+/// On macOS, the threads of Swift, Dispatch and NIO have only 512 KiB, and no setting changes that. On Linux, their size
+/// follows `ulimit -s`. Threads that etch starts itself always have a large stack.
+public enum ThreadStack {
+  /// The usual default on Linux. In a debug build, the deepest JSON needs about 6 MiB.
+  static let largeSize = 8 << 20
+
+  /// Whether the threads that libraries start have a large stack too.
+  public static let isDefaultLarge = {
+    var attributes = pthread_attr_t()
+    pthread_attr_init(&attributes)
+    defer { pthread_attr_destroy(&attributes) }
+    var size = 0
+    pthread_attr_getstacksize(&attributes, &size)
+    return size >= largeSize
+  }()
+
+  /// Runs code with a large stack, from a library's thread. If no thread can be started, it runs the code in place.
+  public static func withLargeStack<Value>(_ body: () -> Value) -> Value {
+    if isDefaultLarge { return body() }
+    do { return try runOnNewThread(body) } catch { return body() }
+  }
+
+  /// Written once, before the hook that reads it is set.
+  private nonisolated(unsafe) static var taskThreads: ThreadPool?
+
+  /// Runs all tasks on threads with a large stack. Call this once, before the first task leaves the main thread.
+  public static func enlargeForTasks() throws(ResourceShortage) {
+    if isDefaultLarge { return }
+    // Like Swift's own threads, these inherit a mask that keeps signals from interrupting their system calls.
+    var (blocked, previous) = (sigset_t(), sigset_t())
+    sigfillset(&blocked)
+    for crash in [SIGILL, SIGTRAP, SIGABRT, SIGFPE, SIGBUS, SIGSEGV] { sigdelset(&blocked, crash) }
+    pthread_sigmask(SIG_BLOCK, &blocked, &previous)
+    defer { pthread_sigmask(SIG_SETMASK, &previous, nil) }
+    // With few cores, one long job must not hold up the renewal of leases.
+    taskThreads = try ThreadPool(threadCount: max(4, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
+    // Dispatch opens its descriptors at its first use, and crashes if none are left by then.
+    DispatchQueue.global().async {}
+    etch_redirect_task_jobs { job, _ in
+      let job = unsafeBitCast(job, to: UnownedJob.self)
+      // The runtime's value for "on no actor".
+      let noActor = unsafeBitCast((0, 0), to: UnownedSerialExecutor.self)
+      ThreadStack.taskThreads?.submit { job.runSynchronously(on: noActor) }
+    }
+  }
+}
