@@ -354,7 +354,7 @@ let package = Package(
           "BadInput.txt", "ClusterStories.txt", "ShellPrompt/Highlights.txt", "ShellPrompt/Hints.txt",
           "Launch/IsolationStories.txt",
           "Launch/LaunchStories.txt", "Scripts/ChildProgramStories.txt",
-          "Released.txt", "ShellCore/Secrets.tsv",
+          "Released.txt", "ShellCore/Secrets.tsv", "ShellCore/SecretsInDocuments.tsv",
           "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt", "Table/Modes.txt",
         ])
     ),
