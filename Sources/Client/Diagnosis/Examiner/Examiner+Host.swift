@@ -1,4 +1,5 @@
 import Essentials
+import Keyspace
 
 // Looks at the machine of `--local`, if its member doesn't serve, has just started or may have split off.
 extension Examiner {

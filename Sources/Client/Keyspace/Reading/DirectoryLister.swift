@@ -73,6 +73,8 @@ package struct DirectoryLister {
   package private(set) var revision: Int64
   /// The number of keys that have been read.
   package private(set) var keyCount: Int64 = 0
+  /// The number of keys below the prefix, which is known after the first read.
+  package private(set) var totalCount = 0
 
   /// - Parameters:
   ///   - prefix: a directory with its slash, nothing for the top level, or the beginning of a name.
@@ -133,7 +135,10 @@ package struct DirectoryLister {
       gaps.append(gap)
     }
     var found = try await read(gaps)[...]
-    if keyCount == 0 { splitsLeft += Int(found[0].count) / Self.keysPerSplit }
+    if keyCount == 0 {
+      totalCount = Int(found[0].count)
+      splitsLeft += totalCount / Self.keysPerSplit
+    }
     var known: [Part] = []
     for part in parts[position...] {
       if case .gap(let gap) = part, let response = found.popFirst() {

@@ -24,6 +24,8 @@ struct DetailedListing {
 
   private let invocation: Invocation
   private let heading: String
+  /// The number of keys in each directory, if it is known.
+  private let keyCounts: KeyMap<Int>
   private let showsValues: Bool
   private let ages: RevisionTimes?
   private var unread: ArraySlice<Name>
@@ -32,11 +34,12 @@ struct DetailedListing {
   /// The bytes of values that may still be kept for later previews.
   private var roomForValues = 32 << 20
 
-  init(of names: [Name], heading: String, isLong: Bool, by invocation: Invocation) {
+  init(of names: [Name], keyCounts: KeyMap<Int>, heading: String, isLong: Bool, by invocation: Invocation) {
     self.invocation = invocation
     self.heading = heading
+    self.keyCounts = keyCounts
     unread = names[...]
-    showsValues = isLong && invocation.showsExtras && invocation.format == .simple
+    showsValues = isLong && invocation.showsExtrasInTable
     ages = invocation.knownAges
   }
 
@@ -116,17 +119,19 @@ struct DetailedListing {
   private func records(of entries: ArraySlice<Entry>, timesLeft: [Int64: Int64]) -> Records {
     var names = ["size", "revision", "lease"]
     if ages != nil { names.append("age") }
-    if showsValues { names.append("ttl") }
+    if showsValues { names += ["ttl", "keys"] }
     names.append(heading)
     if showsValues { names.append("value") }
     var long = Records(names)
     long.rows = entries.map { entry in
       let name = Records.Field.key(invocation.format == .simple ? invocation.nameHere(entry.key) : entry.key)
       guard showsValues else { return entry.details + [name] }
-      return entry.details + [timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing, name, entry.preview()]
+      let timeLeft: Records.Field = timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing
+      let keyCount: Records.Field = keyCounts[entry.key].map { .count($0) } ?? .nothing
+      return entry.details + [timeLeft, keyCount, name, entry.preview()]
     }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
-    if showsValues { columns.merge(["lease": .low, "ttl": .number, "value": .preview]) { $1 } }
+    if showsValues { columns.merge(["lease": .low, "ttl": .number, "keys": .number, "value": .preview]) { $1 } }
     if invocation.words.count == 1, !invocation.isPattern(at: 0) {
       let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
       columns[heading] = .key(in: Quoting.name(directory))

@@ -18,7 +18,7 @@ extension Command {
     details: """
       Prints the size, number of keys and name of each entry, followed by the total for the directory. Sizes include
       current keys and values, but not the history stored in the database. Because etcd does not report sizes, du
-      reads every value; use --count-only to avoid this.
+      reads every value; use --count-only to avoid this. At the prompt, a long list of counts also begins with the total.
 
       du also counts the values that Kubernetes has encrypted with each key, and the Secrets that
       are not encrypted.
@@ -30,10 +30,13 @@ extension Command {
     let prefix = invocation.prefix(at: 0)
     var table = UsageTable(invocation: invocation, hasSizes: options.isMeasured)
     var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)
+    let beginsWithTotal = !options.isMeasured && invocation.showsExtrasInTable
+    // The total for a pattern is known only after the last key.
+    let holdsEntries = options.order != .name || (beginsWithTotal && !invocation.filter.isEmpty)
     var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
       total.add(entry)
-      if options.order == .name { table.add(entry) } else { held.append(entry) }
+      if holdsEntries { held.append(entry) } else { table.add(entry) }
     }
     var encryption = EncryptionTally()
     if options.isMeasured || !invocation.filter.isEmpty {
@@ -42,7 +45,9 @@ extension Command {
         if options.isMeasured { for kv in page { encryption.add(kv) } }
       }
     } else {
-      try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take)
+      try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take) { count in
+        if beginsWithTotal { table.leadingTotal = count }
+      }
     }
     if total.count == 0, !directory.isEmpty {
       let file = try await invocation.file(directory)
@@ -50,6 +55,7 @@ extension Command {
       total.keyBytes = file.key.count
       total.valueBytes = file.value.count
     }
+    if beginsWithTotal, holdsEntries { table.leadingTotal = total.count }
     for entry in options.order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) {
       table.add(entry)
     }
@@ -74,7 +80,10 @@ private struct DiskUsageOptions: CommandOptions {
 }
 
 extension Etcd {
-  fileprivate func countKeys(below prefix: Data, at revision: Int64, _ report: (EntryUsage) -> Void) async throws {
+  /// - Parameter reportTotal: is called before the first entry is reported.
+  fileprivate func countKeys(
+    below prefix: Data, at revision: Int64, _ report: (EntryUsage) -> Void, reportTotal: (Int) -> Void
+  ) async throws {
     var level = DirectoryLister(below: prefix, on: self, at: revision)
     var entries: [DirectoryLister.Entry] = []
     let batchSize = 10_000
@@ -88,9 +97,12 @@ extension Etcd {
       }
       entries = []
     }
-    while let entry = try await level.next() {
+    var next = try await level.next()
+    reportTotal(level.totalCount)
+    while let entry = next {
       entries.append(entry)
       if entries.count == batchSize { try await count() }
+      next = try await level.next()
     }
     try await count()
   }
@@ -101,7 +113,11 @@ private struct UsageTable {
   let invocation: Invocation
   let hasSizes: Bool
   var records = Records(["size", "keys", "entry"])
+  /// The number of keys to print above the first table, if that table is long.
+  var leadingTotal: Int?
 
+  /// Up to this many rows, the total in the last row is in view even in a small window.
+  private static let shortRowCount = 10
   private static let layout = TableLayout(["size": .number, "keys": .number], remedy: "add -w json")
 
   /// - Parameter entry: has an empty name for a total that is not a directory.
@@ -124,7 +140,10 @@ private struct UsageTable {
     }
   }
 
-  func end() throws {
+  mutating func end() throws {
+    if let count = leadingTotal.take(), records.rows.count > Self.shortRowCount {
+      invocation.console.writeLine("\(keyCount(count)) in total")
+    }
     if !records.rows.isEmpty { try invocation.show(records.laidOut(Self.layout)) }
   }
 }

@@ -18,7 +18,8 @@ extension Command {
       A directory is a key prefix that ends with a slash, and is listed with that slash. ls skips over the keys in large
       subdirectories. With -l, the values are read too, because etcd does not report sizes.
 
-      At the prompt, you can specify several names, and -l also previews each value.
+      At the prompt, you can specify several names, and -l also previews each value and shows the number of keys in
+      each directory. A count is left blank if it would delay the listing.
 
       If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
       a script, that key is reported on standard error instead.
@@ -50,12 +51,18 @@ extension Command {
     if listsAll || !filter.isEmpty {
       var pages = invocation.scan(KeyRange(prefix: prefix), filter, keysOnly: true)
       var last: Data?
+      var keysInEntry = 0
       while let page = try await pages.next() {
         isEmpty = false
         for kv in page {
-          let entry =
-            listsAll ? kv.key : DirectoryPath.entry(of: kv.key, below: filter.match(in: kv.key) ?? prefix).name
-          if exchange(&last, with: entry) != entry { listing.add(entry, isKey: entry == kv.key) }
+          let (entry, isDirectory) =
+            listsAll ? (kv.key, false) : DirectoryPath.entry(of: kv.key, below: filter.match(in: kv.key) ?? prefix)
+          if exchange(&last, with: entry) != entry {
+            listing.add(entry, isKey: entry == kv.key)
+            keysInEntry = 0
+          }
+          keysInEntry += 1
+          if isDirectory { listing.directoryCounts?.set(keysInEntry, for: entry) }
         }
       }
     } else {
@@ -65,6 +72,7 @@ extension Command {
         // A script that descends into each entry with a slash would never end.
         guard entry.name == prefix, invocation.audience != .person else {
           listing.add(entry.name, isKey: entry.isKey)
+          listing.directoryCounts?.add(entry, at: level.revision)
           continue
         }
         invocation.inform(

@@ -12,6 +12,8 @@ struct Listing {
   /// The positions of the records that name only a directory.
   private var directories: Set<Int> = []
   private(set) var isEmpty = true
+  /// Nil unless the listing shows these counts.
+  var directoryCounts: DirectoryCounts?
 
   /// - Parameters:
   ///   - names: the fields of a record.
@@ -23,6 +25,7 @@ struct Listing {
     order = invocation.flags[ListingOrder.flag]
     hasLines = (hasLinesInYAML && invocation.format == .yaml || invocation.format == .simple) && !isLong
     records = Records(names)
+    if isLong, invocation.showsExtrasInTable { directoryCounts = DirectoryCounts() }
   }
 
   mutating func add(_ name: Data, isKey: Bool = true) {
@@ -44,10 +47,17 @@ struct Listing {
       guard case .key(let key) = row[0] else { return nil }
       return (key, isKey: !directories.contains(position))
     }
-    var details = DetailedListing(of: names, heading: records.names[0], isLong: isLong, by: invocation)
+    let keyCounts = await directoryCounts?.completed(on: invocation.etcd) ?? [:]
+    var details = DetailedListing(
+      of: names, keyCounts: keyCounts, heading: records.names[0], isLong: isLong, by: invocation)
     if let order { try await details.sort(by: order) }
     if isLong { return try await details.show() }
     guard hasLines else { return try invocation.show(Records(records.names, rows: details.keys.map { [.key($0)] })) }
     for key in details.keys { invocation.reportRow(key: invocation.nameHere(key)) }
   }
+}
+
+extension Invocation {
+  /// True if a table may have more in it than a script gets.
+  var showsExtrasInTable: Bool { showsExtras && format == .simple }
 }

@@ -1,5 +1,5 @@
 /// Runs `work`, cancels it at the given time, and returns its result. The work must finish promptly once cancelled.
-func cancelling<Value: Sendable>(
+package func cancelling<Value: Sendable>(
   at time: ContinuousClock.Instant, _ work: @escaping @Sendable () async -> Value
 ) async -> Value {
   await withTaskGroup(of: Value?.self) { group in

@@ -1,0 +1,37 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+
+/// The number of keys in each directory of a listing, as far as that is cheap to find out.
+struct DirectoryCounts {
+  private static let requestsMax = 100
+  /// The counts are an extra, which must not hold up the listing.
+  private static let patience = Duration.milliseconds(200)
+
+  private var known: KeyMap<Int> = [:]
+  /// For the first directories whose keys the listing has skipped.
+  private var requests: [RangeRequest] = []
+
+  mutating func set(_ count: Int, for directory: Data) { known[directory] = count }
+
+  /// - Parameter revision: the revision that is listed.
+  mutating func add(_ entry: DirectoryLister.Entry, at revision: Int64) {
+    guard entry.isDirectory else { return }
+    if let count = entry.keyCount {
+      set(count, for: entry.name)
+    } else if requests.count < Self.requestsMax {
+      requests.append(RangeRequest(KeyRange(prefix: entry.name), at: revision) { $0.countOnly = true })
+    }
+  }
+
+  /// Asks for the missing counts in one round trip. If that fails or is slow, returns only the known counts.
+  func completed(on etcd: any Etcd) async -> KeyMap<Int> {
+    if requests.isEmpty { return known }
+    let responses = await cancelling(at: .now + Self.patience) { [requests] in
+      (try? await etcd.ranges(requests)) ?? []
+    }
+    var counts = known
+    for (request, response) in zip(requests, responses) { counts[request.key] = Int(response.count) }
+    return counts
+  }
+}
