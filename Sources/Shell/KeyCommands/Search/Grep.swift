@@ -163,8 +163,8 @@ extension Invocation {
 
   private func hintAtEmptyOutput(of options: GrepOptions) {
     let patterns = options.patterns.map(\.shown).joined(separator: " or ")
-    let isNegated = options.search.isInverted || options.form == .otherKeys
-    hintAtEmptyResult(isNegated ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
+    let mayHaveMatches = options.search.isInverted || options.form == .otherKeys || options.search.maxCount == 0
+    hintAtEmptyResult(mayHaveMatches ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
   }
 
   /// Without -E, GNU grep takes `a\|b` for two alternatives, and kubectl takes `a=b` for a label.

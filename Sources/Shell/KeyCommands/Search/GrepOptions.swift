@@ -21,7 +21,8 @@ struct GrepOptions: CommandOptions {
     if isFixed, arguments[GrepFlags.extended] {
       throw ShellError.badArguments("-E and -F cannot be combined", at: arguments.word(of: GrepFlags.fixed))
     }
-    form = Self.form(in: arguments)
+    let maxCount = arguments.isGiven(GrepFlags.maxCount) ? Int(arguments[GrepFlags.maxCount]) : -1
+    form = Self.form(in: arguments, selectsNoLine: maxCount == 0)
     patterns = Self.patterns(in: arguments)
     showsKeys = !arguments[GrepFlags.withoutKey]
     showsNumbers = arguments[GrepFlags.lineNumber]
@@ -31,6 +32,7 @@ struct GrepOptions: CommandOptions {
         isWholeWord: arguments[GrepFlags.wholeWords], findsParts: arguments[GrepFlags.onlyMatching])
     }
     search.selection = try Self.selection(for: form, in: arguments)
+    if maxCount >= 0 { search.maxCount = maxCount }
     search.asksForLayout = patterns.contains { [isFixed] in Self.spellsOutLayoutSpace($0, isFixed: isFixed) }
     self.search = search
   }
@@ -52,13 +54,14 @@ struct GrepOptions: CommandOptions {
   }
 
   /// The precedence is that of GNU grep.
-  private static func form(in arguments: some Arguments) -> Form {
+  private static func form(in arguments: some Arguments, selectsNoLine: Bool) -> Form {
     if arguments[GrepFlags.quiet] { return .nothing }
     let lists = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { arguments[$0] }
     if let last = arguments.flags.inOrder(lists.map(\.flag)).last {
       return last.name == GrepFlags.otherKeys.flag.name ? .otherKeys : .keys
     }
-    return arguments[GrepFlags.count] ? .counts : .lines
+    // With -m 0, GNU grep doesn't even print counts of zero.
+    return arguments[GrepFlags.count] && !selectsNoLine ? .counts : .lines
   }
 
   private static func patterns(in arguments: some Arguments) -> [Word] {
@@ -105,6 +108,8 @@ package enum GrepFlags {
   static let matchingKeys = Flag.bool("files-with-matches", "the same as -l")
   static let otherKeys = Flag.bool("files-without-match", short: "L", "print only the keys whose values do not match")
   static let count = Flag.bool("count", short: "c", "print the number of selected lines for each key")
+  static let maxCount = Flag.integer(
+    "max-count", short: "m", "select at most this many lines of each value; a negative number means no limit")
   package static let quiet = Flag.bool(
     "quiet", short: "q", "print nothing, and exit with status 4 if no line is selected")
   static let onlyMatching = Flag.bool("only-matching", short: "o", "print only the matching parts, one on each line")
@@ -121,7 +126,7 @@ package enum GrepFlags {
 
   // `Scope.directory` is -r. Listing it keeps the resolver from adding a slash, which would skip the named key.
   static let all =
-    Flag.list(Command.ignoresCase, pattern, extended, fixed, wholeWords, keysOnly, matchingKeys)
+    Flag.list(Command.ignoresCase, pattern, extended, fixed, wholeWords, keysOnly, matchingKeys, maxCount)
     + forOneText.map(\.flag) + context
     + Flag.list(Scope.prefix, Scope.directory)
 }

@@ -17,7 +17,8 @@ struct LineSelection {
   /// With a context, even of 0 lines, adjacent lines form groups.
   var context: (before: Int, after: Int)?
 
-  func lines(in text: Data, matching pattern: LinePattern) -> [FoundLine] {
+  /// - Parameter maxCount: the number of selected lines after which even a matching line is only context.
+  func lines(in text: Data, matching pattern: LinePattern, maxCount: Int) -> [FoundLine] {
     text.withUnsafeBytes { bytes in
       var lines: [UnsafeRawBufferPointer] = []
       bytes.forEachLine { lines.append($0) }
@@ -25,18 +26,22 @@ struct LineSelection {
       var shownCount = 0
       func show(_ index: Int, as kind: FoundLine.Kind) {
         if context != nil, found.isEmpty || index > shownCount { found.append(FoundLine(kind: .groupStart)) }
+        shownCount = index + 1
+        // -o prints parts of the selected lines, or with -v of the context lines.
+        if isOnlyMatching, (kind == .selected) == isInverted { return }
         let parts = isOnlyMatching ? pattern.matchingParts(of: lines[index]) : [Data(lines[index])]
         found += parts.map { FoundLine(text: $0, kind: kind, number: index + 1) }
-        shownCount = index + 1
       }
       let (before, after) = context ?? (0, 0)
       let matches = pattern.test
       var lastSelected: Int?
+      var selectedCount = 0
       for index in lines.indices {
-        if matches(lines[index]) != isInverted {
+        if selectedCount < maxCount, matches(lines[index]) != isInverted {
           for earlier in max(shownCount, index - before)..<index { show(earlier, as: .context) }
           show(index, as: .selected)
           lastSelected = index
+          selectedCount += 1
         } else if let lastSelected, index - lastSelected <= after {
           show(index, as: .context)
         }

@@ -32,6 +32,8 @@ struct ValueSearch {
   var objectLines = ObjectLines.shown
   /// If set, all lines of a value come from one text, which for an object is its YAML.
   var selection: LineSelection?
+  /// The largest number of lines to select in one value.
+  var maxCount = Int.max
   /// One for each thread.
   private var patterns: [LinePattern]
   private let traces: StoredTraces?
@@ -60,6 +62,7 @@ struct ValueSearch {
   var isInverted: Bool { selection?.isInverted == true }
 
   private func result(for value: Data, matching pattern: LinePattern) -> Result {
+    if maxCount == 0 { return Result() }
     let mayBeObject = decodes && KubernetesObject.mayBe(value)
     if mayBeObject, !isInverted, traces?.appear(in: value) == false { return Result() }
     var stored = pattern.lines(in: value)
@@ -102,9 +105,9 @@ struct ValueSearch {
 
   private func result(in text: Data, with matches: [Data], of pattern: LinePattern) -> Result {
     guard let selection, isInverted || !matches.isEmpty else {
-      return Result(lines: matches.map { FoundLine(text: $0) })
+      return Result(lines: matches.prefix(maxCount).map { FoundLine(text: $0) })
     }
-    return Result(lines: selection.lines(in: text, matching: pattern))
+    return Result(lines: selection.lines(in: text, matching: pattern, maxCount: maxCount))
   }
 
   private func isAnswered(by stored: [Data]) -> Bool {

@@ -36,7 +36,7 @@ struct GrepTests {
       for _ in 0..<TestTier.count(everyday: 100, merge: 500) {
         var words =
           pick(withObjects ? 1...3 : 0...3, of: oneText) + pick(0...2, of: "-i -r -l --word-regexp --word-regexp")
-        words += pick(1...1, of: "-E -E -F")
+        words += pick(1...1, of: "-E -E -F") + pick(0...2, of: "-m0 -m1 -m1 -m2 -m3 --max-count=2 -m1000")
         let patterns = pick(1...2, of: "a ab a.b a|ab|aba (a|b)+ ^a b$ ^$ [a-z]+: ginx shop/web traefik kind A1 1_?a*")
         words += patterns.count == 1 ? patterns : patterns.flatMap { ["-e", $0] }
         let expected = try await Program.run("grep", ["-a"] + words + files, environment: ["LC_ALL": "C.UTF-8"])
@@ -64,7 +64,7 @@ struct GrepTests {
       let patterns = #""errors":[^0] "owner":[^n] "errors":[0-9]* pending :\s*[^0"n] ^.$ ,$ \s [^!-~] 1,. "s":."p"#
       func keys(in output: String) -> Set<String> { Set(files.filter(output.contains)) }
       for _ in 0..<TestTier.count(everyday: 60, merge: 300) {
-        let words = pick(0...2, of: "-v -o -c -l -L -n -i -A1") + ["-E"] + pick(1...1, of: patterns)
+        let words = pick(0...2, of: "-v -o -c -l -L -n -i -A1 -m1") + ["-E"] + pick(1...1, of: patterns)
         let expected = try await Program.run("grep", words + files, environment: ["LC_ALL": "C.UTF-8"]).text
         for stage in stages {
           let found = await stage.run("grep \(words.map { "'\($0)'" }.joined(separator: " ")) \(folder.path)").output
@@ -119,6 +119,8 @@ struct GrepTests {
     ("grep ' |[[:space:]]' /short", ""), (#"grep -l '"on": *[^1]'"#, ""), (#"grep -l '"on":\s1'"#, "/short\n"),
     (#"grep -lF '"on": 1'"#, "/short\n"), (#"grep -l '^ +"on"'"#, "/short\n"), (#"grep -v '"on": 1' /short"#, ""),
     (#"grep -o '"host": "d.*"'"#, "/json:\"host\": \"db\"\n"), (#"grep 'debug|"host":[^"]'"#, "/json:\(json)\n"),
+    (#"grep -m1 'debug|host'"#, "/json:  \"debug\": true,\n"), ("grep -im 1 PORT", "/r/map:    port 1\n"),
+    ("grep -m -1 . /k/sub", "/k/sub:other\n/k/sub:/path\n"),
     ("grep -E hunter2", "/r/secret:(matches only as it is stored)\n"),
   ])
   func atThePrompt(line: String, expected: String) async throws {
@@ -135,6 +137,9 @@ struct GrepTests {
     ("grep -L Secret /r", "/r/map\n/r/pod\n"), ("grep -v x /r/encrypted", ""), ("grep -o key1", "/r/encrypted:key1\n"),
     (#"grep -lF $'needle\nother'"#, "/k\n/k/sub\n/kk\n"),
     (#"grep -o '"host":".*?"'"#, "/json:\"host\":\"db\"\n"),
+    ("grep -m1 port", "/r/map:    port 1\n"), ("grep -lm1 hunter2", "/r/secret\n"), ("grep -cm0 needle", ""),
+    ("grep -m1 -A1 h /k/sub", "/k/sub:other\n/k/sub-/path\n"), ("grep -om1 -A1 h /k/sub", "/k/sub:h\n"),
+    ("grep -vc -m -1 x /k/sub", "/k/sub:2\n"),
     ("grep --files-with-matches other", "/k/sub\n"),
     ("grep -nv other /k/sub", "/k/sub:2:/path\n"), ("grep -c other /k", "/k/sub:1\n"),
     ("grep -c --hex --no-filename needle /kk", "1\n"),
@@ -158,6 +163,7 @@ struct GrepTests {
   @Test(arguments: [
     ("grep -L app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces"),
     ("grep -v x /kk | wc -l > count", "add -h"), ("grep x /k -o json", "use `-w json`"),
+    ("grep -m0 needle", "nothing was selected"),
     ("grep -w json /k", "/k is the pattern"), ("wc -c /k/*", "use `du`"), ("wc -l /k/", "use `du`"),
   ])
   func habitsAtThePrompt(line: String, advice: String) async throws {
