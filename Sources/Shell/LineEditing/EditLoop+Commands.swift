@@ -78,7 +78,7 @@ extension EditLoop {
     case .scalar("\u{1a}"): binding = .suspend
     case .scalar(let scalar) where decoder.isInSequence && scalar.isASCII: return wchar_t(scalar.value)
     case .scalar("\u{5}") where suggestedRest != nil, .end where suggestedRest != nil,
-      .right where suggestedRest != nil:
+      .scalar("\u{6}") where suggestedRest != nil, .right where suggestedRest != nil:
       binding = .acceptSuggestion
     case .scalar(let scalar):
       return (0x80..<0xa0).contains(scalar.value) ? nil : wchar_t(scalar.value)

@@ -276,13 +276,14 @@ struct EditorTests {
     try plain.wait(for: "\u{1b}[0;2mKEY VALUE\u{1b}[0m")
   }
 
-  @Test("The right arrow accepts a suggestion from the history")
-  func suggestion() throws {
+  @Test("The right arrow and Ctrl-F accept a suggestion from the history", arguments: ["\u{1b}[C", "\u{6}"])
+  func suggestion(key: String) throws {
     let terminal = try demo()
     try enter(terminal, "get /app/one", reads: "get /app/one")
     terminal.type("ge")
     try expect(terminal, shows: "demo> get /app/one", cursor: 8)
-    try enter(terminal, "\u{1b}[C!", reads: "get /app/one!")
+    try enter(terminal, key + "!", reads: "get /app/one!")
+    try enter(terminal, "ge\u{1}" + key + "!", reads: "g!e")
     try enter(terminal, "ge", reads: "ge")
   }
 
