@@ -254,7 +254,16 @@ final class Completer: Sendable {
     guard "--".utf8.starts(with: typed.prefix(2)) else { return Matches() }
     let all = command.flags + GlobalFlags.everywhere
     let flags = NameMatcher.best(of: all, for: typed.dropFirst(2)) { Array($0.name.utf8) }
-    return Matches(words: flags.map { .init("--\($0.name)", $0.summary, rule: .alreadyMatched) })
+    let long = flags.map { Matches.Word("--\($0.name)", $0.summary, rule: .alreadyMatched) }
+    return Matches(words: typed.count == 1 ? shorthands(of: all) + long : long)
+  }
+
+  /// Leaves out -h, which for commands such as `ls` and `grep` has its Unix meaning at the prompt.
+  private func shorthands(of flags: [Flag]) -> [Matches.Word] {
+    flags.compactMap { flag in
+      guard let letter = flag.shorthand, flag.name != GlobalFlags.help.flag.name else { return nil }
+      return Matches.Word("-\(letter)", flag.summary, rule: .alreadyMatched)
+    }
   }
 
   private func commandNames(after words: [Word]) -> Matches {

@@ -81,6 +81,18 @@ struct CompletionTests {
     #expect(found == expected)
   }
 
+  @Test("A single dash offers the short flags before the long ones")
+  func shortFlags() async {
+    let long = await Self.insertions("ls --")
+    #expect(long.contains("--long") && long.allSatisfy { $0.hasPrefix("--") })
+    #expect(await Self.insertions("ls -") == ["-r", "-l", "-w"] + long)
+    #expect(await Self.insertions("ls -l").isEmpty)
+    for command in CommandTable.standard.commands {
+      let found = await Self.insertions("\(command.name) -")
+      #expect(Set(found).count == found.count, "\(command.name): \(found)")
+    }
+  }
+
   @Test(
     "A transaction on one line is completed",
     arguments: [
