@@ -15,6 +15,20 @@ struct BadInputTests {
     return (status, captured.sink.errors)
   }
 
+  @Test(
+    "Quotes are advised only if they could remove the extra arguments",
+    arguments: [
+      ("put /a two words", true), ("put /job ls /tmp", true), ("put /my key /tmp", true), ("ls /my files", true),
+      ("grep two words /a", true), ("cp /my key /other key", true), ("snapshot save my backup.db", true),
+      ("role add read only", true), ("grep db1 /a /b", false), ("cp /a /b /dir/", false), ("ls /a /b", false),
+      ("get /a /b /c", false), ("del /a /b /c d", false), ("lease grant 5 6", false), ("exit 1 2", false),
+      ("member remove a b", false), ("lease revoke 1 2", false),
+    ])
+  func adviceToQuote(line: String, isAdvised: Bool) async throws {
+    let errors = try await Self.run(Array(line.utf8)).errors
+    #expect(errors.contains("usage:") && errors.contains("quote any argument") == isAdvised, "\(errors)")
+  }
+
   private static let longSize = TestTier.current == .everyday ? 2 << 20 : 10 << 20
 
   static let binaries: [(name: String, bytes: [UInt8], status: Int32, errors: String)] = [

@@ -312,6 +312,16 @@ extension CommandTable.Parsed {
     return words.map(\.text).last { OutputFormat(rawValue: $0) != nil }
   }
 
+  /// True if the extra words could be parts of other arguments. A word that begins with a slash is taken for another
+  /// key, unless it continues a value.
+  private var mayLackQuotes: Bool {
+    guard command.parameters.contains(where: \.kind.mayContainSpaces) else { return false }
+    let continuationCount = words.indices.dropFirst().count { index in
+      words[index].bytes.first != UInt8(ascii: "/") || command.parameter(at: index - 1).kind == .value
+    }
+    return continuationCount >= words.count - command.maximumWords
+  }
+
   func tooManyArguments() -> ShellError {
     let extra = words[command.maximumWords]
     let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
@@ -320,7 +330,7 @@ extension CommandTable.Parsed {
       error.remedy = "write each command on its own line; if `\(found.text)` is meant as text, quote it"
     } else {
       error.usage = command.usage
-      if !command.parameters.isEmpty { error.remedy = "quote any argument that contains spaces" }
+      if mayLackQuotes { error.remedy = "quote any argument that contains spaces" }
       if command.place == .session, words.count == 2, ["add", "create", "new", "set"].contains(words[0].text) {
         error.remedy = "omit `\(words[0].text)`, because \(command.name) has no subcommands"
       }

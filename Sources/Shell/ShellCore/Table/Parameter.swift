@@ -65,6 +65,16 @@ package struct Parameter: Sendable {
     case command
     /// Any other text.
     case text
+
+    var mayContainSpaces: Bool {
+      switch self {
+      case .key, .directory, .pastKey, .value, .user, .role, .file, .text: true
+      case .revision, .member, .node, .nodeGroups, .lease, .watch, .integer, .duration, .choice, .url, .endpoint,
+        .context,
+        .command:
+        false
+      }
+    }
   }
 
   /// What an argument names, beyond its kind. It decides what Tab offers, and what a final slash means.
