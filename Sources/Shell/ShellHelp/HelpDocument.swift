@@ -51,12 +51,18 @@ struct HelpDocument: Sendable {
 }
 
 extension HelpDocument {
-  init(_ command: Command) {
+  /// `member remove` is also indexed as `member delete`, because the other commands use that verb.
+  static func all(for command: Command) -> [HelpDocument] {
+    let titles = command.name == "member remove" ? [command.name, "member delete"] : [command.name]
+    return titles.map { HelpDocument(command, title: $0) }
+  }
+
+  private init(_ command: Command, title: String) {
     let flags = command.flags.map { "\($0.name) \($0.summary)" }
     // etcd's commands say member where many people say node.
     let synonym = command.name.hasPrefix("member ") ? "node" : ""
     self.init(
-      name: command.name, summary: command.summary, heading: nil, title: SearchText(command.name),
+      name: command.name, summary: command.summary, heading: nil, title: SearchText(title),
       subtitle: SearchText("\(command.summary) \(command.group.rawValue) \(synonym)"),
       body: SearchText(([command.details] + command.aliases + flags).joined(separator: " ")))
   }
