@@ -317,7 +317,7 @@ let package = Package(
         ]),
       .testTarget(
         name: "EmbeddedClusterTests",
-        dependencies: ["EmbeddedCluster", "EtcdServer", "EtcdAPI", "DiskIO", "TestSupport"]),
+        dependencies: ["EmbeddedCluster", "EtcdServer", "Recovery", "EtcdAPI", "DiskIO", "TestSupport"]),
       .testTarget(
         name: "ServerProcessTests",
         dependencies: ["etch", "ServerProcess", "Documents", "EtcdServer", "EtcdAPI", "TestSupport", logging],

@@ -15,6 +15,8 @@ public final class EmbeddedCluster: Sendable {
   public struct Configuration: Sendable {
     /// The number of nodes in a new cluster, named `node-1` and so on. An existing cluster keeps its nodes.
     public var nodeCount: Int
+    /// The members of a new cluster, in place of those numbered nodes.
+    public var initialMembers: [InitialMember]?
     /// Nil for a cluster in memory.
     public var folder: String?
     /// The settings that all nodes share.
@@ -68,6 +70,7 @@ public final class EmbeddedCluster: Sendable {
 
   /// Creates a cluster, or starts the nodes of the one in the directory.
   public static func boot(_ configuration: Configuration) async throws(EtcdError) -> EmbeddedCluster {
+    var configuration = configuration
     let folder =
       configuration.folder.map { ClusterDirectory(path: $0, disk: PosixDisk(keepingOwnerOf: $0)) }
       ?? ClusterDirectory(path: "/cluster", disk: MemoryDisk())
@@ -82,23 +85,25 @@ public final class EmbeddedCluster: Sendable {
           .system("etch --nodes \(String(configuration.nodeCount)) --from-snapshot \(folder.path) --data-dir \(copy)")
         ])
     }
-    let names = found ?? (1...configuration.nodeCount).map { "node-\($0)" }
+    let members =
+      found?.map(InitialMember.init(named:)) ?? configuration.initialMembers
+      ?? (1...configuration.nodeCount).map { InitialMember(named: "node-\($0)") }
+    let names = members.map(\.name)
     // Refuse invalid settings before creating anything.
     for number in names.indices { _ = try configuration.listenURLs(number) }
-    if let restore = configuration.restore {
+    // The cluster must not keep this closure, which holds a whole copy of the data.
+    if let restore = configuration.restore.take() {
       guard found == nil else {
         throw EtcdError(
           .invalidArgument, "\(folder.path) already contains a cluster",
           remedy: "omit --from-snapshot to start that cluster, or specify another --data-dir")
       }
-      for name in names {
-        try restore(name, names.map(InitialMember.init(named:)), "\(folder.path)/\(name)", folder.disk)
-      }
+      for name in names { try restore(name, members, "\(folder.path)/\(name)", folder.disk) }
     }
     if found == nil { try folder.setNames(names) }
     let cluster = EmbeddedCluster(configuration, folder, names)
     do throws(EtcdError) {
-      for name in names { try await cluster.launch(name, .together(names.map(InitialMember.init(named:)))) }
+      for member in members { try await cluster.launch(member.name, .together(members), peerURLs: member.peerURLs) }
     } catch {
       await cluster.close()
       throw error

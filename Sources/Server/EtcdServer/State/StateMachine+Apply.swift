@@ -42,7 +42,7 @@ extension StateMachine.Core {
         guard next.index > position.index else { return outcome(ofRepeated: entry) }
         position = next
       } else {
-        if isClosed { return .failure(.stopped) }
+        if isClosed || areWritesSuspended { return .failure(.stopped) }
         position.index += 1
       }
       guard let command = entry.command else { return .success(.none) }

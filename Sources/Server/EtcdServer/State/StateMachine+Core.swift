@@ -33,6 +33,8 @@ extension StateMachine {
     /// Whether compacted revisions are being removed, and the calls to make when that is done.
     var isSweeping = false
     var sweepWaiters: [@Sendable () -> Void] = []
+    /// Whether a node without a log refuses all writes.
+    var areWritesSuspended = false
     var isClosed = false
   }
 }

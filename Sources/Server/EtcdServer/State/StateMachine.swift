@@ -66,6 +66,11 @@ final class StateMachine: Sendable {
 // MARK: Writing
 
 extension StateMachine {
+  var areWritesSuspended: Bool {
+    get { core.withLock { $0.areWritesSuspended } }
+    set { core.withLock { $0.areWritesSuspended = newValue } }
+  }
+
   /// Decides which commands of the next batch go into the log.
   var proposalGate: ProposalGate { core.withLock { ProposalGate(quota, size: $0.databaseSize, $0.state) } }
 

@@ -30,6 +30,9 @@ public struct Backup: Sendable {
     if !notes.isEmpty { noteAlarms() }
   }
 
+  /// The data of a node in this process.
+  package init(of node: EtcdNode) throws(EtcdError) { state = try node.copyOfState() }
+
   init(state: ClusterState, notes: [String]) {
     self.state = state
     self.notes = notes

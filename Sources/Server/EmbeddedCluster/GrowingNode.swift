@@ -1,0 +1,112 @@
+import EtcdAPI
+import EtcdServer
+import SwiftProtobuf
+import Synchronization
+
+/// A standalone in-memory node that can become a cluster of one while its callers keep running. It starts standalone
+/// because a cluster needs twice the memory.
+///
+///     suspend writes --> copy the data into a cluster --> send calls there --> close the node
+///                                   | fails
+///                                   +--> resume writes
+public final class GrowingNode: Sendable {
+  private enum Stage {
+    case standalone(EtcdNode)
+    /// The revision is the last one that the standalone node wrote.
+    case grown(EmbeddedCluster, revision: Int64)
+
+    var etcd: any Etcd & MetricsSource & StorageFailureSource {
+      switch self {
+      case .standalone(let node): node
+      case .grown(let cluster, _): cluster
+      }
+    }
+  }
+
+  private let stage: Mutex<Stage>
+  private let isClosed = Atomic(false)
+
+  public init(_ node: EtcdNode) { stage = Mutex(.standalone(node)) }
+
+  private var current: Stage { stage.withLock { $0 } }
+
+  /// The cluster, and the last revision from before it; nil while the node is standalone.
+  var successor: (cluster: EmbeddedCluster, revision: Int64)? {
+    if case .grown(let cluster, let revision) = current { (cluster, revision) } else { nil }
+  }
+
+  /// Replaces the node with a cluster. If this throws, nothing has changed. Only one task may call it at a time.
+  ///
+  /// - Parameter boot: starts a cluster with a copy of the node's data.
+  public func grow(by boot: (EtcdNode) async throws -> EmbeddedCluster) async throws -> EmbeddedCluster {
+    switch current {
+    case .grown(let cluster, _): return cluster
+    case .standalone(let node):
+      node.suspendWrites()
+      do {
+        let cluster = try await boot(node)
+        stage.withLock { $0 = .grown(cluster, revision: node.revision) }
+        await node.close()
+        return cluster
+      } catch {
+        node.resumeWrites()
+        throw error
+      }
+    }
+  }
+
+  /// Makes a call, and repeats it for as long as the standalone node refuses it because of ``grow(by:)``.
+  private func forward<Response>(
+    _ call: (any Etcd) async throws(EtcdError) -> Response
+  ) async throws(EtcdError) -> Response {
+    while true {
+      let stage = current
+      do throws(EtcdError) {
+        return try await call(stage.etcd)
+      } catch {
+        guard case .standalone = stage, error.is(.stopped), !isClosed.load(ordering: .relaxed) else { throw error }
+      }
+      do { try await Task.sleep(for: RetryPolicy.pause) } catch { throw .cancelled }
+    }
+  }
+}
+
+extension GrowingNode: Etcd {
+  public var endpoints: [String] { current.etcd.endpoints }
+
+  public func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response {
+    try await forward { etcd throws(EtcdError) in try await etcd.call(rpc, request, at: endpoint) }
+  }
+
+  public func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
+    try await forward { etcd throws(EtcdError) in try await etcd.leaseKeepAlive(request) }
+  }
+
+  public func snapshot(
+    _ request: SnapshotRequest, at endpoint: String
+  ) async throws(EtcdError) -> ResponseStream<SnapshotResponse> {
+    try await forward { etcd throws(EtcdError) in try await etcd.snapshot(request, at: endpoint) }
+  }
+
+  public func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
+    try await forward { etcd throws(EtcdError) in
+      let stream = try await etcd.watch(request)
+      return etcd is EtcdNode ? GrowingNodeWatch(request, openedAs: stream, on: self).stream : stream
+    }
+  }
+
+  public func close() async {
+    isClosed.store(true, ordering: .relaxed)
+    await current.etcd.close()
+  }
+}
+
+extension GrowingNode: MetricsSource, StorageFailureSource {
+  public func metrics(at endpoint: String) async throws(EtcdError) -> String {
+    try await current.etcd.metrics(at: endpoint)
+  }
+
+  public var storageFailures: [StorageFailure] { current.etcd.storageFailures }
+}
