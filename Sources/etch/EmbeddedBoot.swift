@@ -47,6 +47,8 @@ struct EmbeddedBoot {
       try Self.checkDepth(of: folder)
       return try await single(in: folder)
     case .empty: return try await single(in: nil)
+    // The connections of other clients could not move to a cluster.
+    case .growing: return try await ports.urlsOfSingleNode().isEmpty ? growingNode() : single(in: nil)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
       let backup: Backup
@@ -90,8 +92,7 @@ struct EmbeddedBoot {
       booted = try EtcdNode.boot(configuration, copying: backup)
     } else {
       booted = try EtcdNode.boot(configuration)
-      // It lasts as long as the process, whose end needn't wait for each key to be freed.
-      _ = Unmanaged.passRetained(booted)
+      keepUntilExit(booted)
     }
     var node = try await opened(booted, at: urls)
     node.notice = booted.brokenLogCopy.map {
@@ -100,6 +101,23 @@ struct EmbeddedBoot {
     if booted.storageFailure() != nil { node.notice = "the disk is full, so the node serves only reads" }
     return node
   }
+
+  private func growingNode() throws -> LocalNodes.Node {
+    let growing = GrowingNode(try EtcdNode.boot(ports.nodeConfiguration.embedded(in: nil, clientURLs: [])))
+    keepUntilExit(growing)
+    var node = LocalNodes.Node(growing)
+    node.growIntoCluster = {
+      try await growing.grow { standalone in
+        var configuration = clusterConfiguration(of: 1, in: nil, copying: try Backup(of: standalone))
+        configuration.initialMembers = [standalone.initialMember]
+        return try await EmbeddedCluster.boot(configuration)
+      }
+    }
+    return node
+  }
+
+  /// The end of the process needn't wait for each key of an in-memory node to be freed.
+  private func keepUntilExit(_ node: AnyObject) { _ = Unmanaged.passRetained(node) }
 
   /// Opens ports for other clients, and closes the node if that fails.
   private func opened(_ node: EtcdNode, at urls: [String]) async throws -> LocalNodes.Node {
@@ -117,7 +135,19 @@ struct EmbeddedBoot {
   private func cluster(of count: Int?, in folder: String?, copying backup: Backup? = nil) async throws
     -> LocalNodes.Node
   {
-    var configuration = EmbeddedCluster.Configuration(nodeCount: count ?? 1, folder: folder)
+    let cluster = try await EmbeddedCluster.boot(clusterConfiguration(of: count ?? 1, in: folder, copying: backup))
+    var node = LocalNodes.Node(cluster, urls: cluster.urls)
+    node.lab = cluster
+    if let count, let folder, count != cluster.nodeCount {
+      node.notice = "\(folder) already contains a cluster of \(cluster.nodeCount) nodes; --nodes \(count) is ignored"
+    }
+    return node
+  }
+
+  private func clusterConfiguration(of count: Int, in folder: String?, copying backup: Backup?)
+    -> EmbeddedCluster.Configuration
+  {
+    var configuration = EmbeddedCluster.Configuration(nodeCount: count, folder: folder)
     configuration.node = ports.nodeConfiguration
     // Nobody can replay a WAL that is in memory.
     if folder == nil { configuration.node.retention.walCount = nil }
@@ -133,13 +163,7 @@ struct EmbeddedBoot {
       let open = try await ports.open(at: urls, for: node)
       return ClusterPorts(urls: open.urls, setReading: open.setReading) { await open.close(within: $0) }
     }
-    let cluster = try await EmbeddedCluster.boot(configuration)
-    var node = LocalNodes.Node(cluster, urls: cluster.urls)
-    node.lab = cluster
-    if let count, let folder, count != cluster.nodeCount {
-      node.notice = "\(folder) already contains a cluster of \(cluster.nodeCount) nodes; --nodes \(count) is ignored"
-    }
-    return node
+    return configuration
   }
 
   /// Refuses the directory `member` of a data directory. A new node in it would make the keys seem lost.

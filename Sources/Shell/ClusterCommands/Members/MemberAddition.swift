@@ -21,7 +21,11 @@ struct MemberAddition {
     try invocation.warn(of: urlWarnings)
     // With its default settings, etcd refuses every other addition that would cause quorum loss.
     let isSecondVoter = !options.isLearner && members.count { !$0.isLearner } == 1
-    if isSecondVoter {
+    if session.canGrow { try checkIsNewName(name, among: members) }
+    if isSecondVoter, session.canGrow {
+      try await invocation.confirm(
+        "Two members need each other for quorum, so nothing will work until you start \(name). Add the member?")
+    } else if isSecondVoter {
       invocation.note("quorum will be 2 of 2 members, so writes will fail until you start \(name)")
       try await invocation.confirm("With --learner or --wait, writes continue. Add the member anyway?")
     } else if !urlWarnings.isEmpty {
@@ -40,7 +44,7 @@ struct MemberAddition {
 
   /// Empty if there is nothing to check, or if the cluster doesn't tell.
   private func currentMembers() async throws(EtcdError) -> [Member] {
-    let takesMembers = !session.node.isEmbedded || session.node.lab != nil
+    let takesMembers = !session.node.isEmbedded || session.node.lab != nil || session.canGrow
     guard session.conventions.helpsWithMembers, takesMembers else { return [] }
     do {
       return try await invocation.etcd.memberList(MemberListRequest()).members
@@ -49,6 +53,14 @@ struct MemberAddition {
       if error.connectionProblem != nil { throw error }
       return []
     }
+  }
+
+  /// `lab start` selects a node by its name. If it couldn't start the new member, the keys would stay out of reach.
+  private func checkIsNewName(_ name: String, among members: [Member]) throws(ShellError) {
+    let word = invocation.words[0]
+    if name.isEmpty { throw .badArguments("the name of the member is empty", at: word) }
+    guard members.contains(where: { $0.name == name }) else { return }
+    throw .badArguments("a member named \(word.shown) already exists", remedy: "choose another name", at: word)
   }
 
   private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {
@@ -78,6 +90,11 @@ struct MemberAddition {
       do throws(EtcdError) {
         return try await invocation.etcd.memberAdd(request)
       } catch {
+        // A standalone node reports any other problem with the request first, so an invalid one changes nothing.
+        if error.code == .unimplemented, session.canGrow {
+          try await session.growIntoCluster()
+          continue
+        }
         guard let reason = reasonToWait(after: error) else { throw error }
         if reason != explained {
           console.writeErrorLine("waiting until \(reason)")

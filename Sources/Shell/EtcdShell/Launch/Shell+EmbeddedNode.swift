@@ -40,6 +40,7 @@ extension Shell {
     node.clientFiles = local.clientFiles
     node.seedDidRun = local.seedDidRun
     node.lab = local.lab
+    node.growIntoCluster = local.growIntoCluster
     node.monitor = local.monitor
     node.writerOfRevision = local.writerOfRevision
     node.dataDirectory = dataDirectory

@@ -193,7 +193,7 @@ public struct Shell: Sendable {
   private func open(_ launch: inout Launch, _ console: Console) async throws -> Session.Node {
     switch launch.node {
     case .remote: return try launch.connection.open(console)
-    case .memory: return try await boot(.empty, "memory", &launch, console)
+    case .memory: return try await boot(launch.opensPrompt ? .growing : .empty, "memory", &launch, console)
     case .durable(let directory): return try await boot(.directory(directory), directory, &launch, console)
     case .cluster(let count, let directory):
       return try await boot(.cluster(nodeCount: count, directory: directory), directory ?? "memory", &launch, console)

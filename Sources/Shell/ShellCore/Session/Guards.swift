@@ -112,6 +112,11 @@ package struct Guards {
           remedy: "add --nodes to the etch command that started this program, as in `etch --nodes 3 -- PROGRAM`",
           status: ExitStatus.unsupported)
       }
+      if session.canGrow {
+        throw ShellError(
+          message, remedy: "add a member to turn this node into a cluster, or restart etch with `--nodes 5`",
+          run: ["member add node-b http://node-b:2380"], status: ExitStatus.unsupported)
+      }
       var remedy = "start an embedded cluster of five nodes, or use `--nodes 1` and grow it with `member add`"
       if !node.isEmbedded { remedy = "if another etch runs this cluster, type the command at its prompt; or \(remedy)" }
       throw ShellError(

@@ -9,6 +9,8 @@ public struct LocalNodes: Sendable {
   public enum Start: Sendable {
     /// No data; kept in memory.
     case empty
+    /// The same, but the node can become a cluster later, unless it listens for other clients.
+    case growing
     /// The data in this directory, which is created if necessary.
     case directory(String)
     /// A copy of a backup, kept in memory or in a new directory. With a count, a cluster holds it.
@@ -18,7 +20,7 @@ public struct LocalNodes: Sendable {
 
     package var directory: String? {
       switch self {
-      case .empty: nil
+      case .empty, .growing: nil
       case .directory(let directory): directory
       case .copy(_, let directory, _), .cluster(_, let directory): directory
       }
@@ -27,7 +29,7 @@ public struct LocalNodes: Sendable {
     /// The size of a new cluster; nil for a single node.
     package var nodeCount: Int? {
       switch self {
-      case .empty, .directory: nil
+      case .empty, .growing, .directory: nil
       case .copy(_, _, let count): count
       case .cluster(let count, _): count
       }
@@ -39,6 +41,8 @@ public struct LocalNodes: Sendable {
     package var etcd: any Etcd
     /// Controls an embedded cluster.
     public var lab: (any Lab)?
+    /// Moves the node's data into a cluster of one, which ``etcd`` then calls. Nil if the node can't grow.
+    package var growIntoCluster: (@Sendable () async throws -> any Lab)?
     /// Reports the calls of other clients; nil if the node accepts none.
     public var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.

@@ -40,6 +40,8 @@ package final class Session: Sendable {
     package let kind: Kind
     /// Controls an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
+    /// Moves a standalone node's data into a cluster of one, which ``etcd`` then calls. Nil if the node can't grow.
+    package var growIntoCluster: (@Sendable () async throws -> any Lab)?
     /// Reports the calls of an embedded node's other clients; nil if it accepts none.
     package var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.
@@ -102,6 +104,7 @@ package final class Session: Sendable {
     var isFreeingSpace = false
     var isRestartingMembers = false
     var transactionPart: TransactionPart?
+    var labObserver: @Sendable (LabEvent) -> Void = { _ in }
   }
 
   package let conventions: Conventions
@@ -341,6 +344,28 @@ package final class Session: Sendable {
   package func pin(to name: String?) throws(ShellError) {
     guard overlay == nil else { throw ShellError("cannot select a node during a dry run or an atomic script") }
     state.withLock { $0.node.pinnedNode = name }
+  }
+
+  /// Observes the embedded cluster, including one that the node only grows into later.
+  package func observeLab(_ observer: @escaping @Sendable (LabEvent) -> Void) {
+    state.withLock { $0.labObserver = observer }
+    node.lab?.observe(observer)
+  }
+
+  /// True if `member add` may turn the standalone node into an embedded cluster. Only a typed line can do that.
+  package var canGrow: Bool { node.growIntoCluster != nil && isAttended }
+
+  /// Turns the standalone node into an embedded cluster of one. Background jobs keep running. If this throws, nothing
+  /// has changed.
+  package func growIntoCluster() async throws {
+    guard let lab = try await node.growIntoCluster?() else { return }
+    let observer = state.withLock { state in
+      state.node.growIntoCluster = nil
+      state.node.lab = lab
+      state.node.commandTimeout = state.connection.commandTimeout
+      return state.labObserver
+    }
+    lab.observe(observer)
   }
 
   /// Switches to other nodes or another user, once one of the nodes has answered. Stops the watches on the old node.

@@ -78,7 +78,7 @@ package struct PromptRunner {
     }
     await greet(session)
     let style = TerminalStyle(color: plain.isColored)
-    session.node.lab?.observe { event in
+    session.observeLab { event in
       if let notice = event.kind.notice { sink.announce(style.paint(notice, TerminalStyle.dim)) }
       sink.promptChanged()
     }

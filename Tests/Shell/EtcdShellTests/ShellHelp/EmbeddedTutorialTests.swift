@@ -11,11 +11,12 @@ struct EmbeddedTutorialTests {
   private static let pairs = Array(allPairs.prefix(TestTier.current == .release ? allPairs.count : 1))
   private let folder = TemporaryFolder()
 
-  @Test("can be typed at a terminal", arguments: pairs)
+  @Test("can be typed at the first prompt, where a lease, a lock and a watch outlast it", arguments: pairs)
   func typed(killing pair: String) async throws {
+    let killed = pair.replacing("node-1", with: "default")
     var steps: [(line: String, output: [String])] = []
     for case .code("etch-session", let lines) in ManualDocument.named("getting-started.md").blocks {
-      for line in lines.map({ $0.replacing(Self.allPairs[0], with: pair) }) {
+      for line in lines.map({ $0.replacing("default node-b", with: killed) }) {
         if line.hasPrefix("> ") {
           steps.append((String(line.dropFirst(2)), []))
         } else {
@@ -24,8 +25,12 @@ struct EmbeddedTutorialTests {
       }
     }
     try #require(steps.count > 20)
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["--nodes", "1"], environment: ["NO_COLOR": "1"])
-    try terminal.wait(for: "etch:")
+    let terminal = try PseudoTerminal.run(Program.etch, environment: ["NO_COLOR": "1"], columns: 200)
+    try terminal.wait(for: "etch:memory>")
+    let preparation = [
+      "watch '' --prefix &", "let lease = lease grant 1200", "put leased 1 --lease $lease", "lock door --ttl 1200 &",
+    ]
+    for line in preparation { try #require(try !terminal.run(line).contains("Error"), "\(terminal.screen.text)") }
     for (line, expected) in steps {
       func isAsShown() throws -> Bool {
         let output = try terminal.run(line)
@@ -38,6 +43,21 @@ struct EmbeddedTutorialTests {
         try #require(try isAsShown(), "\(terminal.screen.text)")
       }
     }
+
+    #expect(try terminal.run("jobs").contains("holding"), "\(terminal.screen.text)")
+    #expect(try !terminal.run("lease revoke $lease --yes").contains("Error"), "\(terminal.screen.text)")
+    // The holder learns of this deletion only from its own watch, which it opened before the node grew.
+    terminal.type("del door/ --prefix --yes\r")
+    try terminal.wait(for: "was deleted, or its lease was revoked")
+    _ = try terminal.run("put last 1")
+    try await eventually { terminal.output.contains("PUT last@") }
+    let events = terminal.output.matches(of: /\[1\] \S+ (PUT|DELETE) ([a-z]+)\S*@(\d+)/).map {
+      "\($0.1) \($0.2) \($0.3)"
+    }
+    #expect(
+      events == [
+        "PUT leased 2", "PUT door 3", "PUT one 4", "PUT two 5", "DELETE leased 6", "DELETE door 7", "PUT last 8",
+      ])
   }
 
   @Test("runs as a piped command file, without warnings", arguments: pairs)

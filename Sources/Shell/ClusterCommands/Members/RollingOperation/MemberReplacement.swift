@@ -77,7 +77,7 @@ struct MemberReplacement {
     let name = invocation.words[0].text
     let urls = try normalized(options.peerURLs)
     let cluster = try await RollingOperation.preflight(for: invocation, to: "add a member")
-    try invocation.checkHasMemberProcesses()
+    if !invocation.session.canGrow { try invocation.checkHasMemberProcesses() }
     let replacement = try Replacement(adding: name, at: urls, promoting: !options.isLearner, in: cluster)
     let addition = MemberReplacement(invocation: invocation, replacement: replacement, original: replacement.addition)
     try await addition.run(after: cluster)
@@ -135,6 +135,7 @@ struct MemberReplacement {
       notes: replacement.notes)
     if let old = replacement.old { plan.stoppedMembers = [old] }
     guard replacement.needsStarting else { return plan }
+    plan.needsCluster = true
     if invocation.session.connection.localConfiguration?.installation?.isKubeadm == true {
       plan.notes.append(
         """
@@ -173,7 +174,7 @@ struct MemberReplacement {
 
   private var startStep: PlanStep {
     let start = "start \(name) with an empty data directory"
-    if invocation.session.node.lab != nil { return PlanStep("start it with an empty data folder", plainly: start) }
+    if invocation.session.node.isEmbedded { return PlanStep("start it with an empty data folder", plainly: start) }
     return PlanStep("wait until you have started it with an empty data folder", plainly: "wait for you to \(start)")
   }
 

@@ -25,6 +25,8 @@ final class RollingOperation: Sendable {
     var peerURLWarnings: [PeerURLWarning] = []
     /// An irreversible consequence, printed above the confirmation question.
     var loss: String?
+    /// True if a standalone node has to grow into a cluster before the first step.
+    var needsCluster = false
     /// Fields that a dry run reports in addition to the steps.
     var fields: Record = [:]
   }
@@ -101,6 +103,7 @@ final class RollingOperation: Sendable {
     if let loss = plan.loss { question.facts = [invocation.console.fitted(loss.escapingControls)] }
     try await invocation.confirm(question, otherwise: "nothing was changed")
     invocation.console.flush()
+    if plan.needsCluster { try await invocation.session.growIntoCluster() }
     try await invocation.accountingForSignals {
       let operation = RollingOperation(invocation, try await ClusterClient(for: invocation, after: cluster), cluster)
       var failure: (any Error)?
