@@ -11,7 +11,8 @@ public struct ResourceShortage: Error, CustomStringConvertible {
 
   /// Ends the process with this error. Use it only at startup, when there is no data to lose.
   public func endProcess() -> Never {
-    SystemCalls.write("Error: \(self)\n", to: STDERR_FILENO)
+    let remedy = code == EMFILE ? "  remedy: raise the limit on open files (ulimit -n)\n" : ""
+    SystemCalls.write("Error: \(self)\n\(remedy)", to: STDERR_FILENO)
     exit(1)
   }
 }
