@@ -1,12 +1,64 @@
+import Platform
 import TestSupport
 import Testing
 
+@testable import EtcdShell
+@testable import ShellCore
+
 @Suite(.timeLimit(.minutes(5)))
 struct DescriptorLimitTests {
-  @Test("A client without enough file descriptors says so", arguments: 7...11)
+  @Test("A client without enough file descriptors says so", arguments: 4...11)
   func tooFew(limit: Int) async throws {
     let output = try await runInShell("ulimit -n \(limit); exec etch --endpoints unix://none.sock -c 'get a'")
-    #expect(output.text.contains("too many open files") && output.text.contains("ulimit -n"), "\(output)")
+    #expect(output.text.lowercased().contains("too many open files") && output.text.contains("ulimit -n"), "\(output)")
+  }
+
+  /// Lines for the commands whose examples would reach another host.
+  private static let ownLines = [
+    "connect": "connect unix://none.sock --dial-timeout 1s", "make-mirror": "make-mirror -y unix://none.sock",
+    "!": "!true",
+  ]
+  /// Commands whose examples run for a minute, or until a signal ends them.
+  private static let longRunning = ["every", "fg", "elect", "check perf", "check datascale"]
+
+  /// 8 descriptors are the least with which an embedded node starts, and 12 the least for a connection.
+  @Test(
+    "Every command succeeds or prints an error when no descriptor is left, or only one",
+    arguments: TestTier.sample(CommandTable.standard.commands.map(\.name), every: 8))
+  func everyCommand(name: String) async throws {
+    let command = Command.named(name)
+    let folder = TemporaryFolder()
+    _ = try folder.write((Self.ownLines[name] ?? command.examples.joined(separator: "\n")) + "\n", to: "script")
+    let nodes = "--nodes \(command.place == .lab ? 3 : 1)"
+    var lines = [8, 9].map { "ulimit -n \($0); exec etch \(nodes) <script" }
+    // A node that listens would dial the member that these examples add.
+    if command.group != .members {
+      lines.append("exec etch \(nodes) -- bash -c 'ulimit -n 12; exec etch <script'")
+    }
+    for line in lines {
+      let script = Self.longRunning.contains(name) ? "(\(line)) & sleep 2; kill $!; wait $!" : line
+      let output = try await folder.bash("exec 2>&1; \(script)")
+      let ranUntilStopped = script != line && output.status == 128 + SIGTERM
+      let printedError = output.status <= 128 && !output.text.isEmpty
+      #expect(output.status == 0 || ranUntilStopped || printedError, "\(line): \(output)")
+    }
+  }
+
+  @Test(
+    "A node that lacks descriptors to start says so",
+    arguments: [
+      "--nodes 1 -c 'lock a true'", "--nodes 3 --data-dir data -c 'put a 1'",
+      "--nodes 1 --listen 127.0.0.1:0 -c 'put a 1'",
+      "serve --data-dir data --listen-peer-urls http://127.0.0.1:0 --listen-metrics-urls http://127.0.0.1:0 "
+        + "--listen-client-urls http://127.0.0.1:0 --advertise-client-urls http://127.0.0.1:0",
+    ])
+  func startup(arguments: String) async throws {
+    // A server would keep running with more.
+    for limit in 4...18 {
+      let output = try await runInShell("ulimit -n \(limit); exec etch \(arguments)")
+      let isExplained = output.status < 128 && output.text.lowercased().contains("too many open files")
+      #expect(isExplained || (output.status == 0 && limit >= 8), "\(limit): \(output)")
+    }
   }
 
   @Test("A pipe works or says why not, however few descriptors there are")
@@ -20,6 +72,23 @@ struct DescriptorLimitTests {
     }
     #expect(failureCount > 0)
   }
+
+  #if os(Linux)
+    /// Root is exempt from `ulimit -u`, so this leaves address space for only a few huge stacks instead.
+    @Test("The prompt and its keys survive when background jobs have taken all threads")
+    func threads() throws {
+      let (stackKiB, stackCount) = (1 << 22, 24)
+      let limits = "ulimit -s \(stackKiB) && ulimit -v \(stackKiB * stackCount + stackKiB / 2)"
+      let terminal = try PseudoTerminal.run(
+        "sh", arguments: ["-c", #"\#(limits) && exec "$0" --nodes 1"#, Program.etch],
+        environment: ["MALLOC_ARENA_MAX": "1"])
+      try terminal.wait(for: "etch:")
+      try terminal.run("put a precious")
+      for index in 0..<stackCount { try terminal.run("lock name\(index) sleep 30 &") }
+      try terminal.waitForScreen { $0.text.contains("cannot start a thread") }
+      #expect(try terminal.run("get a").contains("precious"))
+    }
+  #endif
 
   @Test("The prompt and its keys survive when background jobs have taken all descriptors")
   func prompt() throws {
