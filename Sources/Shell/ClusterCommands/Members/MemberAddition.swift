@@ -85,7 +85,7 @@ struct MemberAddition {
   /// sleep. Under the name etcdctl, there are no retries.
   private func addWhenHealthy(_ request: MemberAddRequest) async throws -> MemberAddResponse {
     var deadline: ContinuousClock.Instant?
-    var explained: String?
+    var explained: Set<String> = []
     while true {
       do throws(EtcdError) {
         return try await invocation.etcd.memberAdd(request)
@@ -96,9 +96,10 @@ struct MemberAddition {
           continue
         }
         guard let reason = reasonToWait(after: error) else { throw error }
-        if reason != explained {
+        // Each reason extends the wait once, so that alternating reasons can't make it endless.
+        if !explained.contains(reason) {
           console.writeErrorLine("waiting until \(reason)")
-          explained = reason
+          explained.insert(reason)
           deadline = .now + .seconds(10)
         }
         if let deadline, deadline < .now { throw await withCause(error) }
