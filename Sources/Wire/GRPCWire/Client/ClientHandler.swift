@@ -208,6 +208,9 @@ final class ClientHandler: CodecHandler {
     receive(data, at: now)
   }
 
+  /// etcd sends a ping with most responses. After the last open call, the acknowledgement can leave with the next request.
+  var delaysFlushAfterRead: Bool { calls.isEmpty }
+
   func channelInactive(context: ChannelHandlerContext) {
     handshakeEnded(codec.unparsed.map { .notHTTP2(firstBytes: $0) } ?? .closedDuringHandshake)
     close(shutdownReason ?? .lost(nil))

@@ -19,6 +19,8 @@ where InboundIn == ByteBuffer, OutboundIn == Never, OutboundOut == ByteBuffer {
   func endExpiredCalls(at now: NIODeadline)
   /// The earliest deadline of all open calls.
   var earliestDeadline: NIODeadline? { get }
+  /// Whether the output after a read should wait for the end of the turn, so that more can go into the same write.
+  var delaysFlushAfterRead: Bool { get }
 }
 
 /// The timer for all calls of a connection. Most calls end long before their deadline, so there is only one timer, for
@@ -41,6 +43,8 @@ struct CodecTurn {
 }
 
 extension CodecHandler {
+  var delaysFlushAfterRead: Bool { false }
+
   func receive(_ data: NIOAny, at time: NIODeadline) {
     turn.isReading = true
     codec.receive(unwrapInboundIn(data), now: time.uptimeNanoseconds)
@@ -49,7 +53,7 @@ extension CodecHandler {
 
   func channelReadComplete(context: ChannelHandlerContext) {
     turn.isReading = false
-    flush()
+    if delaysFlushAfterRead { scheduleFlush() } else { flush() }
     handleEvents()
   }
 
