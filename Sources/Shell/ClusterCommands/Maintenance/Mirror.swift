@@ -40,6 +40,7 @@ final class Mirror: Sendable {
     var revisionBeforeWrite = Int64.max
     /// The batches of the current write that the destination has confirmed.
     var confirmed: [[ChangeSet.Step]] = []
+    var isWriting = false
   }
 
   /// The outages are told while the mirror waits for a cluster. After the first copy, the source's watch reports its own.
@@ -89,6 +90,8 @@ final class Mirror: Sendable {
 
   /// Throws if the destination was wiped or restored, which only the next write would show otherwise.
   func checkDestination() async throws(EtcdError) {
+    // A write makes this check itself. Behind its upload, a request would time out and close the connection.
+    if progress.withLock({ $0.isWriting }) { return }
     let known = progress.withLock { $0.destinationRevision }
     guard let revision = try? await destination.currentRevision() else { return }
     progress.withLock { progress in
@@ -149,6 +152,8 @@ final class Mirror: Sendable {
   /// Writes steps without conditions, so that they can be written again after a failure.
   private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
     let known = progress.withLock { $0.destinationRevision }
+    progress.withLock { $0.isWriting = true }
+    defer { progress.withLock { $0.isWriting = false } }
     do {
       try await retrying(if: known > 0, reportingTo: destinationOutage) {
         for step in unconfirmed(among: steps) { try await writer.add(step) }
