@@ -11,7 +11,8 @@ extension Observation {
     let errors = [probe.failure, probe.read?.error, probe.write?.error].compactMap(\.self)
     guard errors.contains(where: \.mayBeCausedByFullLink), hasSlowDownload else { return false }
     // What the members report about themselves and each other doesn't depend on this machine's link.
-    return !probe.lacksLeader && isHeardByPeers(probe.member) != false
+    let isSilentToPeers = probe.header == nil && isHeardByPeers(probe.member) == false
+    return !probe.lacksLeader && !isSilentToPeers
   }
 
   private var hasSlowDownload: Bool {

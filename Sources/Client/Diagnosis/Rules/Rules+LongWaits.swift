@@ -6,6 +6,7 @@ extension Rules {
   private static let longerWindow = 30
 
   static func longWaits(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    if observation.hasAbandonedDownload { return [] }
     guard let window = observation.window, !window.isBrief, !causes.explainDelaysAtLeader(observation),
       !causes.contains(where: { [.slowAnswers, .elections].contains($0.code) && $0.severity >= .degraded })
     else { return [] }
