@@ -16,6 +16,7 @@ from rows import Figures, Row, Section, Trial, once
 from .keys import client
 
 PUTS = "Puts per second"
+GETS = "Gets per second"
 
 
 def scripts(section: Section) -> Iterator[list[Row]]:
@@ -36,6 +37,9 @@ def scripts(section: Section) -> Iterator[list[Row]]:
 
     yield [Row(SHELL, "`get k` from start to exit vs. etcdctl", [MILLISECONDS],
                partial(get, "etch"), partial(get, "etcdctl"))]
+    yield [Row(SHELL, "`status` of one member vs. `etcdctl endpoint status`", [MILLISECONDS],
+               lambda: start_to_exit(remote("etch", "status"), "is healthy"),
+               lambda: start_to_exit(remote("etcdctl", "endpoint", "status"), "\n"))]
     yield [Row(SHELL, "`etch -c 'put a 1'` on a fresh embedded node", [MILLISECONDS],
                lambda: start_to_exit([programs.etch, "-c", "put a 1"], "OK"))]
 
@@ -57,11 +61,27 @@ def scripts(section: Section) -> Iterator[list[Row]]:
 
     many, some, few = section.scaled(100_000), section.scaled(5_000), section.scaled(50)
     to_etcd = piped(some, lambda: remote("etch"))
-    yield [Row(SHELL, f"{many:,} piped puts to a node in memory", [PUTS], piped(many, lambda: [programs.etch]))]
+    in_memory = piped(many, lambda: [programs.etch])
+    yield [Row(SHELL, f"{many:,} piped puts to a node in memory", [PUTS], in_memory),
+           Row(SHELL, f"{many:,} piped puts with `--nodes 1` vs. without it", [PUTS],
+               piped(many, lambda: [programs.etch, "--nodes", 1]), in_memory)]
     yield [Row(SHELL, f"{some:,} piped puts to a node with a data directory, each synced", [PUTS],
                piped(some, lambda: [programs.etch, "--data-dir", programs.folder()]))]
     yield [Row(SHELL, f"{some:,} piped puts to etcd vs. LoadBench, 1 x 1", [PUTS], to_etcd, generator),
            Row(SHELL, f"{some:,} piped puts to etcd vs. one etcdctl process per put", [PUTS], to_etcd, processes)]
+
+    def piped_gets() -> Figures:
+        script = programs.folder() / "gets.etch"
+        script.write_text(f"get {key(0)}\n" * some)
+        done = run(remote("etch"), stdin=script)
+        done.require_count(key(0).encode(), some)
+        return {GETS: some / done.seconds}
+
+    def generated_gets() -> Figures:
+        seen = programs.load(etcd().leader(), "range", 1, some, 1, 1)
+        return {GETS: seen.count / seen.seconds}
+
+    yield [Row(SHELL, f"{some:,} piped gets from etcd vs. LoadBench, 1 x 1", [GETS], piped_gets, generated_gets)]
 
     batch = piped(many, lambda: [*programs.client("etch", slow_link()), "--batch"])
 
