@@ -85,7 +85,7 @@ struct GrowingPromptTests {
     #expect(try terminal.run("lease timetolive $l --keys").contains("600s"), "\(terminal.screen.text)")
     #expect(try !terminal.run("undo --yes").contains("Error"), "\(terminal.screen.text)")
     #expect(try terminal.run("get c").contains("not found"), "\(terminal.screen.text)")
-    terminal.type("\u{4}")
+    terminal.type("exit\r")
     try terminal.wait(for: "its 2 keys will be lost")
   }
 }
