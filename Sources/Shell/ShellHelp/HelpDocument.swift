@@ -51,9 +51,9 @@ struct HelpDocument: Sendable {
 }
 
 extension HelpDocument {
-  /// `member remove` is also indexed as `member delete`, because the other commands use that verb.
+  /// `member remove` gets a second title, because the other commands say delete, and many people say node.
   static func all(for command: Command) -> [HelpDocument] {
-    let titles = command.name == "member remove" ? [command.name, "member delete"] : [command.name]
+    let titles = command.name == "member remove" ? [command.name, "delete member node"] : [command.name]
     return titles.map { HelpDocument(command, title: $0) }
   }
 
