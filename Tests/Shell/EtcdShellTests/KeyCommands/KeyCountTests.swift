@@ -104,11 +104,11 @@ struct KeyCountTests {
 
   @Test("Short lists, pipes, scripts and other formats have the total only at the end")
   func totalAtEnd() async throws {
-    let node = try await node(with: Self.keys)
+    let node = StubEtcd(keys: Self.keys)
     #expect(try await output(of: "count /a/c", on: node).hasPrefix("300 keys in total\nKEYS"))
     #expect(try await output(of: "count /a", on: node).hasPrefix("KEYS"))
     #expect(try await output(of: "du -c /a/c", on: node, mode: .script).hasPrefix("KEYS"))
-    #expect(try await !output(of: "count /a/c -w table", on: node).contains("in total"))
+    #expect(try await !output(of: "count /a/c -w json", on: node).contains("in total"))
     let stage = try Stage(on: node, mode: .prompt, isTerminal: true)
     await stage.run("count /a/c > out.txt")
     #expect(try stage.folder.read("out.txt").hasPrefix("1\t/a/c/0\n"))
