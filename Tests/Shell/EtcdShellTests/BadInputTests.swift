@@ -22,7 +22,7 @@ struct BadInputTests {
       ("grep two words /a", true), ("cp /my key /other key", true), ("snapshot save my backup.db", true),
       ("role add read only", true), ("grep db1 /a /b", false), ("cp /a /b /dir/", false), ("ls /a /b", false),
       ("get /a /b /c", false), ("del /a /b /c d", false), ("lease grant 5 6", false), ("exit 1 2", false),
-      ("member remove a b", false), ("lease revoke 1 2", false),
+      ("member remove a b", false), ("lease revoke 1 2", false), (":set timing on off", false),
     ])
   func adviceToQuote(line: String, isAdvised: Bool) async throws {
     let errors = try await Self.run(Array(line.utf8)).errors

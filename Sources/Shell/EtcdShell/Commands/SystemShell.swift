@@ -3,7 +3,8 @@ import ShellLanguage
 
 extension Command {
   static let system = Command(
-    "!", group: .session, summary: "Runs a command in the system shell", parameters: [Parameter("line", .text)],
+    "!", group: .session, summary: "Runs a command in the system shell",
+    parameters: [Parameter("line", .text).naming(.phrase)],
     details: """
       Everything after the ! is passed unchanged to `sh`, which interprets any quotes, pipes, redirections and
       variables. To store the output in a variable, use `let`, as in `let day = !date +%F`.

@@ -10,7 +10,9 @@ import ShellOutput
 extension Command {
   package static let grep = Command(
     "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
-    parameters: [Parameter("pattern", .text), Parameter("directory", .directory, .reads, optional: true)],
+    parameters: [
+      Parameter("pattern", .text).naming(.phrase), Parameter("directory", .directory, .reads, optional: true),
+    ],
     flags: GrepFlags.all,
     details: """
       Prints key:line for every line that matches the pattern. The search reads every value under the directory, or a

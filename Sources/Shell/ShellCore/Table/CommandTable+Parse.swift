@@ -315,7 +315,7 @@ extension CommandTable.Parsed {
   /// True if the extra words could be parts of other arguments. A word that begins with a slash is taken for another
   /// key, unless it continues a value.
   private var mayLackQuotes: Bool {
-    guard command.parameters.contains(where: \.kind.mayContainSpaces) else { return false }
+    guard command.parameters.contains(where: \.mayContainSpaces) else { return false }
     let continuationCount = words.indices.dropFirst().count { index in
       words[index].bytes.first != UInt8(ascii: "/") || command.parameter(at: index - 1).kind == .value
     }

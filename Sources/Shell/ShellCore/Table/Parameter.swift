@@ -65,16 +65,6 @@ package struct Parameter: Sendable {
     case command
     /// Any other text.
     case text
-
-    var mayContainSpaces: Bool {
-      switch self {
-      case .key, .directory, .pastKey, .value, .user, .role, .file, .text: true
-      case .revision, .member, .node, .nodeGroups, .lease, .watch, .integer, .duration, .choice, .url, .endpoint,
-        .context,
-        .command:
-        false
-      }
-    }
   }
 
   /// What an argument names, beyond its kind. It decides what Tab offers, and what a final slash means.
@@ -88,6 +78,8 @@ package struct Parameter: Sendable {
     case access
     /// A pattern that the command matches against keys.
     case keyPattern
+    /// Text in which spaces are usual, such as a line for the system shell.
+    case phrase
   }
 
   /// What a command does with the keys that an argument names. It decides how the prompt treats inexact names.
@@ -167,6 +159,16 @@ package struct Parameter: Sendable {
 
   /// True if the word names a key, perhaps at a revision.
   var isKey: Bool { kind == .key || kind == .pastKey }
+
+  var mayContainSpaces: Bool {
+    switch kind {
+    case .key, .directory, .pastKey, .value, .user, .role, .file: true
+    case .text: subject == .keyPattern || subject == .phrase
+    case .revision, .member, .node, .nodeGroups, .lease, .watch, .integer, .duration, .choice, .url, .endpoint,
+      .context, .command:
+      false
+    }
+  }
 
   /// `<key>`, `[range-end]`, `<endpoint>...`
   package var usage: String {
