@@ -16,8 +16,8 @@ if arguments.isEmpty {
 }
 
 do {
-  // Dispatch crashes without its three descriptors, and signals need a pipe.
-  try requireDescriptors(5)
+  // Dispatch keeps four descriptors, and crashes if it can't briefly open a fifth. Signals need a pipe.
+  try requireDescriptors(7)
   try ThreadStack.enlargeForTasks()
 } catch {
   error.endProcess()

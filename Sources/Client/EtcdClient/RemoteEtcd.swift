@@ -89,8 +89,9 @@ public final class RemoteEtcd: Etcd {
     let tooManyFiles = EtcdError(
       .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
       run: [.system("ulimit -n 1024")])
-    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket.
-    if ResourceLimit.openFiles.current < 12 { throw tooManyFiles }
+    // Three each for the standard streams and the event loop, five for Dispatch, two for signals, and a socket.
+    let descriptorsNeeded = 14
+    if ResourceLimit.openFiles.current < descriptorsNeeded { throw tooManyFiles }
     do {
       return try EventLoops.startOne()
     } catch {

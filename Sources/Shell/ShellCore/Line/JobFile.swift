@@ -11,6 +11,8 @@ final class JobFile: Console.Sink {
 
   /// Opens the file for the next job.
   init(_ path: String, after sign: Word, in session: Session) throws(ShellError) {
+    // Jobs must leave Dispatch a descriptor for a timer, and one without which its thread monitor crashes on Linux.
+    do { try requireDescriptors(3) } catch { throw Self.failure(writing: path, error.code) }
     // Without O_NONBLOCK, this would wait for the reader of a named pipe.
     let flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK
     let descriptor = open(path, sign.sign == .append ? flags : flags | O_TRUNC, 0o666)

@@ -7,7 +7,7 @@ import Testing
 
 @Suite(.timeLimit(.minutes(5)))
 struct DescriptorLimitTests {
-  @Test("A client without enough file descriptors says so", arguments: 4...11)
+  @Test("A client without enough file descriptors says so", arguments: 4...13)
   func tooFew(limit: Int) async throws {
     let output = try await runInShell("ulimit -n \(limit); exec etch --endpoints unix://none.sock -c 'get a'")
     #expect(output.text.lowercased().contains("too many open files") && output.text.contains("ulimit -n"), "\(output)")
@@ -21,23 +21,23 @@ struct DescriptorLimitTests {
   /// Commands whose examples run for a minute, or until a signal ends them.
   private static let longRunning = ["every", "fg", "elect", "check perf", "check datascale"]
 
-  /// 8 descriptors are the least with which an embedded node starts, and 12 the least for a connection.
+  /// 10 descriptors are the least with which an embedded node starts, and 14 the least for a connection.
   @Test(
-    "Every command succeeds or prints an error when no descriptor is left, or only one",
+    "Every command succeeds or prints an error with the fewest descriptors that let etch start",
     arguments: TestTier.sample(CommandTable.standard.commands.map(\.name), every: 8))
   func everyCommand(name: String) async throws {
     let command = Command.named(name)
     let folder = TemporaryFolder()
     _ = try folder.write((Self.ownLines[name] ?? command.examples.joined(separator: "\n")) + "\n", to: "script")
     let nodes = "--nodes \(command.place == .lab ? 3 : 1)"
-    var lines = [8, 9].map { "ulimit -n \($0); exec etch \(nodes) <script" }
+    var lines = [10, 11].map { "ulimit -n \($0); exec etch \(nodes) <script" }
     // A node that listens would dial the member that these examples add.
     if command.group != .members {
-      lines.append("exec etch \(nodes) -- bash -c 'ulimit -n 12; exec etch <script'")
+      lines.append("exec etch \(nodes) -- bash -c 'ulimit -n 14; exec etch <script'")
     }
     for line in lines {
       let script = Self.longRunning.contains(name) ? "(\(line)) & sleep 2; kill $!; wait $!" : line
-      let output = try await folder.bash("exec 2>&1; \(script)")
+      let output = try await folder.bash("exec 2>&1; \(script)", environment: ["VISUAL": "true"])
       let ranUntilStopped = script != line && output.status == 128 + SIGTERM
       let printedError = output.status <= 128 && !output.text.isEmpty
       #expect(output.status == 0 || ranUntilStopped || printedError, "\(line): \(output)")
@@ -57,7 +57,7 @@ struct DescriptorLimitTests {
     for limit in 4...18 {
       let output = try await runInShell("ulimit -n \(limit); exec etch \(arguments)")
       let isExplained = output.status < 128 && output.text.lowercased().contains("too many open files")
-      #expect(isExplained || (output.status == 0 && limit >= 8), "\(limit): \(output)")
+      #expect(isExplained || (output.status == 0 && limit >= 10), "\(limit): \(output)")
     }
   }
 
@@ -85,7 +85,7 @@ struct DescriptorLimitTests {
       try terminal.wait(for: "etch:")
       try terminal.run("put a precious")
       for index in 0..<stackCount { try terminal.run("lock name\(index) sleep 30 &") }
-      try terminal.waitForScreen { $0.text.contains("cannot start a thread") }
+      try terminal.waitForScreen { $0.text.contains("cannot run sleep") }
       #expect(try terminal.run("get a").contains("precious"))
     }
   #endif
@@ -99,7 +99,10 @@ struct DescriptorLimitTests {
     try terminal.wait(for: "etch:")
     try terminal.run("put a precious")
     for _ in 0..<limit { try terminal.run("watch b > /dev/null &") }
-    for line in ["get a | cat", "get a > /dev/null", "browse", "top", "make-mirror -y unix://none.sock"] {
+    // The jobs leave one or two descriptors, which may be enough for a pipe.
+    let piped = try terminal.run("get a | cat").lowercased()
+    #expect(piped.contains("precious") || piped.contains("too many open files"))
+    for line in ["watch b > /dev/null &", "browse", "top", "make-mirror -y unix://none.sock"] {
       #expect(try terminal.run(line).lowercased().contains("too many open files"), "\(line)")
     }
     #expect(try terminal.run("help watch").contains("--prefix"), "the text is printed without the pager")
