@@ -110,7 +110,7 @@ struct KeyCountTests {
     #expect(try await output(of: "du -c /a/c", on: node, mode: .script).hasPrefix("KEYS"))
     #expect(try await !output(of: "count /a/c -w json", on: node).contains("in total"))
     let stage = try Stage(on: node, mode: .prompt, isTerminal: true)
-    await stage.run("count /a/c > out.txt")
+    await stage.run("du -c /a/c > out.txt")
     #expect(try stage.folder.read("out.txt").hasPrefix("1\t/a/c/0\n"))
     await stage.session.end()
   }
