@@ -19,7 +19,7 @@ struct DescriptorLimitTests {
     "!": "!true",
   ]
   /// Commands whose examples run for a minute, or until a signal ends them.
-  private static let longRunning = ["every", "fg", "elect", "check perf", "check datascale"]
+  private static let longRunning = ["every", "fg", "elect", "check perf", "check datascale", "make-mirror"]
 
   /// 10 descriptors are the least with which an embedded node starts, and 14 the least for a connection.
   @Test(
