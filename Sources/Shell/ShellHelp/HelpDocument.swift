@@ -51,18 +51,12 @@ struct HelpDocument: Sendable {
 }
 
 extension HelpDocument {
-  /// `member remove` gets a second title, because the other commands say delete, and many people say node.
-  static func all(for command: Command) -> [HelpDocument] {
-    let titles = command.name == "member remove" ? [command.name, "delete member node"] : [command.name]
-    return titles.map { HelpDocument(command, title: $0) }
-  }
-
-  private init(_ command: Command, title: String) {
+  init(_ command: Command) {
     let flags = command.flags.map { "\($0.name) \($0.summary)" }
     // etcd's commands say member where many people say node.
     let synonym = command.name.hasPrefix("member ") ? "node" : ""
     self.init(
-      name: command.name, summary: command.summary, heading: nil, title: SearchText(title),
+      name: command.name, summary: command.summary, heading: nil, title: SearchText(command.name),
       subtitle: SearchText("\(command.summary) \(command.group.rawValue) \(synonym)"),
       body: SearchText(([command.details] + command.aliases + flags).joined(separator: " ")))
   }

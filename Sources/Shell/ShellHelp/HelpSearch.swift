@@ -71,7 +71,7 @@ struct HelpSearch {
 
   init(table: CommandTable) {
     self.table = table
-    documents = table.commands.flatMap(HelpDocument.all) + (table.program == .etch ? HelpDocument.manual : [])
+    documents = table.commands.map { HelpDocument($0) } + (table.program == .etch ? HelpDocument.manual : [])
   }
 
   /// The best answer comes first. A page is listed once, with its best section.

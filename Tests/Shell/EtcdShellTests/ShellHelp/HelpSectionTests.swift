@@ -68,7 +68,7 @@ struct HelpSectionTests {
   @Test(
     "A section that only mentions the words is listed, and not printed",
     arguments: [
-      ("remove node", "member remove"), ("delete node", "member remove"), ("keep data", "serving"),
+      ("remove node", "member remove"), ("delete node", "member list"), ("keep data", "serving"),
       ("license", "kubernetes"), ("colors", ":set"), ("multi line", "put"),
     ])
   func onlyListed(query: String, answer: String) throws {
