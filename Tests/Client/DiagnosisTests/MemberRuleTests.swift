@@ -216,17 +216,19 @@ struct MemberRuleTests {
   }
 
   @Test(
-    "A timeout counts against a member unless etch's own downloads may have caused it",
-    arguments: [
-      (0.1, EtcdError.Code.deadlineExceeded, Diagnosis.Verdict.unhealthy), (3, .deadlineExceeded, .unknown),
-      // The member itself has reported this timeout.
-      (3, .unavailable, .unhealthy),
-    ])
-  func timeoutsBehindMetrics(downloadSeconds: Double, code: EtcdError.Code, verdict: Diagnosis.Verdict) {
+    "A member's silence is excused only if it was asked after an abandoned download",
+    arguments: [EtcdError.ConnectionProblem.slowPage, .refused], [false, true])
+  func silenceBehindMetrics(pageProblem: EtcdError.ConnectionProblem, isGiven: Bool) {
     var scene = Scene()
-    scene["a"].metrics?.downloadTime = .seconds(downloadSeconds)
-    for name in ["a", "b", "c"] { scene[name].read = .failure(EtcdError(code, "timed out")) }
-    #expect(scene.diagnosis.verdict == verdict)
+    for name in ["a", "b"] {
+      scene[name].metrics = nil
+      scene[name].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
+      scene[name].metricsFailure?.connectionProblem = pageProblem
+    }
+    scene.stop("c", isGiven: isGiven)
+    scene["c"].failure?.connectionProblem = .handshakeTimeout
+    let isExcused = pageProblem == .slowPage && !isGiven
+    #expect(scene.diagnosis.verdict == (isExcused ? .unknown : .degraded))
   }
 
   @Test(

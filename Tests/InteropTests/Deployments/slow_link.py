@@ -1,5 +1,7 @@
 """The shell doesn't take a slow link for a dead member, or a check that it couldn't finish for a passed one."""
 
+import signal
+
 from bench import NOTICE, wait_until
 from cluster import encoded
 from deployment import case, count_watchers, fill, put
@@ -103,6 +105,17 @@ def reads_behind_pages(deployment):
     deployment.network.limit_downloads("256kbit")
     report = deployment.health()
     assert report["verdict"] in ("healthy", "unknown") and set(report["codes"]) <= {"member-unknown"}, report
+
+
+@case("slow-health-frozen", has_control=False)
+def frozen_member_behind_pages(deployment):
+    """A slow link must not excuse a real fault."""
+    members = deployment.start(deployment.server, 3)
+    leader = deployment.cluster.leader()
+    next(member for member in members if member is not leader).process.send_signal(signal.SIGSTOP)
+    deployment.network.limit_downloads("2mbit")
+    report = deployment.health()
+    assert report["verdict"] == "degraded" and "member-down" in report["codes"], report
 
 
 @case("slow-health-unfinished", has_control=False)

@@ -10,8 +10,10 @@ extension Examiner {
   /// Probes an endpoint, and fetches its member list and metrics in parallel.
   ///
   /// - Parameter member: the member that advertises the endpoint; nil for an endpoint that the user gave.
-  func probe(_ endpoint: String, as member: Member?, _ depth: Depth, readsMetrics: Bool) async -> Probe {
-    async let page = readsMetrics ? metrics(at: endpoint) : nil
+  func probe(
+    _ endpoint: String, as member: Member?, _ depth: Depth, readsMetrics: Bool, metricsDelay: Duration = .zero
+  ) async -> Probe {
+    async let page = readsMetrics ? metrics(at: endpoint, after: metricsDelay) : nil
     // A member whose database is locked can't report its status, but can still list the members.
     async let list = member == nil ? memberList(at: endpoint) : nil
     var probe = await probe(endpoint, as: member, depth)
@@ -64,6 +66,11 @@ extension Examiner {
     probe.status?.raftIndex = status.raftIndex
     probe.status?.raftAppliedIndex = status.raftAppliedIndex
     return probe
+  }
+
+  private func metrics(at endpoint: String, after delay: Duration) async -> Result<MetricsPage, EtcdError> {
+    if delay > .zero { try? await Task.sleep(for: delay) }
+    return await metrics(at: endpoint)
   }
 
   private func status(at endpoint: String) async -> Result<StatusResponse, EtcdError> {

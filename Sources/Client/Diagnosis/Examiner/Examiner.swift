@@ -26,6 +26,8 @@ package struct Examiner: Sendable {
   /// An election takes a second or two.
   private static let settlingTime = Duration.milliseconds(2500)
   static let settlingPollInterval = Duration.milliseconds(300)
+  /// The time for a healthy member to respond before the metrics pages fill the link.
+  private static let headStartOnSlowLink = Duration.milliseconds(400)
   /// A request gets this much time even after the deadline.
   private static let timeoutMin = Duration.milliseconds(200)
 
@@ -147,10 +149,12 @@ package struct Examiner: Sendable {
   ///
   /// - Parameter responsiveEndpoints: those that have responded since. Endpoints that never responded are skipped.
   func refresh(_ earlier: Observation, responsiveEndpoints: Set<String>) async -> Observation {
+    let metricsDelay = earlier.hasSlowDownload ? Self.headStartOnSlowLink : .zero
     let probes = await askAll(earlier.probes) { old in
       let hasResponded = old.header != nil || old.metrics != nil || responsiveEndpoints.contains(old.endpoint)
       guard hasResponded, old.wasContacted else { return old }
-      var probe = await probe(old.endpoint, as: old.isGiven ? nil : old.member, .full, readsMetrics: true)
+      let member = old.isGiven ? nil : old.member
+      var probe = await probe(old.endpoint, as: member, .full, readsMetrics: true, metricsDelay: metricsDelay)
       if probe.members.isEmpty, probe.header?.clusterID == old.header?.clusterID { probe.members = old.members }
       return probe
     }

@@ -27,12 +27,6 @@ extension Observation {
   }
 
   package func condition(of probe: Probe) -> Condition {
-    let condition = apparentCondition(of: probe)
-    if condition == .stalled || condition == .down, mayBeDelayedByMetrics(probe) { return .unknown }
-    return condition
-  }
-
-  private func apparentCondition(of probe: Probe) -> Condition {
     if isFromExpectedMember(probe) { return condition(ofResponding: probe) }
     if isForeign(probe) { return condition(ofForeign: probe) }
     if probe.member?.name == "" { return .unstarted }
@@ -60,6 +54,8 @@ extension Observation {
   }
 
   private func condition(ofUnresponsive probe: Probe) -> Condition {
+    // The peers' metrics don't depend on this machine's link.
+    if mayBeDelayedByMetrics(probe), isHeardByPeers(probe.member) != false { return .unknown }
     if probe.isGiven || probe.mayRespondLater { return .down }
     if host?.isBypassed == true, isOfLocalMember(probe) { return .down }
     if let isHeard = isHeardByPeers(probe.member) {

@@ -6,24 +6,17 @@ extension Observation {
   /// True if a metrics page was given up. The rest of it can occupy the link for several more seconds.
   var hasAbandonedDownload: Bool { allProbes.contains { $0.metricsFailure?.connectionProblem == .slowPage } }
 
-  /// True if a request of the probe timed out, but its response may only have been waiting behind the metrics.
-  func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
-    let errors = [probe.failure, probe.read?.error, probe.write?.error].compactMap(\.self)
-    guard errors.contains(where: \.mayBeCausedByFullLink), hasSlowDownload else { return false }
-    // What the members report about themselves and each other doesn't depend on this machine's link.
-    let isSilentToPeers = probe.header == nil && isHeardByPeers(probe.member) == false
-    return !probe.lacksLeader && !isSilentToPeers
-  }
-
-  private var hasSlowDownload: Bool {
+  /// True if the metrics pages fill the link for long enough to make other requests time out.
+  var hasSlowDownload: Bool {
     let downloadTimes = allProbes.compactMap(\.metrics?.downloadTime)
     return hasAbandonedDownload || downloadTimes.contains { $0 > .seconds(Limits.pageDownload) }
   }
 
-  private var allProbes: [Probe] { probes + (window?.initialProbes ?? []) }
-}
+  /// True if a member's silence may be due to an abandoned download. The given endpoints are asked before any download.
+  func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
+    guard !probe.isGiven, let failure = probe.failure, hasAbandonedDownload else { return false }
+    return failure.isFrozenServer || failure.connectionProblem == .network
+  }
 
-extension EtcdError {
-  /// True if this client gave up waiting for a connection or a response.
-  fileprivate var mayBeCausedByFullLink: Bool { isFrozenServer || connectionProblem == .network }
+  private var allProbes: [Probe] { probes + (window?.initialProbes ?? []) }
 }
