@@ -34,7 +34,10 @@ public enum ThreadStack {
     // Like Swift's own threads, these inherit a mask that keeps signals from interrupting their system calls.
     var (blocked, previous) = (sigset_t(), sigset_t())
     sigfillset(&blocked)
-    for crash in [SIGILL, SIGTRAP, SIGABRT, SIGFPE, SIGBUS, SIGSEGV] { sigdelset(&blocked, crash) }
+    // A thread causes these signals itself, so no other thread could take them.
+    for own in [SIGILL, SIGTRAP, SIGABRT, SIGFPE, SIGBUS, SIGSEGV, SIGSYS, SIGPIPE, SIGPROF] {
+      sigdelset(&blocked, own)
+    }
     pthread_sigmask(SIG_BLOCK, &blocked, &previous)
     defer { pthread_sigmask(SIG_SETMASK, &previous, nil) }
     // With few cores, one long job must not hold up the renewal of leases.

@@ -40,6 +40,14 @@ struct NestingLimitTests {
     ["import input \(flags)", "export '' --format json --depth 1", "export '' --format yaml --nested", "echo imported"]
   }
 
+  @Test("With a small stack, a closed pipe still ends etch silently")
+  func closedPipe() async throws {
+    let script = #"ulimit -s 512; yes 'echo line' | "$ETCH" --nodes 1 | head -n 1; echo "${PIPESTATUS[1]}""#
+    let folder = TemporaryFolder()
+    let output = try await folder.bash(script)
+    #expect(output.text == "line\n141\n" && !output.errorText.contains("Error"), "\(output)")
+  }
+
   static let cases = [
     Case(
       testDescription: "JSON maps", limit: 1000, make: { (importing("--format json"), jsonMaps($0)) },
