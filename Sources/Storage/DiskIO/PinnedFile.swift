@@ -1,3 +1,4 @@
+import CPlatform
 import Platform
 
 /// Tells whether a path still leads to the same file or directory. It stays open, so that no other gets its inode.
@@ -26,11 +27,12 @@ public final class PinnedFile: Sendable {
 
   /// False if the path can't be examined, for example without permission.
   public var isDisplaced: Bool {
-    var named = stat()
-    guard stat(path, &named) == 0 else { return errno == ENOENT || errno == ENOTDIR }
-    if (named.st_dev, named.st_ino) == identity { return false }
+    var device = dev_t()
+    var inode = ino_t()
+    guard etch_file_identity(path, &device, &inode) == 0 else { return errno == ENOENT || errno == ENOTDIR }
+    if (device, inode) == identity { return false }
     // An overlay file system may renumber a file when it is first changed.
     var opened = stat()
-    return fstat(descriptor, &opened) != 0 || (named.st_dev, named.st_ino) != (opened.st_dev, opened.st_ino)
+    return fstat(descriptor, &opened) != 0 || (device, inode) != (opened.st_dev, opened.st_ino)
   }
 }
