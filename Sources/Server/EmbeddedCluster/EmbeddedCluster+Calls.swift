@@ -6,6 +6,7 @@ extension EmbeddedCluster {
   typealias CallStart<Response> = (EtcdNode, @escaping EtcdNode.Completion<Response>) -> Void
 
   static let defaultTimeout = Duration.seconds(5)
+  private static let clusterServicePath = "/\(RPCs.memberAdd.method.service)/"
   private var timeout: Duration { CommandTimeout.current ?? Self.defaultTimeout }
 
   /// Makes a call through the leader, and repeats it if ``RetryPolicy`` allows that.
@@ -17,7 +18,7 @@ extension EmbeddedCluster {
     _ method: EtcdMethod, _ begin: CallStart<Response>
   ) async throws(EtcdError) -> Response {
     // The call may have changed the members or voters.
-    defer { if method.service == RPCs.memberAdd.method.service { board.look() } }
+    defer { if method.path.utf8.starts(with: Self.clusterServicePath.utf8) { board.look() } }
     let deadline = runtime.now + timeout
     while true {
       let process = try await leader(until: deadline)

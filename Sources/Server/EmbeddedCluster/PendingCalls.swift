@@ -101,7 +101,9 @@ final class Promise<Value: Sendable>: Sendable {
   /// Waits for the value. Call it once.
   var value: Value {
     get async {
-      await withCheckedContinuation { continuation in
+      // A sole member has usually answered already, which needs no continuation.
+      if case .kept(let value) = state.withLock({ $0 }) { return value }
+      return await withCheckedContinuation { continuation in
         let value = state.withLock { state -> Value? in
           if case .kept(let value) = state { return value }
           state = .awaited(continuation)

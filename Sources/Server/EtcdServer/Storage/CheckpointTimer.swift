@@ -15,7 +15,8 @@ struct CheckpointTimer {
     }
     let start = waitingSince ?? now
     waitingSince = start
-    return now - start >= max(Self.shortestDelay, Self.delay(after: last))
+    let waited = now - start
+    return waited >= Self.shortestDelay && waited >= Self.delay(after: last)
   }
 
   mutating func reset() { waitingSince = nil }
