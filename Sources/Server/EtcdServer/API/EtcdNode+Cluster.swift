@@ -152,7 +152,7 @@ extension EtcdNode {
   private static let staysAlone = EtcdError(
     .unimplemented, "etcdserver: this node takes no further members",
     plainly: "members cannot be added to a standalone embedded node", cause: "the node doesn't listen on a peer URL",
-    remedy: "exit, and start a cluster that can grow; see `help getting-started tutorial`",
+    remedy: "exit, and start an embedded cluster instead",
     run: [.system("etch --nodes 1")])
 
   func withoutRevision<Response: ResponseWithHeader>(_ response: Response) -> Response {

@@ -21,8 +21,13 @@ struct MemberAddition {
     try invocation.warn(of: urlWarnings)
     // With its default settings, etcd refuses every other addition that would cause quorum loss.
     let isSecondVoter = !options.isLearner && members.count { !$0.isLearner } == 1
-    if session.canGrow { try checkIsNewName(name, among: members) }
+    let isTypedForLab = session.isAttended && session.node.lab != nil
+    if session.canGrow || isTypedForLab { try checkIsNewName(name, among: members) }
     if isSecondVoter, session.canGrow {
+      if !session.jobs.all.isEmpty {
+        invocation.note(
+          "locks and leases end if the cluster has no quorum for longer than their TTL; --wait avoids that")
+      }
       try await invocation.confirm(
         "Two members need each other for quorum, so nothing will work until you start \(name). Add the member?")
     } else if isSecondVoter {

@@ -28,6 +28,7 @@ extension Command {
     var node = session.node
     node.etcd = calls
     node.lab = nil
+    node.growIntoCluster = nil
     let rehearsal = Session(
       node: node, console: Console(sink: NoSink()), input: session.input, mode: .script, table: session.table,
       program: session.program

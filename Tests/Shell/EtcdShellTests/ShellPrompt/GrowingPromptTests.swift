@@ -52,6 +52,14 @@ struct GrowingPromptTests {
     #expect(try isStandalone(terminal))
   }
 
+  @Test("warns that background locks may end, and refuses a name twice after it has grown")
+  func lockAndSecondName() throws {
+    let terminal = try openPrompt()
+    _ = try terminal.run("lock door --ttl 1200 &")
+    #expect(try terminal.run("\(Self.add) --yes").contains("locks and leases end"), "\(terminal.screen.text)")
+    #expect(try terminal.run("member add default http://x:2380 --yes").contains("already exists"))
+  }
+
   @Test("is still refused in a script")
   func script() async throws {
     try folder.write("\(Self.add) --yes\n", to: "add.etch")
