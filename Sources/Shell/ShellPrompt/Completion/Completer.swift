@@ -255,7 +255,8 @@ final class Completer: Sendable {
     let all = command.flags + GlobalFlags.everywhere
     let flags = NameMatcher.best(of: all, for: typed.dropFirst(2)) { Array($0.name.utf8) }
     let long = flags.map { Matches.Word("--\($0.name)", $0.summary, rule: .alreadyMatched) }
-    return Matches(words: typed.count == 1 ? shorthands(of: all) + long : long)
+    // The long flags come first, so that a second Tab doesn't select `-y`.
+    return Matches(words: typed.count == 1 ? long + shorthands(of: all) : long)
   }
 
   /// Leaves out -h, which for commands such as `ls` and `grep` has its Unix meaning at the prompt.

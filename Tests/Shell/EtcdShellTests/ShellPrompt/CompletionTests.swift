@@ -81,11 +81,11 @@ struct CompletionTests {
     #expect(found == expected)
   }
 
-  @Test("A single dash offers the short flags before the long ones")
+  @Test("A single dash offers the short flags after the long ones")
   func shortFlags() async {
     let long = await Self.insertions("ls --")
     #expect(long.contains("--long") && long.allSatisfy { $0.hasPrefix("--") })
-    #expect(await Self.insertions("ls -") == ["-r", "-l", "-w"] + long)
+    #expect(await Self.insertions("ls -") == long + ["-r", "-l", "-w"])
     #expect(await Self.insertions("ls -l").isEmpty)
     for command in CommandTable.standard.commands {
       let found = await Self.insertions("\(command.name) -")
