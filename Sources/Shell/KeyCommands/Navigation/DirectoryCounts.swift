@@ -24,14 +24,14 @@ struct DirectoryCounts {
     }
   }
 
-  /// Asks for the missing counts in one round trip. If that fails or is slow, returns only the known counts.
+  /// Asks for the missing counts in one round trip. A count is left out if its request fails or is slow.
   func completed(on etcd: any Etcd) async -> KeyMap<Int> {
     if requests.isEmpty { return known }
     let responses = await cancelling(at: .now + Self.patience) { [requests] in
-      (try? await etcd.ranges(requests)) ?? []
+      await askAll(requests) { try? await etcd.range($0) }
     }
     var counts = known
-    for (request, response) in zip(requests, responses) { counts[request.key] = Int(response.count) }
+    for case (let request, let response?) in zip(requests, responses) { counts[request.key] = Int(response.count) }
     return counts
   }
 }

@@ -19,7 +19,7 @@ extension Command {
       subdirectories. With -l, the values are read too, because etcd does not report sizes.
 
       At the prompt, you can specify several names, and -l also previews each value and shows the number of keys in
-      each directory. A count is left blank if it would delay the listing.
+      each directory. Counts that are slow or unavailable are left blank.
 
       If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
       a script, that key is reported on standard error instead.
