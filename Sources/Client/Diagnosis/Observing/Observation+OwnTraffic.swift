@@ -12,7 +12,7 @@ extension Observation {
     return hasAbandonedDownload || downloadTimes.contains { $0 > .seconds(Limits.pageDownload) }
   }
 
-  /// True if a member's silence may be due to an abandoned download. The given endpoints are asked before any download.
+  /// True if a member's silence may be due to an abandoned download. A given endpoint is asked while the link is idle.
   func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
     guard !probe.isGiven, let failure = probe.failure, hasAbandonedDownload else { return false }
     return failure.isFrozenServer || failure.connectionProblem == .network

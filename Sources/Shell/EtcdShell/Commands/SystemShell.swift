@@ -4,7 +4,7 @@ import ShellLanguage
 extension Command {
   static let system = Command(
     "!", group: .session, summary: "Runs a command in the system shell",
-    parameters: [Parameter("line", .text).naming(.phrase)],
+    parameters: [Parameter("line", .text)],
     details: """
       Everything after the ! is passed unchanged to `sh`, which interprets any quotes, pipes, redirections and
       variables. To store the output in a variable, use `let`, as in `let day = !date +%F`.

@@ -78,7 +78,7 @@ package struct Parameter: Sendable {
     case access
     /// A pattern that the command matches against keys.
     case keyPattern
-    /// Text in which spaces are usual, such as a line for the system shell.
+    /// Text in which spaces are usual, such as the pattern of `grep`.
     case phrase
   }
 

@@ -162,7 +162,7 @@ struct GrepTests {
 
   @Test(arguments: [
     ("grep -L app=web /registry", #"'app: "?web"?$'"#), ("diff /{k,kk}", "expand braces"),
-    ("grep -v x /kk | wc -l > count", "add -h"), ("grep x /k -o json", "use `-w json`"),
+    ("grep -v x /kk | wc -l > /dev/null", "add -h"), ("grep x /k -o json", "use `-w json`"),
     ("grep -m0 needle", "nothing was selected"),
     ("grep -w json /k", "/k is the pattern"), ("wc -c /k/*", "use `du`"), ("wc -l /k/", "use `du`"),
   ])
