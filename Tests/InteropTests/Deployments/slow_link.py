@@ -97,12 +97,13 @@ def degraded_cluster(deployment):
     assert (report["status"], report["verdict"]) == (1, "degraded") and "link-down" in report["codes"]
 
 
-@case("slow-health-own-traffic", has_control=False)
-def reads_behind_pages(deployment):
-    """The metrics pages of three members fill this link for 20 seconds, so all responses wait behind them."""
-    deployment.start(deployment.server, 3)
+@case("slow-health-own-traffic", has_control=False, server="server", rate="256kbit")
+@case("slow-health-own-traffic-etcd", has_control=False, server="etcd", rate="64kbit")
+def reads_behind_pages(deployment, server, rate):
+    """The metrics pages of three members fill this link for many seconds, so all responses wait behind them."""
+    deployment.start(getattr(deployment, server), 3)
     assert wait_until(lambda: deployment.health()["status"] == 0), "the cluster is not healthy even on a fast network"
-    deployment.network.limit_downloads("256kbit")
+    deployment.network.limit_downloads(rate)
     report = deployment.health()
     assert report["verdict"] in ("healthy", "unknown") and set(report["codes"]) <= {"member-unknown"}, report
 

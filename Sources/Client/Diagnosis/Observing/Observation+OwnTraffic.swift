@@ -12,10 +12,17 @@ extension Observation {
     return hasAbandonedDownload || downloadTimes.contains { $0 > .seconds(Limits.pageDownload) }
   }
 
-  /// True if a member's silence may be due to an abandoned download. A given endpoint is asked while the link is idle.
+  /// True if a member's silence may be due to an abandoned download.
   func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
-    guard !probe.isGiven, let failure = probe.failure, hasAbandonedDownload else { return false }
+    guard let failure = probe.failure, hasAbandonedDownload else { return false }
+    // A given endpoint is first asked while the link is idle, so its silence from the start counts.
+    if probe.isGiven, !hasRespondedAtFirst(probe) { return false }
     return failure.isFrozenServer || failure.connectionProblem == .network
+  }
+
+  private func hasRespondedAtFirst(_ probe: Probe) -> Bool {
+    guard let window else { return false }
+    return window.initialProbes.contains { $0.endpoint == probe.endpoint && $0.status != nil }
   }
 
   private var allProbes: [Probe] { probes + (window?.initialProbes ?? []) }
