@@ -108,13 +108,16 @@ def reads_behind_pages(deployment, server, rate):
     assert report["verdict"] in ("healthy", "unknown") and set(report["codes"]) <= {"member-unknown"}, report
 
 
-@case("slow-health-frozen", has_control=False)
-def frozen_member_behind_pages(deployment):
+@case("slow-health-frozen", has_control=False, rate="2mbit", knows_all=True)
+@case("slow-health-frozen-one-endpoint", has_control=False, rate="1mbit", knows_all=False)
+def frozen_member_behind_pages(deployment, rate, knows_all):
     """A slow link must not excuse a real fault."""
     members = deployment.start(deployment.server, 3)
     leader = deployment.cluster.leader()
     next(member for member in members if member is not leader).process.send_signal(signal.SIGSTOP)
-    deployment.network.limit_downloads("2mbit")
+    deployment.network.limit_downloads(rate)
+    if not knows_all:
+        deployment.endpoints = leader.endpoint
     report = deployment.health()
     assert report["verdict"] == "degraded" and "member-down" in report["codes"], report
 

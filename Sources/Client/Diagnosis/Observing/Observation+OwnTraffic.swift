@@ -15,14 +15,20 @@ extension Observation {
   /// True if a member's silence may be due to an abandoned download.
   func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
     guard let failure = probe.failure, hasAbandonedDownload else { return false }
-    // A given endpoint is first asked while the link is idle, so its silence from the start counts.
+    // The first request to a given endpoint leaves before any page arrives, so silence from the start counts.
     if probe.isGiven, !hasRespondedAtFirst(probe) { return false }
+    if wasSilentWhileOthersResponded(probe) { return false }
     return failure.isFrozenServer || failure.connectionProblem == .network
   }
 
   private func hasRespondedAtFirst(_ probe: Probe) -> Bool {
     guard let window else { return false }
     return window.initialProbes.contains { $0.endpoint == probe.endpoint && $0.status != nil }
+  }
+
+  private func wasSilentWhileOthersResponded(_ probe: Probe) -> Bool {
+    guard let responsive = window?.responsiveEndpoints else { return false }
+    return !responsive.isEmpty && !responsive.contains(probe.endpoint)
   }
 
   private var allProbes: [Probe] { probes + (window?.initialProbes ?? []) }
