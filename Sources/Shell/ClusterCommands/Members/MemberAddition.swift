@@ -64,7 +64,7 @@ struct MemberAddition {
   private func checkIsNewName(_ name: String, among members: [Member]) throws(ShellError) {
     let word = invocation.words[0]
     if name.isEmpty { throw .badArguments("the name of the member is empty", at: word) }
-    guard members.contains(where: { $0.name == name }) else { return }
+    guard members.contains(where: { session.name(of: $0) == name }) else { return }
     throw .badArguments("a member named \(word.shown) already exists", remedy: "choose another name", at: word)
   }
 

@@ -57,7 +57,9 @@ struct GrowingPromptTests {
     let terminal = try openPrompt()
     _ = try terminal.run("lock door --ttl 1200 &")
     #expect(try terminal.run("\(Self.add) --yes").contains("locks and leases end"), "\(terminal.screen.text)")
-    #expect(try terminal.run("member add default http://x:2380 --yes").contains("already exists"))
+    for name in ["default", "node-b"] {
+      #expect(try terminal.run("member add \(name) http://x:2380 --yes").contains("already exists"))
+    }
   }
 
   @Test("is still refused in a script")
