@@ -16,7 +16,7 @@ struct PutOptions: CommandOptions {
   private(set) var ignoresLease = false
   private(set) var printsPrevious = false
 
-  init(_ arguments: some Arguments) throws {
+  init(_ arguments: borrowing some Arguments) throws {
     // A script may have millions of puts, and few of them have flags.
     if arguments.flags.isEmpty { return }
     ignoresValue = arguments[PutFlags.ignoresValue]

@@ -168,13 +168,12 @@ extension Session {
     }
   }
 
-  private func record(_ write: RecordedWrite, of command: Command, _ effects: Effects) {
-    var write = write
+  private func record(_ write: consuming RecordedWrite, of command: Command, _ effects: Effects) {
     // The key of a lock ends with its lease, so `undo` can pass over the command.
     if command.group == .locks { write.mayHaveChangedKeys = false }
-    record(write)
     // Locks, leases and upkeep leave nothing to back up.
     let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
+    record(write)
     if hasKeys || command.group == .auth { recordWrite() }
   }
 }

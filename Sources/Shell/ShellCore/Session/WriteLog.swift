@@ -62,7 +62,7 @@ extension Session {
   }
 
   /// Remembers the writes of a command, as a part of the line that was typed.
-  func record(_ write: RecordedWrite) {
+  func record(_ write: consuming RecordedWrite) {
     var write = write
     let journal = withWriteLog { log in
       if let line = log.line {

@@ -7,7 +7,8 @@ import ShellOutput
 /// Reading must have no effect, and must not depend on files, keys or revisions: the checks of a script read the options
 /// of lines that they don't run, where `KEY@-1`, `--rev now` and patterns are still as typed.
 package protocol CommandOptions: SendableMetatype {
-  init(_ arguments: some Arguments) throws
+  /// An initializer owns its argument by default, which would copy the invocation for every line.
+  init(_ arguments: borrowing some Arguments) throws
 }
 
 extension Command {
