@@ -30,6 +30,7 @@ extension Completer {
     guard let open = head.firstIndex(of: quote), let (key, end) = try? GoString.parse(head + [quote], from: open) else {
       return choice(of: Comparison.targets.map { $0 + "(\"" }, from: 0, isWhole: false)
     }
+    // The parser was given an extra closing quote, so `end` is beyond the line if the key is still being typed.
     if end == head.count { return choice(of: [")"], from: end, isWhole: true) }
     if end < head.count {
       return choice(of: head[end] == UInt8(ascii: ")") ? Comparison.signs : [], from: end + 1, isWhole: true)
@@ -45,7 +46,7 @@ extension Completer {
     var completion = Completion(
       replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial, failure: found.failure,
       note: found.note)
-    // The common start of the insertions could end inside an escape.
+    // Take the common prefix before quoting, so that it cannot end inside an escape sequence.
     if let start = Self.commonStart(of: found.words) {
       completion.shared = String(GoValue.quoted(start).dropLast())
     }

@@ -11,13 +11,13 @@ extension Completer {
   /// The names that an argument accepts.
   enum NameKind: Sendable {
     case keys, directories, locks
-    /// Also the keys that were deleted last.
+    /// Current keys, and those that the latest write deleted.
     case pastKeys
   }
 
   var hasQuorum: Bool { session.node.lab?.quorum.isReached ?? (session.outage == nil) }
 
-  /// Completes a name that is only a part of the word.
+  /// Completes a key that is only a part of the word, as in `mod(/app/po`.
   func keys(_ typed: [UInt8]) async -> Matches {
     await search("key \(typed)") { [self] query in try await listKeys(typed, for: query) }
   }
@@ -27,7 +27,7 @@ extension Completer {
       if !line.rest.isEmpty, kind != .locks {
         let fitting = try await names(around: line, directoriesOnly: kind == .directories)
         if !fitting.isEmpty {
-          return query.learn {
+          return query.update {
             $0 = Matches(words: Array(fitting.prefix(KeyLister.limit)), hasMore: fitting.count > KeyLister.limit)
           }
         }
@@ -35,11 +35,11 @@ extension Completer {
       try await listKeys(line.typed, kind, in: line, for: query)
       guard kind == .locks else { return }
       let locks = try await locks(among: query.found.words)
-      query.learn { $0.words = locks }
+      query.update { $0.words = locks }
     }
   }
 
-  /// Searches inexactly only if nothing has the typed prefix, so that the usual case needs no extra requests.
+  /// Adds the matching keys to `query`. Falls back to the costlier inexact search if no key has the typed prefix.
   func listKeys(
     _ typed: [UInt8], _ kind: NameKind = .keys, in line: TypedLine? = nil, for query: CompletionQuery
   ) async throws {
@@ -54,35 +54,37 @@ extension Completer {
     let listed = query.found
     if listed.hasMore, kind != .locks, line?.isInsideWord != true {
       let start = await commonStart(ofAllKeys: typed, listed: listed.words)
-      query.learn { $0.certainStart = start }
+      query.update { $0.certainStart = start }
     }
     if listed.hasMore || !listed.words.isEmpty { return }
-    if let line, let matches = try await names(afterPatternIn: line) { return query.learn { $0 = matches } }
+    if let line, let matches = try await names(afterPatternIn: line) { return query.update { $0 = matches } }
     let found = try await inexactKeys(typed, directoriesOnly: kind == .directories)
     if let denial, found.words.isEmpty { throw denial }
-    query.learn { $0 = found }
+    query.update { $0 = found }
   }
 
   private func listByPrefix(_ typed: [UInt8], _ kind: NameKind, for query: CompletionQuery) async throws(EtcdError) {
     let viewpoint = session.viewpoint
     let prefix = viewpoint.key(typed)
-    // Only `.` and `..` don't end like the key they stand for: its slash is still missing.
-    let typed = typed.isEmpty || typed.last == prefix.last ? typed : typed + [Self.separator]
+    // `.` and `..` resolve to a prefix that ends in a slash, which the typed text still lacks.
+    let lacksSlash = !typed.isEmpty && typed.last != prefix.last
+    let typed = lacksSlash ? typed + [Self.separator] : typed
     var seen: Set<[UInt8]> = []
     func show(_ entry: [UInt8]) {
-      guard kind != .directories || entry.last == Self.separator, seen.insert(entry).inserted else { return }
-      query.learn { $0.words.append(word(for: entry, below: prefix, typedAs: typed)) }
+      if kind == .directories, entry.last != Self.separator { return }
+      guard seen.insert(entry).inserted else { return }
+      query.update { $0.words.append(word(for: entry, below: prefix, typedAs: typed)) }
     }
     let etcd = session.permittedEtcd
     let hasMore =
       hasQuorum && viewpoint.revision == 0
       ? try await listings.list(prefix, on: etcd, show)
       : try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum, show).hasMore
-    query.learn { $0.hasMore = hasMore }
+    query.update { $0.hasMore = hasMore }
     guard kind == .pastKeys, !hasMore,
       let earlier = session.lastWrite?.revisionBefore ?? session.revisionTimes.newest.map({ $0 - 1 }), earlier > 0
     else { return }
-    // The revision may have been compacted.
+    // List the keys from before the latest write. Errors are ignored, because that revision may be compacted.
     _ = try? await KeyLister.list(prefix, on: etcd, at: earlier, hasQuorum: hasQuorum, show)
   }
 
@@ -90,13 +92,13 @@ extension Completer {
     // A leading `/`, `./` or `../` selects the directory in which the search starts.
     let punctuation = typed.prefix { $0 == Self.separator || $0 == UInt8(ascii: ".") }
     if punctuation.count == typed.count { return Matches() }
-    let lead = punctuation.lastIndex(of: Self.separator).map { Array(typed[...$0]) } ?? []
+    let typedBase = punctuation.lastIndex(of: Self.separator).map { Array(typed[...$0]) } ?? []
     let viewpoint = session.viewpoint
-    let base = viewpoint.key(lead)
+    let base = viewpoint.key(typedBase)
     var search = InexactKeySearch(on: session.permittedEtcd, at: viewpoint.revision, isSerializable: !hasQuorum)
-    let entries = try await search.find(Array(typed[lead.count...]), in: base, directoriesOnly: directoriesOnly)
+    let entries = try await search.find(Array(typed[typedBase.count...]), in: base, directoriesOnly: directoriesOnly)
     return Matches(
-      words: entries.prefix(KeyLister.limit).map { word(for: $0, below: base, typedAs: lead) },
+      words: entries.prefix(KeyLister.limit).map { word(for: $0, below: base, typedAs: typedBase) },
       hasMore: entries.count > KeyLister.limit, stoppedAfter: search.hasStopped ? search.keyCount : nil)
   }
 
@@ -108,7 +110,7 @@ extension Completer {
     return word
   }
 
-  /// Nil if the key can't be read.
+  /// Returns a short form of the key's value for the menu, or nil if the key can't be read.
   private func preview(of key: [UInt8]) async -> String? {
     if session.secretPolicy.hidesValue(named: key) { return ValuePreview.hidden }
     let request = RangeRequest(KeyRange(key: Data(key)), at: session.viewpoint.revision) {

@@ -39,7 +39,10 @@ extension Completer {
       /// True if the word already ends with the text after the cursor.
       var hasRest = false
 
-      var insertion: String { source ?? (path == nil ? Quoting.quoted(bytes) : Quoting.name(bytes, isKey: isWhole)) }
+      var insertion: String {
+        if let source { return source }
+        return path == nil ? Quoting.quoted(bytes) : Quoting.name(bytes, isKey: isWhole)
+      }
 
       init(_ bytes: [UInt8], _ description: String? = nil, isWhole: Bool = true, rule: Rule = .inexact) {
         self.bytes = bytes
@@ -57,7 +60,7 @@ extension Completer {
         self.path = path
       }
 
-      /// The word followed by the text after the cursor; nil unless it ends with that text's first segment.
+      /// Joins the word with the text after the cursor. Returns nil unless the word ends in that text's first segment.
       fileprivate func fitted(to line: TypedLine) -> Word? {
         if hasRest { return self }
         let slash = DirectoryPath.separator
@@ -66,7 +69,7 @@ extension Completer {
         var name = bytes[...]
         if !isWhole, name.last == slash, segment.last != slash { name.removeLast() }
         let added = name.dropFirst(name.starts(with: line.typed) ? line.typed.count : 0)
-        // Every directory ends with a slash, but none belongs before an absolute path.
+        // A leading slash after the cursor would match the trailing slash of every directory.
         let isAbsolute = line.typed.isEmpty && segment.first == slash
         guard added.suffix(segment.count) == segment, !isAbsolute else { return nil }
         var word = self

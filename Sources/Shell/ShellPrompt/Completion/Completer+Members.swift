@@ -20,7 +20,7 @@ extension Completer {
         if withAllIDs { ids.append(.init(id, "\(name), \(state)", rule: .prefixOnly)) }
       }
       names.sort { $0.bytes.lexicographicallyPrecedes($1.bytes) }
-      query.learn { $0.words = names + ids }
+      query.update { $0.words = names + ids }
     }
   }
 
@@ -32,16 +32,16 @@ extension Completer {
   /// Completes `node-1,node-2|no` with the nodes that are not in the list yet.
   func nodeGroups(_ typed: [UInt8]) -> Matches {
     let isSeparator: (UInt8) -> Bool = ",|".utf8.contains
-    let lead = typed.lastIndex(where: isSeparator).map { Array(typed[...$0]) } ?? []
-    let given = lead.split(whereSeparator: isSeparator)
+    let listSoFar = typed.lastIndex(where: isSeparator).map { Array(typed[...$0]) } ?? []
+    let given = listSoFar.split(whereSeparator: isSeparator)
     let others = nodes().filter { !given.contains($0.bytes[...]) }
     return Matches(
-      words: NameMatcher.best(of: others, for: typed[lead.count...], name: \.bytes).map { node in
-        .init(lead + node.bytes, node.description, isWhole: false, rule: .alreadyMatched)
+      words: NameMatcher.best(of: others, for: typed[listSoFar.count...], name: \.bytes).map { node in
+        .init(listSoFar + node.bytes, node.description, isWhole: false, rule: .alreadyMatched)
       })
   }
 
-  /// Uses only what is already known, because asking a member that is down would delay the menu.
+  /// Describes a member's role and health from the last poll. Asking a member that is down would delay the menu.
   private func state(of member: Member) -> String {
     if let node = session.node.lab?.members.first(where: { $0.id == member.id }) { return Self.state(of: node) }
     var role = member.isLearner ? "learner" : "voter"

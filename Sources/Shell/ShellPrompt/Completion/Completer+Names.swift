@@ -4,28 +4,31 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 
-/// Refines a list of keys. Each step takes one request, and only where it can change what Tab inserts.
+/// Special cases of key completion, each of which costs one extra request.
 extension Completer {
   private static let separator = DirectoryPath.separator
-  /// A search for the keys that end in a certain way gives up after this many.
+  /// The maximum number of keys to read when matching on the client, because etcd can only search by prefix.
   private static let scanLimit: Int64 = 2000
 
   /// Returns the names that begin with the text before the cursor and end with the text after it, however many
   /// segments lie between. Empty if there are too many keys to tell.
   func names(around line: TypedLine, directoriesOnly: Bool) async throws(EtcdError) -> [Matches.Word] {
     let prefix = session.viewpoint.key(line.typed)
-    guard line.typed.isEmpty || line.typed.last == prefix.last, let keys = try await firstKeys(startingWith: prefix),
-      !keys.more
-    else { return [] }
+    // `.` and `..` resolve to a prefix that ends in a slash, which the typed text still lacks.
+    let lacksSlash = !line.typed.isEmpty && line.typed.last != prefix.last
+    guard !lacksSlash, let keys = try await firstKeys(startingWith: prefix), !keys.more else { return [] }
     var seen: Set<[UInt8]> = []
     var words: [Matches.Word] = []
     for key in keys.kvs.map({ Array($0.key.dropFirst(prefix.count)) }) {
       // The user may name a directory with its slash, or without.
       let slashes = key.indices.filter { key[$0] == Self.separator }
-      for length in slashes.flatMap({ [$0, $0 + 1] }) + (directoriesOnly ? [] : [key.count]) {
+      let directoryLengths = slashes.flatMap { [$0, $0 + 1] }
+      for length in directoryLengths + (directoriesOnly ? [] : [key.count]) {
         let name = key[..<length]
         guard name.suffix(line.rest.count).elementsEqual(line.rest), seen.insert(Array(name)).inserted else { continue }
-        let isKey = name.last == Self.separator ? line.endsQuoted : length == key.count
+        let isEntireKey = length == key.count
+        // A trailing slash means a directory, unless the slash is quoted.
+        let isKey = name.last == Self.separator ? line.endsQuoted : isEntireKey
         var word = Matches.Word(path: line.typed + name, isWhole: isKey)
         word.hasRest = true
         words.append(word)
@@ -34,26 +37,27 @@ extension Completer {
     return words
   }
 
-  /// Completes the last segment of a pattern such as `/app/*/po`; nil if the text is none.
+  /// Completes the last segment of a pattern such as `/app/*/po`. Returns nil if no earlier segment has a wildcard.
   func names(afterPatternIn line: TypedLine) async throws(EtcdError) -> Matches? {
     guard line.isBare, let slash = line.typed.lastIndex(of: Self.separator) else { return nil }
-    let lead = Array(line.typed[...slash])
-    let pattern = KeyPattern(wholeKey: session.viewpoint.key(lead), in: session.viewpoint.directory)
+    let parent = Array(line.typed[...slash])
+    let pattern = KeyPattern(wholeKey: session.viewpoint.key(parent), in: session.viewpoint.directory)
     guard pattern.hasWildcards, let keys = try await firstKeys(startingWith: Array(pattern.head)) else { return nil }
-    let entries = keys.kvs.compactMap { kv in
-      pattern.match(in: kv.key).map { Array(DirectoryPath.entry(of: kv.key, below: $0).name.dropFirst($0.count)) }
+    let entries = keys.kvs.compactMap { kv -> [UInt8]? in
+      guard let directory = pattern.match(in: kv.key) else { return nil }
+      return Array(DirectoryPath.entry(of: kv.key, below: directory).name.dropFirst(directory.count))
     }
-    let matching = Set(entries.filter { !$0.isEmpty && $0.starts(with: line.typed[lead.count...]) })
+    let matching = Set(entries.filter { !$0.isEmpty && $0.starts(with: line.typed[parent.count...]) })
     let words = matching.sorted { $0.lexicographicallyPrecedes($1) }.map { entry in
-      var word = Matches.Word(path: lead + entry, isWhole: entry.last != Self.separator)
-      word.source = String(decoding: lead, as: UTF8.self) + Quoting.name(entry)
+      var word = Matches.Word(path: parent + entry, isWhole: entry.last != Self.separator)
+      word.source = String(decoding: parent, as: UTF8.self) + Quoting.name(entry)
       return word
     }
     return Matches(words: words, stoppedAfter: keys.more ? Self.scanLimit : nil)
   }
 
-  /// Turns the directories that are the queues of locks or elections into their names. With its slash, such a name
-  /// would be another lock.
+  /// Replaces each directory that holds the keys of a lock or election with the lock's name, and drops those keys.
+  /// The name has no trailing slash, because `jobs/` and `jobs` are different locks.
   func locks(among words: [Matches.Word]) async throws(EtcdError) -> [Matches.Word] {
     let viewpoint = session.viewpoint
     let firstKeys = try await read(
@@ -74,22 +78,25 @@ extension Completer {
     }
   }
 
-  /// The common start of all keys with a prefix, of which only the first are listed. Asking etcd for the last key
-  /// would make it read them all, so this counts the keys that part from the listed ones at each byte.
+  /// Returns the longest common prefix of all keys that start with `typed`, of which `listed` has only the first ones.
+  ///
+  /// Asking etcd for the last key would make it read them all. Instead, for each byte that the listed keys share, a
+  /// request counts the keys that have a greater byte there. The prefix ends at the first count that is not zero.
   func commonStart(ofAllKeys typed: [UInt8], listed: [Matches.Word]) async -> [UInt8]? {
     let viewpoint = session.viewpoint
     let start = Self.commonPrefix(of: listed.map { $0.bytes[...] }).prefix(typed.count + KeyLister.limit)
     guard start.count > typed.count else { return nil }
     func end(after count: Int) -> Data { KeyRange(prefix: Data(viewpoint.key(Array(start.prefix(count))))).end }
     let lengths = typed.count..<start.count
-    let requests = lengths.map {
-      RangeRequest(KeyRange(key: end(after: $0 + 1), end: end(after: $0))) { $0.countOnly = true }
+    let requests = lengths.map { length in
+      RangeRequest(KeyRange(key: end(after: length + 1), end: end(after: length))) { $0.countOnly = true }
     }
     guard let responses = try? await read(requests) else { return nil }
-    return Array(start.prefix(typed.count + responses.prefix { $0.count == 0 }.count))
+    let sharedByteCount = responses.prefix { $0.count == 0 }.count
+    return Array(start.prefix(typed.count + sharedByteCount))
   }
 
-  /// Nil if the user may not read them.
+  /// Reads up to `scanLimit` keys without their values. Returns nil if the user may not read the prefix.
   private func firstKeys(startingWith prefix: [UInt8]) async throws(EtcdError) -> RangeResponse? {
     let request = RangeRequest(KeyRange(prefix: Data(prefix)), at: session.viewpoint.revision) {
       $0.keysOnly = true

@@ -5,7 +5,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Completer {
-  /// Suggests the revisions at which the previous word's key changed, or another key at a revision.
+  /// Suggests the revisions at which `key` changed. Text that is not a revision is completed as `KEY@REVISION`.
   func revisions(in line: TypedLine, of key: Word?) async -> Matches {
     let typed = line.typed
     let now = Matches.Word("now", "the newest revision")
@@ -25,10 +25,10 @@ extension Completer {
       !typed[sign...].contains(DirectoryPath.separator)
     else { return await names(.pastKeys, in: line) }
     return await search("past \(typed)") { [self] query in
-      // The key's name may contain the `@`, and the user may have no right to read what comes before it.
+      // Errors are ignored: the `@` may be part of a key's name, and the text before it a key that is not readable.
       try? await listChanges(of: Array(typed[..<sign]), asLabels: true, for: query)
       if !query.found.words.contains(where: { $0.bytes.starts(with: typed) }) {
-        query.learn { $0 = Matches() }
+        query.update { $0 = Matches() }
         try await listKeys(typed, .pastKeys, for: query)
       }
     }
@@ -43,11 +43,11 @@ extension Completer {
       range: KeyRange(key: Data(viewpoint.key(key))), etcd: session.etcd, last: viewpoint.revision)
     var values: [Data?] = []
     _ = try await history.read { entry in
-      let lead = asLabels ? key + [UInt8(ascii: "@")] : []
-      var word = Matches.Word(lead + "\(entry.revision)".utf8, entry.type.name, rule: .prefixOnly)
+      let keyLabel = asLabels ? key + [UInt8(ascii: "@")] : []
+      var word = Matches.Word(keyLabel + "\(entry.revision)".utf8, entry.type.name, rule: .prefixOnly)
       if asLabels { word.source = Quoting.name(key, at: entry.revision) }
       values.insert(entry.type == .put ? entry.kv.value : nil, at: 0)
-      query.learn { found in
+      query.update { found in
         found.words.insert(word, at: 0)
         guard found.words.count > KeyLister.limit else { return }
         found.words.removeLast()
@@ -55,18 +55,18 @@ extension Completer {
         found.hasMore = true
       }
     }
-    // Checking every value of a long history for credentials would be slow.
+    // Describe only the versions that stay in the menu, because checking each value for credentials is slow.
     for case (let index, let value?) in values.enumerated() {
       let previous = values.dropFirst(index + 1).first ?? nil
       let text = description(of: value, after: previous, named: viewpoint.key(key))
-      query.learn { $0.words[index].description = text }
+      query.update { $0.words[index].description = text }
     }
   }
 
   /// The versions of a long value mostly begin alike, so they are described by their changes, as in `log`.
   private func description(of value: Data, after previous: Data?, named key: [UInt8]) -> String {
     let policy = session.secretPolicy
-    // Tab compares a whole menu of versions.
+    // Large values are not compared, because one Tab compares every version in the menu.
     let comparedSizeMax = 16 << 10
     guard let previous, value.count > ValuePreview.length,
       [previous, value].allSatisfy({ $0.count <= comparedSizeMax && !policy.hides($0, named: key) })

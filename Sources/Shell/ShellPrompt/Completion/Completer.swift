@@ -15,8 +15,8 @@ import Synchronization
 /// Finds completions for the word at the cursor: commands, flags, their values, keys, members, leases, watches, files,
 /// variables.
 ///
-/// Returns what is known after a moment, so that the editor can show it, and remembers the answer, so that a second Tab is free. Lists of keys are
-/// remembered for as long as the store doesn't change.
+/// If etcd is slow, the completer returns partial results after a short timeout. Results are cached briefly, so a
+/// second Tab sends no request. Key listings are cached until the store's revision changes.
 final class Completer: Sendable {
   typealias Candidate = Completion.Candidate
 
@@ -110,7 +110,8 @@ final class Completer: Sendable {
     } else if found.words.allSatisfy({ $0.path != nil }) {
       completion.shared = Self.sharedStart(of: found).map { flag + ($0.isEmpty ? "" : Quoting.name($0)) }
     }
-    if typed.isInsideWord || (!takesEscapes && completion.shared?.contains("\\") == true) { completion.shared = "" }
+    let hasUnsupportedEscape = !takesEscapes && (completion.shared ?? "").contains("\\")
+    if typed.isInsideWord || hasUnsupportedEscape { completion.shared = "" }
     return completion
   }
 
@@ -124,10 +125,11 @@ final class Completer: Sendable {
     }
   }
 
-  /// Nil if no variable matches the end of the word.
+  /// Completes `$na` or `${na` at the cursor. Returns nil if no variable matches.
   private func completeVariable(_ line: TypedLine, _ cursor: Int, before next: [UInt8]) -> Completion? {
     guard let typed = line.variable else { return nil }
     let isBraced = line.typed.dropLast(typed.count).last == UInt8(ascii: "{")
+    // The rest of the name, after the cursor. The underscore lets a digit pass even if nothing is typed yet.
     let rest = next.prefix { Word.isVariableName(typed + [UInt8(ascii: "_"), $0]) }
     let hasBrace = isBraced && next.dropFirst(rest.count).first == UInt8(ascii: "}")
     let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }
@@ -144,18 +146,19 @@ final class Completer: Sendable {
       })
   }
 
-  /// What Tab inserts for several words. The common start of their insertions could end inside an escape.
+  /// The common prefix that Tab inserts for several words. It is unquoted, so it cannot end inside an escape sequence.
   private static func sharedStart(of found: Matches) -> [UInt8]? {
     let isComplete = !found.hasMore && found.note == nil
     guard found.words.allSatisfy({ $0.source == nil }), isComplete || found.certainStart != nil else {
       return nil
     }
     var start = found.certainStart ?? Array(commonPrefix(of: found.words.map { $0.bytes[...] }))
+    // Don't end in the middle of a UTF-8 sequence.
     while let last = start.last, last >= 0x80, String(validating: start, as: UTF8.self) == nil { start.removeLast() }
     return start
   }
 
-  /// Nil unless there are several words, and their common start is text.
+  /// Returns the common prefix of two or more words, or nil if it is not valid UTF-8.
   static func commonStart(of words: [Matches.Word]) -> String? {
     guard words.count > 1 else { return nil }
     return String(validating: commonPrefix(of: words.map { $0.bytes[...] }), as: UTF8.self)
@@ -176,7 +179,7 @@ final class Completer: Sendable {
     case .command where line.typed.first == DirectoryPath.separator: return await names(.keys, in: line)
     case .command: return commands(line.typed)
     case .member(let family):
-      return Matches(words: family.map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
+      return Matches(words: family.map { .init($0.subcommandName, $0.summary) })
     case .flag(let command): return line.isBare ? flags(of: command, line.typed) : Matches()
     case .flagValue(let flag, _):
       switch flag.kind {
@@ -229,7 +232,7 @@ final class Completer: Sendable {
 
   // MARK: Words from the command table
 
-  /// Familiar spellings would crowd the menu, so they appear only if no command has the typed prefix.
+  /// Completes a command name. Other tools' commands, such as `ll`, appear only if none of etch's has the prefix.
   private func commands(_ typed: [UInt8]) -> Matches {
     let own = firstWords()
     if own.contains(where: { $0.bytes.starts(with: typed) }) { return Matches(words: own) }
@@ -245,7 +248,7 @@ final class Completer: Sendable {
       + table.firstWords.map { word in
         let family = table.family(word)
         if family.isEmpty { return .init(word, table[word]?.summary) }
-        return .init(word, family.map { $0.name.drop { $0 != " " }.dropFirst() }.joined(separator: ", "))
+        return .init(word, family.map(\.subcommandName).joined(separator: ", "))
       }
   }
 
@@ -273,8 +276,7 @@ final class Completer: Sendable {
       let all = Matches.Word(HelpPage.all, "every command and manual page")
       return Matches(words: firstWords() + [all] + groups + ManualPage.all.map { .init($0.name, $0.summary) })
     }
-    return Matches(
-      words: session.table.family(first.text).map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
+    return Matches(words: session.table.family(first.text).map { .init($0.subcommandName, $0.summary) })
   }
 
   // MARK: Words from the node
@@ -282,11 +284,11 @@ final class Completer: Sendable {
   private func endpoints() async -> Matches {
     await search("endpoints") { [session] query in
       if session.node.lab != nil {
-        query.learn { $0.words = session.etcd.endpoints.map { .init($0, "") } + [.init("all", "the whole cluster")] }
+        query.update { $0.words = session.etcd.endpoints.map { .init($0, "") } + [.init("all", "the whole cluster")] }
         return
       }
       let members = try await session.etcd.memberList(.init()).members
-      query.learn { $0.words = members.flatMap { member in member.clientUrls.map { .init($0, member.name) } } }
+      query.update { $0.words = members.flatMap { member in member.clientUrls.map { .init($0, member.name) } } }
     }
   }
 
@@ -295,12 +297,12 @@ final class Completer: Sendable {
       let all = try await session.etcd.leaseLeases(.init()).leases
       let leases = NameMatcher.best(of: all, for: typed) { Array(leaseText($0.id).utf8) }
       let shown = leases.prefix(KeyLister.limit).map(\.id)
-      query.learn {
+      query.update {
         $0.words = shown.map { .init(leaseText($0)) }
         $0.hasMore = leases.count > KeyLister.limit
       }
       guard let details = try? await session.etcd.leases(shown) else { return }
-      query.learn { $0.words = details.map { .init(leaseText($0.id), Self.description(of: $0)) } }
+      query.update { $0.words = details.map { .init(leaseText($0.id), Self.description(of: $0)) } }
     }
   }
 
@@ -316,18 +318,18 @@ final class Completer: Sendable {
   private func users() async -> Matches {
     await search("users") { [session] query in
       let users = try await session.etcd.userList(.init()).users
-      query.learn { $0.words = users.map { .init($0) } }
+      query.update { $0.words = users.map { .init($0) } }
     }
   }
 
   private func roles() async -> Matches {
     await search("roles") { [session] query in
       let roles = try await session.etcd.roleList(.init()).roles
-      query.learn { $0.words = roles.map { .init($0) } }
+      query.update { $0.words = roles.map { .init($0) } }
     }
   }
 
-  /// Returns what is known about a subject after a short wait. Cancels the search for any other subject.
+  /// Starts or reuses the query identified by `subject`, and returns its results so far. Cancels any other query.
   func search(_ subject: String, _ search: @escaping @Sendable (CompletionQuery) async throws -> Void) async -> Matches
   {
     let query = query.withLock { query in
@@ -339,4 +341,9 @@ final class Completer: Sendable {
     }
     return await query.answer(within: timeout)
   }
+}
+
+extension Command {
+  /// The name without its first word: `grant` for `lease grant`.
+  var subcommandName: String { String(name.drop { $0 != " " }.dropFirst()) }
 }

@@ -3,8 +3,8 @@ import Synchronization
 
 /// A search that Tab has started.
 ///
-/// etcd needs a third of a second for a million keys. So the completer returns what is known after a moment, and the
-/// query continues until the editor asks again.
+/// A search can be slow: etcd needs a third of a second for a million keys. The completer therefore returns partial
+/// results after a timeout, while the query keeps running in the background for the editor's next request.
 final class CompletionQuery: Sendable {
   private struct State {
     var found = Completer.Matches()
@@ -14,7 +14,7 @@ final class CompletionQuery: Sendable {
   }
 
   /// The time for which an answer is reused.
-  private static let memory = Duration.seconds(1)
+  private static let cacheLifetime = Duration.seconds(1)
 
   let subject: String
   private let state = Mutex(State())
@@ -26,7 +26,7 @@ final class CompletionQuery: Sendable {
       do {
         try await ask(self)
       } catch {
-        learn {
+        update {
           $0.hasMore = true
           $0.failure = Self.text(of: ShellError(any: error))
         }
@@ -36,11 +36,12 @@ final class CompletionQuery: Sendable {
     state.withLock { $0.task = task }
   }
 
-  func learn(_ change: (inout Completer.Matches) -> Void) { state.withLock { change(&$0.found) } }
+  func update(_ change: (inout Completer.Matches) -> Void) { state.withLock { change(&$0.found) } }
 
   var found: Completer.Matches { state.withLock { $0.found } }
 
-  var isCurrent: Bool { state.withLock { $0.end.map { .now - $0 < Self.memory } ?? true } }
+  /// True while the query is running, or its results are recent enough to reuse.
+  var isCurrent: Bool { state.withLock { $0.end.map { .now - $0 < Self.cacheLifetime } ?? true } }
 
   /// Returns the results when all have arrived, or when the time is up.
   func answer(within timeout: Duration) async -> Completer.Matches {

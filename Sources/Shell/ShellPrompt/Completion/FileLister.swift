@@ -7,7 +7,7 @@ enum FileLister {
     let slash = UInt8(ascii: "/")
     if typed == [UInt8(ascii: "~")] { return .init(words: [.init("~/", isWhole: false)]) }
     let parent = typed.lastIndex(of: slash).map { Array(typed[...$0]) } ?? []
-    let begin = typed[parent.count...]
+    let namePrefix = typed[parent.count...]
     let expanded = HomePath.expanded(parent)
     let path = parent.isEmpty ? "." : String(decoding: expanded, as: UTF8.self)
     guard let directory = opendir(path) else { return .init() }
@@ -21,10 +21,11 @@ enum FileLister {
             start: bytes, count: strlen(UnsafeRawPointer(pointer).assumingMemoryBound(to: CChar.self))))
       }
       if name == [UInt8(ascii: ".")] || name == Array("..".utf8) { continue }
-      if name.first == UInt8(ascii: "."), begin.first != name.first { continue }
+      let isHidden = name.first == UInt8(ascii: ".")
+      if isHidden, namePrefix.first != UInt8(ascii: ".") { continue }
       names.append(name)
     }
-    names = NameMatcher.best(of: names, for: begin) { $0 }
+    names = NameMatcher.best(of: names, for: namePrefix) { $0 }
     let hasMore = names.count > KeyLister.limit
     let words = names.prefix(KeyLister.limit).sorted { $0.lexicographicallyPrecedes($1) }.map { name in
       let isDirectory = Self.isDirectory(String(decoding: expanded + name, as: UTF8.self))
@@ -34,7 +35,7 @@ enum FileLister {
   }
 
   private static func isDirectory(_ path: String) -> Bool {
-    var facts = stat()
-    return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
   }
 }

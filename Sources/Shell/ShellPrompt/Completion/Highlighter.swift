@@ -9,7 +9,7 @@ import ShellOutput
 ///     get /app/port --prefx      gt /app/port      put /app 'a b      get /app | jq '.port'
 ///     known         unknown      unknown           open quote         known      string
 ///
-/// A word that is still being typed isn't wrong as long as something begins with it.
+/// A word that is still being typed is not marked as wrong if it is the prefix of a valid word.
 struct Highlighter: Sendable {
   let translator: Translator
 
@@ -17,7 +17,7 @@ struct Highlighter: Sendable {
   private var settings: Settings { translator.settings }
   private var variables: Variables { translator.variables }
 
-  /// Later words stay plain, because each is looked up with all words before it.
+  /// The number of words to colour per statement. The cost is quadratic, as each lookup parses the earlier words.
   private static let wordLimit = 64
 
   private enum Style {
@@ -48,9 +48,9 @@ struct Highlighter: Sendable {
       let words = statement.words.dropLast(Line(statement, table, settings).tailCount)
       let sign = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
       let commands = CommandList(Statement(words: Array(words.prefix(Self.wordLimit))), table, settings).commands
-      for (word, style) in sign + commands.flatMap({ self.styles(of: $0.words[...], in: line) })
-      // The value of a variable may be a command or a flag.
-      where style != Style.bad || variables.values.isEmpty || word.variableParts.isEmpty {
+      for (word, style) in sign + commands.flatMap({ self.styles(of: $0.words[...], in: line) }) {
+        // A word with a variable is not marked as wrong, because it may expand to a command or a flag.
+        if style == Style.bad, !variables.values.isEmpty, !word.variableParts.isEmpty { continue }
         for index in line.range(of: word) { styles[index] = style }
       }
       if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
@@ -58,16 +58,16 @@ struct Highlighter: Sendable {
     return Self.joined(styles)
   }
 
-  /// Variables in the line of another program are that program's, because its environment has more of them.
+  /// Colours the variables in etch's own words. Text for the system shell may use variables that etch doesn't know.
   private func paintVariables(
     of words: ArraySlice<Word>, in line: ScannedLine, _ styles: inout [String]
   ) {
     for word in words where !word.variableParts.isEmpty {
       let range = line.range(of: word)
       for variable in line.variables where range.contains(variable.range.lowerBound) {
-        let isTyped = variable.range.upperBound == line.places.count
+        let isBeingTyped = variable.range.upperBound == line.places.count
         let isKnown = variables.values[variable.name] != nil
-        if !isKnown, isTyped, variables.values.keys.contains(where: { $0.hasPrefix(variable.name) }) { continue }
+        if !isKnown, isBeingTyped, variables.values.keys.contains(where: { $0.hasPrefix(variable.name) }) { continue }
         for index in variable.range { styles[index] = isKnown ? Style.variable : Style.bad }
       }
     }
@@ -90,13 +90,13 @@ struct Highlighter: Sendable {
       let before = words.prefix(index)
       let range = line.range(of: word)
       if !range.isEmpty, line.isSystemLineStart(at: range.lowerBound) { break }
-      // Unfinished JSON is split as if it were not JSON, but its places show that it may become one word.
+      // Stop inside unfinished JSON, which is split into several words now but becomes one word when complete.
       if range.lowerBound > 0, line.places[range.lowerBound - 1] == .word { break }
-      let isTyped = range.upperBound == line.places.count
+      let isBeingTyped = range.upperBound == line.places.count
       let style =
         isPasted
-        ? style(ofPasted: word, after: before, isTyped: isTyped)
-        : style(of: word, after: before, isTyped: isTyped)
+        ? style(ofPasted: word, after: before, isBeingTyped: isBeingTyped)
+        : style(of: word, after: before, isBeingTyped: isBeingTyped)
       if let style { styles.append((word, style)) }
     }
     let mistakes = styles.indices.filter { styles[$0].style == Style.bad }
@@ -111,19 +111,19 @@ struct Highlighter: Sendable {
     PastedCommand(Statement(words: Array(words)), table, settings)?.statement.words
   }
 
-  private func style(ofPasted word: Word, after words: ArraySlice<Word>, isTyped: Bool) -> String? {
+  private func style(ofPasted word: Word, after words: ArraySlice<Word>, isBeingTyped: Bool) -> String? {
     guard let withWord = pastedCommand(in: words + [word]) else { return nil }
     guard let before = pastedCommand(in: words) else { return Style.command }
     let isConnectionSetting = withWord.count == before.count
     if isConnectionSetting { return word.looksLikeFlag ? Style.flag : nil }
-    return style(of: word, after: before[...], isTyped: isTyped)
+    return style(of: word, after: before[...], isBeingTyped: isBeingTyped)
   }
 
-  /// Nil for an argument.
-  private func style(of word: Word, after words: ArraySlice<Word>, isTyped: Bool) -> String? {
+  /// Returns the style of a command name, keyword or flag, or nil for a word that stays plain.
+  private func style(of word: Word, after words: ArraySlice<Word>, isBeingTyped: Bool) -> String? {
     func style(_ isKnown: Bool, among names: [String]) -> String? {
       if isKnown { return Style.command }
-      return isTyped && names.contains { $0.hasPrefix(word.text.lowercased()) } ? nil : Style.bad
+      return isBeingTyped && names.contains { $0.hasPrefix(word.text.lowercased()) } ? nil : Style.bad
     }
     let role = table.role(of: word.bytes, after: words, settings)
     if case .argument(let command, _) = role, command.syntax == .requests,
@@ -145,7 +145,7 @@ struct Highlighter: Sendable {
       return style(isKnown, among: family.map { String($0.name.dropFirst(first.count + 1)) })
     case .flag(let command):
       guard command.takesAsFlag(word), word.text != "--" else { return nil }
-      return isFlag(word, of: command, isTyped: isTyped) ? Style.flag : Style.bad
+      return isFlag(word, of: command, isBeingTyped: isBeingTyped) ? Style.flag : Style.bad
     case .keyword(Comparison.signs): return nil
     case .keyword(let names): return style(names.contains(word.text), among: names)
     case .parameter(let parameter, let command, _) where command.syntax == .requests:
@@ -156,10 +156,10 @@ struct Highlighter: Sendable {
     }
   }
 
-  private func isFlag(_ word: Word, of command: Command, isTyped: Bool) -> Bool {
+  private func isFlag(_ word: Word, of command: Command, isBeingTyped: Bool) -> Bool {
     let reader = table.flagReader(for: command)
     if reader.lastFlag(in: word) != nil { return true }
-    return isTyped && reader.flags.contains { "--\($0.name)".hasPrefix(word.text) }
+    return isBeingTyped && reader.flags.contains { "--\($0.name)".hasPrefix(word.text) }
   }
 
   private static func joined(_ styles: [String]) -> [Highlight] {
@@ -175,7 +175,7 @@ struct Highlighter: Sendable {
   }
 }
 
-/// A line with the place of each byte, and its statements, of which the last may be unfinished.
+/// A tokenized line: the tokenizer's state at each byte, and the statements, of which the last may be unfinished.
 private struct ScannedLine {
   private(set) var places: [Tokenizer.Place] = []
   private(set) var statements: [Statement] = []

@@ -10,7 +10,7 @@ struct Hinter: Sendable {
   private var table: CommandTable { translator.table }
   private var settings: Settings { translator.settings }
 
-  /// Nil if nothing is missing. Starts with a space if the cursor is right after a word.
+  /// Returns the hint, or nil if no argument is missing. It starts with a space if the cursor is right after a word.
   func hint(_ line: String) -> String? {
     guard let typed = TypedLine(line, rule: table.systemLineRule(settings)), typed.quote == nil else { return nil }
     if typed.words.isEmpty, typed.typed.isEmpty { return nil }
@@ -30,14 +30,12 @@ struct Hinter: Sendable {
 
   private func missing(_ line: TypedLine) -> String? {
     let isTranslated = translator.wordsForCompletion(line.words) != line.words
-    // A familiar spelling need not accept all the optional arguments of the command that it stands for.
+    // Another tool's command, such as `cat`, may not accept the optional arguments of its etch equivalent.
     if isTranslated, translator.translate(command: Statement(words: line.words)).isValid { return nil }
     switch translator.expectation(at: line) {
     case .command: return line.words.isEmpty ? nil : "<command>"
     case .flag, .file, .nothing: return nil
-    case .member(let family):
-      return family.map { String($0.name[$0.name.index(after: $0.name.firstIndex(of: " ")!)...]) }.joined(
-        separator: "|")
+    case .member(let family): return family.map(\.subcommandName).joined(separator: "|")
     case .flagValue(let flag, _): return flag.placeholder
     case .keyword(let words): return words.joined(separator: "|")
     case .comparison: return "value(<key>) = <value>"
@@ -48,8 +46,8 @@ struct Hinter: Sendable {
       if isTranslated { return parameter.usage }
       let index = command.parameters.firstIndex { $0.name == parameter.name }!
       let rest = command.parameters[index...].map { $0.isRepeated && !words.isEmpty ? "[\($0.name)]..." : $0.usage }
-      let isFresh = words.isEmpty && !settings.expanded(line.words).contains(where: \.looksLikeFlag)
-      return (rest + (isFresh && !command.flags.isEmpty ? ["[flags]"] : [])).joined(separator: " ")
+      let isOnlyName = words.isEmpty && !settings.expanded(line.words).contains(where: \.looksLikeFlag)
+      return (rest + (isOnlyName && !command.flags.isEmpty ? ["[flags]"] : [])).joined(separator: " ")
     }
   }
 

@@ -3,11 +3,11 @@ import EtcdAPI
 import Keyspace
 import Synchronization
 
-/// The lists that Tab has read from a remote cluster at its newest revision. While the store is still at that revision, a list
-/// takes one round trip, and etcd counts no keys.
+/// Caches the key listings that completion has read from a remote cluster. A cached listing is valid while the store's
+/// revision is unchanged, which takes one cheap request to check.
 final class KnownListings: Sendable {
   private struct State {
-    /// Another cluster may be at the same revision, and another user may see less.
+    /// The client that read the listings. They are not valid for another cluster or user, even at the same revision.
     weak var client: (any RemoteReader)?
     var revision: Int64 = 0
     var lists: [[UInt8]: (entries: [[UInt8]], hasMore: Bool)] = [:]
@@ -21,7 +21,7 @@ final class KnownListings: Sendable {
   func list(_ prefix: [UInt8], on etcd: any Etcd, _ show: ([UInt8]) -> Void) async throws(EtcdError) -> Bool {
     guard let client = etcd.remoteReader else { return try await KeyLister.list(prefix, on: etcd, show).hasMore }
     let known = state.withLock { $0 }
-    // The user may read the first key of the list's range, unless a role has changed.
+    // The probe fetches the current revision. It asks for a key in the listed range, which the user is allowed to read.
     let probe = RangeRequest(KeyRange(key: KeyRange(prefix: Data(prefix)).key)) { $0.countOnly = true }
     if known.client === client, let list = known.lists[prefix],
       (try? await etcd.range(probe))?.header.revision == known.revision
@@ -34,7 +34,7 @@ final class KnownListings: Sendable {
       entries.append(entry)
       show(entry)
     }
-    // A role can grant more without a new revision.
+    // Don't cache a listing that permissions have restricted, because they can change without a new revision.
     if (etcd as? PermittedEtcd)?.hasNarrowed == true { return hasMore }
     state.withLock { [entries] state in
       if state.client !== client || state.revision != revision { state = State(client: client, revision: revision) }

@@ -7,10 +7,13 @@ enum NameMatcher {
     let text = lowercased(Array(typed))
     let positions = items.map { lowercased(name($0)).firstRange(of: text)?.lowerBound }
     let hasPrefixMatch = positions.contains(0)
-    return zip(items, positions).filter { hasPrefixMatch ? $1 == 0 : $1 != nil }.map(\.0)
+    return zip(items, positions).compactMap { item, position in
+      guard let position else { return nil }
+      return position == 0 || !hasPrefixMatch ? item : nil
+    }
   }
 
-  /// Bytes that aren't UTF-8 have no case.
+  /// Lowercases UTF-8 text, and returns other bytes unchanged.
   private static func lowercased(_ bytes: [UInt8]) -> [UInt8] {
     guard let text = String(validating: bytes, as: UTF8.self) else { return bytes }
     return Array(text.lowercased().utf8)

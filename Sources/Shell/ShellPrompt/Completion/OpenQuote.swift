@@ -5,8 +5,8 @@ import ShellLanguage
 struct OpenQuote {
   private let line: TypedLine
   let mark: String
-  /// The word's source up to and including the quote, and the bytes that it stands for.
-  private var lead: (source: String, bytes: [UInt8]) = ("", [])
+  /// The start of the word up to and including the opening quote: as typed (`source`), and unquoted (`bytes`).
+  private var head: (source: String, bytes: [UInt8]) = ("", [])
 
   init?(in text: String, _ line: TypedLine, cursor: Int) {
     guard let quote = line.quote else { return nil }
@@ -18,15 +18,16 @@ struct OpenQuote {
       let wasQuoted = tokenizer.place == .quoted
       guard tokenizer.accepts(source[index...index]) else { return nil }
       guard !wasQuoted, tokenizer.place == .quoted, let word = tokenizer.unfinished?.typed else { continue }
-      lead = (String(decoding: source[...index], as: UTF8.self), word.bytes)
+      head = (String(decoding: source[...index], as: UTF8.self), word.bytes)
     }
-    guard lead.source.hasSuffix(mark) else { return nil }
+    guard head.source.hasSuffix(mark) else { return nil }
   }
 
-  /// The source of a word, after which the quote is still open.
+  /// Quotes `word` in the style that the user began, without the closing quote.
   func open(_ word: [UInt8]) -> String {
-    let opening = lead.source.hasSuffix("$'") && lead.bytes.last != UInt8(ascii: "$") ? "$'" : mark
-    let (source, known) = word.starts(with: lead.bytes) ? lead : (opening, [])
+    let isDollarQuote = head.source.hasSuffix("$'") && head.bytes.last != UInt8(ascii: "$")
+    let opening = isDollarQuote ? "$'" : mark
+    let (source, known) = word.starts(with: head.bytes) ? head : (opening, [])
     guard let rest = String(validating: word[known.count...], as: UTF8.self), Quoting.isPrintable(rest) else {
       let quoted = Quoting.quoted(word, always: true)
       return quoted.hasPrefix(opening) ? String(quoted.dropLast()) : quoted + opening
@@ -41,10 +42,10 @@ struct OpenQuote {
     return source + escaped.joined()
   }
 
-  /// The source of a word with its closing quote. The end of `'/app'/` or `mod('/app')` stays outside.
+  /// Quotes `word` and closes the quote. The last character of `'/app'/` or `mod('/app')` stays outside the quotes.
   func closed(_ word: [UInt8]) -> String {
     let isDirectory = line.rest.last == DirectoryPath.separator && word.last == line.rest.last && !line.endsQuoted
-    let isComparison = lead.bytes.last == UInt8(ascii: "(") && word.last == UInt8(ascii: ")")
+    let isComparison = head.bytes.last == UInt8(ascii: "(") && word.last == UInt8(ascii: ")")
     let outside = word.suffix(isDirectory || isComparison ? 1 : 0)
     return open(word.dropLast(outside.count)) + mark + String(decoding: outside, as: UTF8.self)
   }

@@ -15,7 +15,7 @@ struct TypedLine: Sendable {
   var typed: [UInt8]
   /// The part of the name that follows the cursor.
   private(set) var rest: [UInt8] = []
-  /// The source of what follows that name in the same word, from the first wildcard, revision or variable on.
+  /// The remainder of the word after `rest`, as typed. It starts at the first wildcard, revision or variable.
   private(set) var suffix = ""
   /// The start and the end of the word, as UTF-8 offsets into the line.
   let start: Int
@@ -24,7 +24,7 @@ struct TypedLine: Sendable {
   let isBare: Bool
   /// True if the word's last character is in quotes, so that a slash there doesn't stand for a directory.
   private(set) var endsQuoted = false
-  /// The start of a variable's name at the end of that part.
+  /// The partial variable name that `typed` ends in, such as `po` in `/app/$po`.
   var variable: [UInt8]?
   /// The quote that is open at the cursor.
   var quote: Character?
@@ -44,7 +44,7 @@ struct TypedLine: Sendable {
     words = found.words
     typed = found.typed.bytes
     isBare = found.typed.origin == .bare
-    // After a closing quote, the name is complete.
+    // In `"$name"▏`, the line ends in a quote rather than in the name, so there is no variable to complete.
     if let name = found.typed.typedVariable, head.suffix(name.count + 1) == typed.suffix(name.count + 1) {
       variable = Array(name)
     }
@@ -68,7 +68,10 @@ struct TypedLine: Sendable {
     }
     // A quote that is never closed doesn't make the later arguments a part of this one.
     if openQuote != nil { end = line[cursor...].firstIndex(where: RequestLine.isBlank) ?? line.count }
-    guard var word = Self.word(line[start..<end], closedBy: openQuote) else { return end = cursor }
+    guard var word = Self.word(line[start..<end], closedBy: openQuote) else {
+      end = cursor
+      return
+    }
     if end > cursor, word.endsBare, word.bytes.last == UInt8(ascii: ";") {
       end -= 1
       word.rewrite(to: word.bytes.dropLast())
@@ -84,7 +87,7 @@ struct TypedLine: Sendable {
 
   private static func word(_ source: ArraySlice<UInt8>, closedBy quote: Character?) -> Word? {
     let text = "- " + String(decoding: source, as: UTF8.self) + (quote.map(String.init) ?? "")
-    // A final `&` would be taken for the operator.
+    // Tokenize the word between two dummy words, so that a final `&` is not taken for the background operator.
     guard let words = try? Tokenizer.firstStatement(in: text + " -")?.words, words.count == 3 else { return nil }
     return words[1]
   }

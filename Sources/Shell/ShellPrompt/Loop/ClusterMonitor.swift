@@ -4,8 +4,8 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 
-/// Watches the nodes that a prompt uses: notes the time of each revision, prints what changes in a remote cluster above the
-/// line being typed, shows in the prompt if it accepts no writes, and moves the session away from an endpoint that fails.
+/// Polls the cluster while the prompt is open. It records the time of each revision, prints changes of a remote cluster
+/// above the line being typed, shows an outage in the prompt, and moves the session away from a failing endpoint.
 ///
 /// Uses a separate connection, so that its requests neither delay commands nor appear in `--debug`.
 struct ClusterMonitor: Sendable {
@@ -21,7 +21,7 @@ struct ClusterMonitor: Sendable {
   /// Opens a new connection after this many polls, to test whether that still works. Only done with TLS, where a
   /// certificate may have expired.
   var pollsPerConnection = 60
-  /// A page of metrics costs a member far more than the rest of a poll.
+  /// Metrics are fetched only once in this many polls, because they cost a member far more than the rest of a poll.
   private static let pollsPerMetrics = 30
 
   /// Runs until its task is cancelled.
@@ -49,17 +49,17 @@ struct ClusterMonitor: Sendable {
     return failures
   }
 
-  /// Notes the revision of embedded nodes.
+  /// Records the current revision of the embedded nodes.
   func recordRevision() async {
     let etcd = session.etcd
-    // A node of an embedded cluster may be paused.
+    // The requests need a timeout, because a node of an embedded cluster may be paused.
     let revisions = await CommandTimeout.$current.withValue(pause) {
       await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0).header.revision }
     }
-    noteNewest(of: revisions)
+    recordNewest(of: revisions)
   }
 
-  private func noteNewest(of revisions: [Int64?]) {
+  private func recordNewest(of revisions: [Int64?]) {
     if let newest = revisions.compactMap(\.self).max() { session.recordRevision(newest) }
   }
 
@@ -77,7 +77,8 @@ struct ClusterMonitor: Sendable {
     while !Task.isCancelled, session.connection == connection {
       let wasFreeingSpace = session.isFreeingSpace
       let wasRestarting = session.isRestartingMembers
-      let observation = await examiner.observe(.readOnly, after: pollCount % Self.pollsPerMetrics == 0 ? nil : last)
+      let refreshesMetrics = pollCount % Self.pollsPerMetrics == 0
+      let observation = await examiner.observe(.readOnly, after: refreshesMetrics ? nil : last)
       if session.connection != connection { break }
       notices.isFreeingSpace = wasFreeingSpace || session.isFreeingSpace
       // A rolling restart reports its own progress. The first poll after it announces whatever is still wrong.
@@ -89,7 +90,7 @@ struct ClusterMonitor: Sendable {
         promptChanged()
       }
       if observation.clusterID != 0 { clusterID = observation.clusterID }
-      noteNewest(of: observation.reached.map(\.revision))
+      recordNewest(of: observation.reached.map(\.revision))
       show(notices.outage)
       observed(observation, connection)
       await session.follow(observation, of: connection)
@@ -106,13 +107,13 @@ struct ClusterMonitor: Sendable {
     await etcd.close()
   }
 
-  /// Notices a wipe or a restore even if no watch is open.
+  /// Detects that the cluster was wiped or restored from a snapshot, even if no watch is open.
   private func historyChange(
     in observation: Observation, from clusterID: UInt64, on etcd: any Etcd
   ) async -> HistoryChange? {
     guard clusterID != 0, observation.clusterID != 0, let known = session.revisionTimes.newest else { return nil }
     if observation.clusterID != clusterID { return .otherCluster }
-    // The members that answered may only be lagging.
+    // Confirm a lower revision with another read, because the members that answered may only be lagging.
     guard let newest = observation.reached.compactMap(\.revision).max(), newest < known,
       let current = try? await etcd.currentRevision(), current < known
     else { return nil }
@@ -123,10 +124,11 @@ struct ClusterMonitor: Sendable {
   private func reportFailover(after last: String?) -> String? {
     let failover = session.failover
     if failover?.url == last { return last }
-    report([
-      failover.map { "failed over to \($0.name) at \($0.url), a member of the same cluster" }
-        ?? "reconnected to \(session.connection.endpoints.joined(separator: ", "))"
-    ])
+    if let failover {
+      report(["failed over to \(failover.name) at \(failover.url), a member of the same cluster"])
+    } else {
+      report(["reconnected to \(session.connection.endpoints.joined(separator: ", "))"])
+    }
     promptChanged()
     return failover?.url
   }
@@ -154,7 +156,7 @@ struct ClusterMonitor: Sendable {
 
   private func failureOfNewConnection(_ connection: Connection) async -> EtcdError? {
     var connection = connection
-    // Another member would hide that the given endpoints refuse.
+    // Disable failover to other members, which would hide that the given endpoints refuse connections.
     if session.failover == nil { connection.roster = nil }
     guard let etcd = open(connection) else { return nil }
     var failure: EtcdError?

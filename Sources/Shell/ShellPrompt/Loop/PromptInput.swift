@@ -33,9 +33,9 @@ final class PromptInput: LineInput {
 
   var isTyped: Bool { true }
 
-  /// The user sees which line is meant.
+  /// Lines at the prompt are not counted, because an error always refers to the line just typed.
   var lineNumber: Int { 1 }
 
-  /// None: a person types commands, not the bytes of a value.
+  /// Always nil, because a command cannot read its value from the rest of the input at the prompt.
   func remainingBytes() async throws -> [UInt8]? { nil }
 }

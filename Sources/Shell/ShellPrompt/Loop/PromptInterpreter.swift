@@ -8,7 +8,7 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-/// Runs a statement that was typed at the prompt, where familiar spellings and pasted etcdctl lines are also accepted.
+/// Runs a statement typed at the prompt, which also accepts other tools' commands and pasted etcdctl lines.
 struct PromptInterpreter: Sendable {
   /// Thrown instead of running a translated command that would make changes.
   struct Correction: Error {
@@ -17,8 +17,9 @@ struct PromptInterpreter: Sendable {
 
     init(_ commands: [Statement], because reasons: [String]) {
       text = commands.map(\.text).joined(separator: " && ")
-      reason = reasons.indices.filter { reasons.firstIndex(of: reasons[$0]) == $0 }.map { reasons[$0] }.joined(
-        separator: "; ")
+      var distinctReasons: [String] = []
+      for reason in reasons where !distinctReasons.contains(reason) { distinctReasons.append(reason) }
+      reason = distinctReasons.joined(separator: "; ")
     }
   }
 
@@ -80,7 +81,7 @@ struct PromptInterpreter: Sendable {
     }
     let isForEtcdctl = command.pasted?.isForEtcdctl == true && command.pipedPut == nil
     if command.needsApproval {
-      // In the edit buffer, a pasted line's keys would become relative to the current directory.
+      // Don't offer a correction for a pasted line: its keys would then be relative to the current directory.
       if command.pasted != nil, !session.viewpoint.directory.isEmpty {
         return try await runbook.run(asEtcdctl: isForEtcdctl) { try await session.run(command.original) }
       }
@@ -89,11 +90,14 @@ struct PromptInterpreter: Sendable {
     if command.isChanged { showTranslation(command.statement) }
     try await restoreTunnel(for: command)
     do {
-      try await command.pasted == nil
-        ? execute(command) : runbook.run(asEtcdctl: isForEtcdctl) { try await execute(command) }
+      if command.pasted == nil {
+        try await execute(command)
+      } else {
+        try await runbook.run(asEtcdctl: isForEtcdctl) { try await execute(command) }
+      }
     } catch let error as ShellError where error.missingSlashOffset != nil {
       guard let corrected = command.typed.corrected(for: error) else { throw error }
-      // `--yes` remains in an alias, or among other letters as in `-ry`.
+      // Don't offer a correction that skips confirmation. It can still have `--yes` from an alias, or as in `-ry`.
       let layers = session.translator.translate(command: corrected).layers
       if layers.contains(where: { $0.flags[Confirmation.yes] }) { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
@@ -125,7 +129,7 @@ struct PromptInterpreter: Sendable {
     try await session.run(put, readingFrom: source)
   }
 
-  /// What a kubectl user means by `get pods` or `get members`, once it is known that there is no such key.
+  /// Returns the listing that a kubectl user means by `get pods` or `get members`. Called if there is no such key.
   private func resourceListing(for statement: Statement) async -> Statement? {
     let words = statement.words
     guard words.count == 2, words[0].isKeyword("get"), words[1].origin == .bare, session.viewpoint.directory.isEmpty
@@ -137,7 +141,7 @@ struct PromptInterpreter: Sendable {
     return Statement(words: [Word("ls"), Word("-r"), Word(directory)])
   }
 
-  /// A lost SSH connection returns by itself, unless ssh needs an answer. Before a command, the terminal is free for that.
+  /// Reconnects a lost SSH tunnel before a command runs, when ssh can use the terminal to ask for a password.
   private func restoreTunnel(for command: Translation) async throws {
     guard !session.node.isEmbedded, let tunnel = session.connection.tunnel,
       let parsed = command.layers.first
@@ -147,7 +151,7 @@ struct PromptInterpreter: Sendable {
     if usesCluster { try await tunnel.logIn() }
   }
 
-  /// For a terminal without a line editor, where the user has to copy a correction.
+  /// Runs a statement on a terminal without a line editor, where a correction is printed for the user to copy.
   func runWithoutEditor(_ typed: Statement) async throws {
     do {
       try await run(typed)

@@ -57,7 +57,7 @@ struct PromptLoop {
     return LineStart(text, isEntered: commands.count == 1 && !commands[0].makesChanges && commands[0].pipedPut == nil)
   }
 
-  /// `!12` does the same for an entry that `history` has listed.
+  /// `!12` repeats the entry that `history` lists with that number.
   private func recall(number: Substring) -> LineStart? {
     let entries = (try? session.historyFile.map(LineEditor.entries(inHistory:))) ?? []
     if let number = Int(number), entries.indices.contains(number - 1), !entries[number - 1].hasPrefix("!") {
@@ -68,7 +68,7 @@ struct PromptLoop {
     return nil
   }
 
-  /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
+  /// Asks before exiting if something would be lost, as Ctrl-D is easily pressed by mistake. A second Ctrl-D means yes.
   private func isLeavingConfirmed() async -> Bool {
     guard let question = await session.questionOnLeaving() else { return true }
     return switch await input.read(Prompt(question: question)) {
@@ -78,7 +78,7 @@ struct PromptLoop {
     }
   }
 
-  /// Opens a line in the user's editor. It runs afterwards, unless the editor reports a failure.
+  /// Opens a line in the user's editor. The edited line then runs, unless the editor reports a failure.
   private func edit(_ text: String) async -> LineStart {
     do {
       let file = try EditedFile(Data(text.utf8), of: Data("line".utf8))
@@ -91,8 +91,8 @@ struct PromptLoop {
     }
   }
 
-  /// Runs all lines of an entry, which may have been pasted together. The first error ends it, and the lines that are
-  /// left are counted.
+  /// Runs all lines of an entry, which may have been pasted together. Stops at the first error, and reports how many
+  /// lines were not run.
   ///
   /// - Returns: a corrected command for the user to accept.
   private func run(_ text: String) async throws(ExitRequest) -> LineStart? {
@@ -122,6 +122,7 @@ struct PromptLoop {
     }
   }
 
+  /// Runs the next statement, which Ctrl-C cancels. The result is false if there are no more statements.
   private func runNext(_ reader: ScriptReader) async -> (Result<Bool, any Error>, wasInterrupted: Bool) {
     let interpreter = interpreter
     let canceller = TaskCanceller<Bool, any Error>()
@@ -155,7 +156,6 @@ struct PromptLoop {
   }
 
   private var isColored: Bool { session.console.isColored && session.settings.isColored }
-
 }
 
 /// Input for a command in an entry: the lines pasted below it, and then what is typed.
@@ -182,6 +182,6 @@ private struct EntryInput: LineInput {
 }
 
 extension Session {
-  /// Nil if leaving loses nothing.
+  /// The question to ask before exiting, or nil if exiting loses nothing.
   func questionOnLeaving() async -> String? { await lossOnLeaving().map { "\($0). Exit? [y/N] " } }
 }

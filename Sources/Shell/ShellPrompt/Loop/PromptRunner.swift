@@ -31,27 +31,30 @@ package struct PromptRunner {
     guard LineEditor.isPossible() else { return await runWithoutEditor(on: plain, after: script) }
     let interrupts = InterruptSource()
     // The completer needs the session, whose console needs the editor, which needs the completer.
-    let completing = Mutex<Completer?>(nil)
-    let current: @Sendable () -> Session? = { completing.withLock { $0 }?.session }
+    let sharedCompleter = Mutex<Completer?>(nil)
+    let currentSession: @Sendable () -> Session? = { sharedCompleter.withLock { $0 }?.session }
     var configuration = LineEditor.Configuration(programName: "etch")
     configuration.historyFile = Self.historyFile(in: environment)
     // Answers to questions don't belong in the history.
     configuration.isSecret = { line in
-      Answer(line) != nil || current().map { $0.translator.holdsSecret(line, in: $0.viewpoint.directory) } ?? true
+      guard Answer(line) == nil, let session = currentSession() else { return true }
+      return session.translator.holdsSecret(line, in: session.viewpoint.directory)
     }
     let suggestions = SuggestionFilter()
-    configuration.isSuggested = { line in current().map { suggestions.allows(line, $0.translator) } ?? false }
-    let rule = SystemLineRule { words in current()?.systemLineRule.meaning(words) ?? .text }
-    configuration.isIncomplete = { Tokenizer.isIncomplete($0, rule: rule, continuation: current()?.continuation) }
-    configuration.hinter = { line in current().flatMap { Hinter(translator: $0.translator).hint(line) } }
+    configuration.isSuggested = { line in currentSession().map { suggestions.allows(line, $0.translator) } ?? false }
+    let rule = SystemLineRule { words in currentSession()?.systemLineRule.meaning(words) ?? .text }
+    configuration.isIncomplete = {
+      Tokenizer.isIncomplete($0, rule: rule, continuation: currentSession()?.continuation)
+    }
+    configuration.hinter = { line in currentSession().flatMap { Hinter(translator: $0.translator).hint(line) } }
     configuration.highlighter = { line in
-      guard let session = current(), plain.isColored, session.settings.isColored else { return [] }
+      guard let session = currentSession(), plain.isColored, session.settings.isColored else { return [] }
       return Highlighter(translator: session.translator).highlights(line)
     }
     configuration.lastWord = { Tokenizer.lastWord(of: $0, rule: rule) }
     configuration.usesColor = plain.isColored
     configuration.completer = { line, cursor in
-      guard let completer = completing.withLock({ $0 }) else {
+      guard let completer = sharedCompleter.withLock({ $0 }) else {
         return Completion(replacing: cursor..<cursor, candidates: [])
       }
       return await completer.complete(line, cursor: cursor)
@@ -68,7 +71,7 @@ package struct PromptRunner {
     let input = PromptInput(sink: sink)
     let session = makeSession(console, input, configuration.historyFile)
     let completer = Completer(session: session)
-    completing.withLock { $0 = completer }
+    sharedCompleter.withLock { $0 = completer }
 
     let scriptStatus = await Script(in: session).runBeforePrompt(script, interrupts: interrupts)
     guard scriptStatus == ExitStatus.success else {
@@ -97,7 +100,7 @@ package struct PromptRunner {
     return status
   }
 
-  /// Nil if the history is to end with the session.
+  /// The path of the history file, or nil if the history is not saved.
   private static func historyFile(in environment: [String: String]) -> String? {
     guard let named = environment["ETCH_HISTORY"] else { return environment["HOME"].map { "\($0)/.etch_history" } }
     return named.isEmpty ? nil : named
@@ -109,14 +112,14 @@ package struct PromptRunner {
     return Task { await monitor.run() }
   }
 
-  /// Runs a prompt on a terminal that cannot move its cursor, which edits lines itself.
+  /// Runs a prompt on a dumb terminal, where the terminal driver does the line editing.
   private func runWithoutEditor(on console: Console, after script: [ScriptReader]) async -> Int32 {
     let interrupts = InterruptSource()
     let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
     // The session needs the reader, which shows the session's prompt.
-    let prompted = Mutex<Session?>(nil)
+    let sharedSession = Mutex<Session?>(nil)
     let showPrompt: @Sendable (String?) -> Void = { prompt in
-      console.write(prompt ?? prompted.withLock { $0 }.map { PromptText($0, isColored: false).prompt.text } ?? "")
+      console.write(prompt ?? sharedSession.withLock { $0 }.map { PromptText($0, isColored: false).prompt.text } ?? "")
       console.flush()
     }
     let reader = ScriptReader(name: "stdin", isTyped: true) { prompt in
@@ -125,7 +128,7 @@ package struct PromptRunner {
       file.dropTypedAhead()
     }
     let session = makeSession(console, reader, nil)
-    prompted.withLock { $0 = session }
+    sharedSession.withLock { $0 = session }
     let scriptStatus = await Script(in: session).runBeforePrompt(script, interrupts: interrupts)
     guard scriptStatus == ExitStatus.success else {
       await session.end()
@@ -133,7 +136,7 @@ package struct PromptRunner {
     }
     session.change { $0.keepsGoing = true }
     await greet(session)
-    // Notices would end up within the line being typed.
+    // Discard notices, which would be printed in the middle of the line being typed.
     let monitoring = await start(ClusterMonitor(session: session) { _ in })
     defer { monitoring.cancel() }
     await runStartupFile(session, interrupts)

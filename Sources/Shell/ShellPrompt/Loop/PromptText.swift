@@ -6,7 +6,8 @@ import ShellLanguage
 ///
 ///     etch:memory>    10.0.0.1:2379>    etch:node-2 5/5>    etch:no leader 4/5>    etch:no quorum 2/5>
 ///     etch:memory /app/>                in a directory
-///     10.0.0.1:2379 (3)>    joe@prod>   three endpoints; a context, by its name and in its colour
+///     10.0.0.1:2379 (3)>                with three endpoints
+///     joe@prod>                         as the user joe, in the context named prod
 ///     prod no quorum 1/3>    prod no answer>    prod via node-c>
 struct PromptText {
   var node: Session.Node
@@ -21,9 +22,9 @@ struct PromptText {
 
   var prompt: Prompt {
     let view = viewpoint.shown.isEmpty ? "" : " \(viewpoint.shown)"
-    let lock = settings.isReadOnly ? " (read-only)" : ""
+    let readOnly = settings.isReadOnly ? " (read-only)" : ""
     let pinned = node.pinnedNode.map { " " + paint("via \($0.escapingControls)", Self.warning) } ?? ""
-    return Prompt("\(place)\(pinned)\(view)\(lock)> ", continuation: "> ", isForCommand: true)
+    return Prompt("\(place)\(pinned)\(view)\(readOnly)> ", continuation: "> ", isForCommand: true)
   }
 
   private var place: String {

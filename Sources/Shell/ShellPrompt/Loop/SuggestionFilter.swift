@@ -13,7 +13,7 @@ final class SuggestionFilter: Sendable {
 
   func allows(_ line: String, _ translator: Translator) -> Bool {
     if failed.withLock({ $0.contains(line) }) { return false }
-    // Further lines may belong to the first command.
+    // Check only the first statement, because further lines may be its input.
     let rule = translator.table.systemLineRule(translator.settings)
     guard let statement = try? Tokenizer.firstStatement(in: line, rule: rule) else { return false }
     if translator.translate(statement).allSatisfy({ !$0.layers.isEmpty || translator.understands($0) }) { return true }

@@ -35,14 +35,14 @@ enum ExtraArguments {
     }
   }
 
-  /// One command for each name in `cat a b`, `du -sh /a /b` or `grep TEXT /a /b`. Other statements are returned alone.
+  /// Splits `cat a b`, `du -sh /a /b` or `grep TEXT /a /b` into one command per name. Leaves other statements whole.
   static func commandPerName(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> [Statement] {
     let words = statement.words
     let name = words[0].text
     guard statement.tail == nil, !statement.isBackground, statement.separatingOperators == nil,
       settings.aliases[name] == nil
     else { return [statement] }
-    // A transaction, which a pipe needs, would not report a missing key.
+    // Prefer separate `get`s to the transaction that `translate` makes, because only they report a missing key.
     if ["get", "cat"].contains(name), translate(words) != nil {
       return words.dropFirst().map { Statement(words: [Word("get"), $0]) }
     }
@@ -51,7 +51,7 @@ enum ExtraArguments {
     try? parsed.readArguments(FlagTranslator.translate(words, table).words.dropFirst(), globals: table.commonFlags)
     let names = parsed.words.dropFirst(command.maximumWords - 1)
     let arguments = words.suffix(names.count)
-    // With -q, a list would fail at the first directory without a match.
+    // Don't split `grep -q`, which would then fail at the first directory without a match.
     guard names.count > 1, names == arguments, names.allSatisfy({ $0.text.hasPrefix("/") }),
       !parsed.flags[GrepFlags.quiet]
     else { return [statement] }

@@ -163,7 +163,7 @@ struct FlagTranslator {
     return nil
   }
 
-  /// Nil if the spelling only has advice.
+  /// Applies a spelling's replacement. Returns nil if the flag has no equivalent in etch.
   private func translation(of name: String, by spelling: FlagSpelling, values: [Word] = []) -> Translation? {
     func words(in text: String) -> [Word] { text.split(separator: " ").map { Word(String($0)) } + values }
     switch spelling.replacement {

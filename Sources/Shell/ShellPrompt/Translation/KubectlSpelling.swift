@@ -58,7 +58,7 @@ enum KubectlSpelling {
   }
 
   static func translate(_ words: [Word]) -> Rewrite? {
-    // In `log deploy web -n shop`, the namespace can't be the number that `-n` otherwise takes.
+    // Translate `log deploy web -n shop` like `get`. Here `-n` is kubectl's namespace, as its value is not a number.
     if words.count == 5, ["log", "watch", "diff", "edit", "revert"].contains(words[0].text), words[3].text == "-n",
       Int(words[4].text) == nil, var rewrite = translate([Word("get")] + words.dropFirst())
     {
@@ -70,7 +70,7 @@ enum KubectlSpelling {
     return Rewrite(words: translate(request, for: resource), reason: "etch reads the keys that Kubernetes stores")
   }
 
-  /// The same for a type that the cluster defines. `get KEY END` is left alone, because it is valid as it is.
+  /// Translates a read of a custom resource. A `get` without a namespace flag is left alone, as it is a valid range.
   static func translateCustomResource(_ words: [Word], in etcd: any Etcd) async -> [Word]? {
     guard let request = request(in: words), !resources.contains(where: { $0.names.contains(request.type) }),
       words[0].text != "get" || request.flags.isGiven(namespace) || request.flags[allNamespaces],
@@ -107,8 +107,9 @@ enum KubectlSpelling {
       !words.contains(where: \.mayHaveVariables)
     else { return nil }
     var arguments = parsed.words.map(\.text)
-    // Without the program's name, `pods/web` is a key.
-    if kubectl[first] == nil { arguments = arguments.flatMap { $0.split(separator: "/").map(String.init) } }
+    // `pods/web` is a type and a name after `kubectl get`, but a key after a plain `get`.
+    let hasProgramName = kubectl[first] == nil
+    if hasProgramName { arguments = arguments.flatMap { $0.split(separator: "/").map(String.init) } }
     guard let type = arguments.first, arguments.count <= 2 else { return nil }
     let name = arguments.dropFirst().first
     // `get jobs -o json` may equally refer to a key named jobs.

@@ -17,12 +17,13 @@ struct MisplacedCommand {
 
   /// - Parameter systemText: the system shell line that receives a command's output.
   init?(in systemText: String, _ table: CommandTable, _ settings: Settings) {
+    // Blank out quoted text, escapes and comments, so that only real separators remain.
     let unquoted = systemText.replacing(/'[^']*'|"(?:\\.|[^"\\])*"|\\.|\s#.*/, with: " _")
-    for match in ("|" + unquoted).matches(of: /([|;&]+)([^|;&]*)/) {
-      let words = match.2.split { $0.isWhitespace || "(){}".contains($0) }
+    for match in ("|" + unquoted).matches(of: /(?<separator>[|;&]+)(?<command>[^|;&]*)/) {
+      let words = match.command.split { $0.isWhitespace || "(){}".contains($0) }
       let program = words.first { !Self.leadingWords.contains($0) && !$0.hasPrefix("-") && Int($0) == nil }
       guard let name = program.map(String.init), !Self.equivalents.contains(name) else { continue }
-      let readsPipe = match.1 == "|"
+      let readsPipe = match.separator == "|"
       if readsPipe, Self.filters.contains(name) { continue }
       guard table.beginsCommand(name) || (!readsPipe && settings.aliases[name] != nil) else { continue }
       self.name = name

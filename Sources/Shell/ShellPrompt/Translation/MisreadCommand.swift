@@ -32,7 +32,7 @@ enum MisreadCommand {
     }
   }
 
-  /// etch's `echo` would print the operator and the words after it.
+  /// Turns `echo VALUE > KEY` and `echo VALUE | put KEY` into `put`. etch's `echo` would just print the operator.
   private static func correction(ofEcho arguments: [Word], in statement: Statement) -> Correction? {
     guard let tail = statement.tail else { return nil }
     let reason = "`put` writes a key; to write a file instead, use `!echo …`"

@@ -12,13 +12,19 @@ extension Session {
       advised.usage = nil
       advised.commands = lines.map { "\(syntax: $0)" }
     } else if error.status == ExitStatus.conditionFailed, !settings.expandsPatterns, error.remedy == nil,
-      error.commands.isEmpty, let parsed = try? line.command.get(), parsed.effects == .readsKeys,
-      let key = parsed.words.first, key.isBare, key.text.contains(/(\/|@-?\d+)$/),
-      parsed.command.parameters[0].kind == .key
+      error.commands.isEmpty, readsDirectoryOrRevision(line)
     {
       advised.remedy = "a script takes `DIR/` and `KEY@REVISION` literally, unless it has `:set patterns on`"
     }
     return advised
+  }
+
+  /// True if the line reads an unquoted key that looks like `DIR/` or `KEY@REVISION`.
+  private func readsDirectoryOrRevision(_ line: Line) -> Bool {
+    guard let parsed = try? line.command.get(), parsed.effects == .readsKeys, let key = parsed.words.first else {
+      return false
+    }
+    return key.isBare && key.text.contains(/(\/|@-?\d+)$/) && parsed.command.parameters[0].kind == .key
   }
 
   private func scriptLines(for line: Line, failedWith error: ShellError) -> [String]? {
@@ -28,7 +34,7 @@ extension Session {
       return ["let value = \(source.text)", "\(put.text) $value"]
     }
     let lines = commands.flatMap(\.onePerName)
-    // Otherwise the error is not about the spelling.
+    // A different spelling only helps if the line failed to parse or had bad arguments.
     let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments
     let isAccepted = lines.allSatisfy { statement in
       (try? Guards(of: self).checkAllowed(self.line(statement).command.get())) != nil
@@ -38,7 +44,7 @@ extension Session {
 }
 
 extension Translation {
-  /// `rm a` and `rm b` for `rm a b`.
+  /// The statement split into one command per name: `rm a b` becomes `rm a` and `rm b`.
   fileprivate var onePerName: [Statement] {
     guard let parsed = layers.first, parsed.command.maximumWords == 1, parsed.words.count > 1 else {
       return [statement]

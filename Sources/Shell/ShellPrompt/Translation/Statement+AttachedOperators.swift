@@ -7,8 +7,8 @@ extension Statement {
   /// A key may contain a `|`, so the sign only counts as a pipe before a well-known program.
   private static let filters: Set = ["grep", "jq", "yq", "wc", "head", "tail", "sort", "less", "more", "base64"]
 
-  /// A read as a Unix shell would split it: `ls /app|wc -l` has a pipe, and `2>/dev/null` is not a key.
-  /// Nil if the statement has no such word.
+  /// The statement with its attached operators read as a Unix shell would: `ls /app|wc -l` gets a pipe, and
+  /// `2>/dev/null` is dropped. Nil if there is no such operator, or the command is not one of `readingCommands`.
   var separatingOperators: Statement? {
     guard let name = words.first?.text.prefix(while: { $0 != "|" }), Self.readingCommands.contains(String(name)) else {
       return nil

@@ -64,7 +64,7 @@ struct Translation {
   }
 }
 
-/// The result of one rule for inexact input.
+/// The etch command that one translation rule makes of the typed words, with the reason to show to the user.
 struct Rewrite {
   var words: [Word]
   /// A system shell command to insert at the start of the pipeline.

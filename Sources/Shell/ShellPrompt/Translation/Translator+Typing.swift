@@ -2,16 +2,16 @@ import ShellCore
 import ShellLanguage
 import Vocabulary
 
-/// Recognises familiar spellings in a line that is still being typed.
+/// Recognises other tools' commands, such as `ll`, in a line that is still being typed.
 extension Translator {
-  /// The names that a familiar command can begin with, sorted.
+  /// The first words of the commands that can be translated, sorted.
   static let firstWords = Set(CommandSpelling.all.flatMap(\.firstWords))
     .union(CommandSpelling.ignoredPrefixes).union(["etch", "etcdctl", "etcdutl"])
     .filter { $0.first?.isLetter == true }.sorted()
 
   /// True if the words translate to a valid command, or would with one more argument.
   func accepts(unfinished words: [Word]) -> Bool {
-    // A number is also a valid key, name or ID.
+    // "1" stands in for the missing argument, because it is valid as a number, key, name or ID.
     [words, words + [Word("1")]].contains { words in
       let translation = translate(command: Statement(words: words))
       return translation.isChanged && translation.isValid
@@ -30,12 +30,13 @@ extension Translator {
     let typed = hasTail ? line : CommandList(Statement(words: line), table, settings).last.words
     let words = PastedCommand(Statement(words: typed), table, settings)?.statement.words ?? typed
     guard case .unknown = table.role(of: [], after: words[...], settings) else { return words }
-    let next = Word("next", line: 0)
-    let statement = Statement(words: words + [next])
+    // Translate the line with a placeholder at the cursor, and keep the words that end up before the placeholder.
+    let placeholder = Word("next", line: 0)
+    let statement = Statement(words: words + [placeholder])
     for candidate in candidates(for: Translation(typed: statement, kind: .own, line: parse(statement)))
     where candidate.meaning == .command {
       let translated = candidate.statement.words
-      if let index = translated.firstIndex(of: next) { return Array(translated[..<index]) }
+      if let index = translated.firstIndex(of: placeholder) { return Array(translated[..<index]) }
     }
     return words
   }

@@ -2,8 +2,8 @@ import ShellCore
 import ShellLanguage
 import Vocabulary
 
-/// Finds the etch commands that a line at the prompt stands for: lists, pasted etcdctl lines, and commands and flags that
-/// people know from other tools, such as `cat KEY` and `ls -laR`.
+/// Finds the etch commands that a line at the prompt stands for: lists, pasted etcdctl lines, and commands and flags
+/// that people know from other tools, such as `cat KEY` and `ls -laR`.
 ///
 /// A command is changed only if etch would otherwise reject or misread it. The translation is a pure function of the
 /// words, so running a line, completing it, highlighting it and keeping its secrets out of the history all agree.
@@ -13,7 +13,7 @@ struct Translator: Sendable {
   var variables = Variables()
   var exported: [String: Word] = [:]
 
-  /// Commands don't begin later in a line than this, and the limit keeps each keystroke fast.
+  /// The number of leading words that are searched for a command's name. The limit keeps each keystroke fast.
   private static let leadingWordLimit = 8
 
   /// The commands of a line, in order.
@@ -26,17 +26,18 @@ struct Translator: Sendable {
     guard let mistake = list.first(where: { !understands($0) }) else { return list }
     // The separator may be text, as in `put /motd closed; back soon`.
     let whole = translate(command: line)
-    return whole.isValid || whole.isChanged || !mistake.layers.isEmpty ? [whole] : list
+    let isSingleCommand = whole.isValid || whole.isChanged || !mistake.layers.isEmpty
+    return isSingleCommand ? [whole] : list
   }
 
-  /// True if the prompt can run or correct the command. A variable may be set by the time that the command runs.
+  /// True if the prompt can run or correct the command, or might once its variables are set.
   func understands(_ translation: Translation) -> Bool {
     let words = translation.statement.words
-    return translation.isValid || translation.meaning == .identity
-      || words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
+    if translation.isValid || translation.meaning == .identity { return true }
+    return words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
   }
 
-  /// True unless the final `&&`, `||` or `|` of a line is text, as in `grep -F |`. For Bash, it never is.
+  /// True if a final `&&`, `||` or `|` continues the line. False if it is an argument, as in `grep -F |`.
   func awaitsNextLine(after line: Statement) -> Bool {
     guard let last = translate(line).last, last.isValid, last.pasted == nil else { return true }
     return last.statement.trailingOperator == nil
@@ -66,9 +67,11 @@ struct Translator: Sendable {
     }
     let candidates = candidates(for: translation)
     if let best = candidates.first(where: { $0.meaning != .command || $0.isValid }) { return best }
-    // The error of one of etch's own commands should be about that command.
-    let isOwn = statement.words.first.flatMap { table[table.fullFirst($0.text)] }?.readsFlags == true
-    return (isOwn ? candidates.last : candidates.first { $0.statement != statement }) ?? translation
+    // No candidate is valid, so choose the most helpful error. For an etch command, the last candidate keeps its name.
+    if let first = statement.words.first, let command = table[table.fullFirst(first.text)], command.readsFlags {
+      return candidates.last ?? translation
+    }
+    return candidates.first { $0.statement != statement } ?? translation
   }
 
   func parse(_ statement: Statement) -> Line { Line(statement, table, settings, variables) }
@@ -104,7 +107,7 @@ struct Translator: Sendable {
       guard let first = command.first, settings.aliases[first.text] == nil else { break }
       add(KubectlSpelling.translate(command))
       if let rewrite = UnixSpelling.translate(command) {
-        // No other spelling may read a job's number as the name of a node.
+        // Try no further rules, which could mistake the job in `kill %1` for the name of a node.
         add(rewrite)
         break
       }

@@ -1,6 +1,6 @@
 import ShellLanguage
 
-/// The Unix shell habits that a fixed pattern of words cannot describe.
+/// Translates the Unix shell idioms that the word patterns of `CommandSpelling` cannot express.
 enum UnixSpelling {
   static func translate(_ words: [Word]) -> Rewrite? {
     jobCommand(words) ?? expandingBraces(words) ?? sortedListing(words) ?? forcedRemoval(words) ?? assignment(words)
@@ -23,8 +23,9 @@ enum UnixSpelling {
     guard ["cp", "mv"].contains(words[0].text), let last = words.last, last.origin == .bare, !last.mayHaveVariables,
       let match = last.text.wholeMatch(of: /([^{}]*)\{([^{},]*),([^{},]*)\}([^{}]*)/)
     else { return nil }
+    let (_, prefix, first, second, suffix) = match.output
     return Rewrite(
-      words: words.dropLast() + [match.2, match.3].map { Word("\(match.1)\($0)\(match.4)") },
+      words: words.dropLast() + [first, second].map { Word("\(prefix)\($0)\(suffix)") },
       reason: "etch does not expand braces, so both names must be written out")
   }
 
@@ -36,7 +37,7 @@ enum UnixSpelling {
     guard let letter = letters.last(where: "tS".contains) else { return nil }
     let orders = letter == "t" ? ["newest", "oldest"] : ["largest", "smallest"]
     var command = ["ls", "--order", orders[letters.contains("r") ? 1 : 0]]
-    if words[0].text != "ls" || letters.contains(where: "ls".contains) { command.append("-l") }
+    if words[0].text != "ls" || letters.contains("l") || letters.contains("s") { command.append("-l") }
     if letters.contains("R") { command.append("-r") }
     return Rewrite(
       words: command.map { Word($0) } + words.dropFirst().filter { !flags.contains($0) },
