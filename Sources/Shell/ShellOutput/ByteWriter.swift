@@ -38,7 +38,7 @@ public struct ByteWriter: Sendable {
     bytes.withUnsafeMutableBufferPointer { $0[start...].reverse() }
   }
 
-  /// - Returns: false, with nothing written, if the quotes can't hold these bytes.
+  /// Writes a quoted string. Returns false and writes nothing if the quoting style cannot represent the bytes.
   @discardableResult
   public mutating func text(_ data: Data, in quotes: Quotes) -> Bool {
     data.withUnsafeBytes { quotes.write($0, to: &bytes) }

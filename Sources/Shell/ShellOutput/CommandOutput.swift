@@ -7,7 +7,7 @@ public enum CommandOutput: Sendable {
   case put(PutResponse)
   case deleteRange(DeleteRangeResponse)
   case txn(TxnResponse)
-  /// `lead` stands before each event on a terminal: the watch's number and the time.
+  /// On a terminal, `lead` is printed before each event. It has the watch's number and the time.
   case watch(WatchResponse, lead: String = "")
 
   case leaseGrant(LeaseGrantResponse)
@@ -45,7 +45,7 @@ public enum CommandOutput: Sendable {
 
   /// Kinds of output, by the formats that can print them.
   public enum Kind: Sendable {
-    /// A sentence, nothing, or a result whose kind depends on the line. Only the printing can refuse a format.
+    /// A sentence, no output, or output that depends on the arguments. The format is checked only when printing.
     case any
     /// A sentence for each of several things.
     case list
@@ -63,7 +63,7 @@ public enum CommandOutput: Sendable {
     case records
     /// Rows that are laid out for people, or written as JSON.
     case lines
-    /// The same for changes of values, which `-w yaml` decodes.
+    /// Like `lines`, but for changes of values, which also support `-w yaml`.
     case differences
 
     /// True if `-w json` writes the rows as an array, and not inside an object.

@@ -1,21 +1,22 @@
 import GoText
 
 extension String {
-  /// The text with every character that a terminal would obey written as `\u001b`, which is the same character in JSON.
-  /// Newlines and tabs stay.
+  /// The text with its control characters, except newlines and tabs, written as escapes such as `\u001b`.
+  /// This is JSON's escape syntax, so JSON text keeps its meaning.
   public var escapingControls: String {
     utf8.allSatisfy(\.isPlain) ? self : String(decoding: Array(utf8).escapingControls, as: UTF8.self)
   }
 }
 
 extension [UInt8] {
-  /// The same for bytes. Those that aren't UTF-8 become `\x9b`.
+  /// The bytes with control characters escaped as `\u001b`, and invalid UTF-8 as `\x9b`.
   public var escapingControls: [UInt8] {
     if allSatisfy(\.isPlain) { return self }
     var escaped: [UInt8] = []
     for piece in UTF8Pieces(self) {
       switch piece {
       case .invalid(let byte): escaped += "\\x\(String(byte, radix: 16))".utf8
+      // The C0 and C1 control characters are all below U+00A0.
       case .scalar(let scalar) where scalar.value < 0xa0 && !UInt8(scalar.value).isPlain:
         escaped += "\\u00\(scalar.value < 16 ? "0" : "")\(String(scalar.value, radix: 16))".utf8
       case .scalar(let scalar): escaped += scalar.utf8
@@ -26,5 +27,9 @@ extension [UInt8] {
 }
 
 extension UInt8 {
-  fileprivate var isPlain: Bool { self >= 0x20 ? self < 0x7f : self == 0x0a || self == 0x09 }
+  /// True for printable ASCII, a newline or a tab.
+  fileprivate var isPlain: Bool {
+    if self >= UInt8(ascii: " ") { return self <= UInt8(ascii: "~") }
+    return self == UInt8(ascii: "\n") || self == UInt8(ascii: "\t")
+  }
 }

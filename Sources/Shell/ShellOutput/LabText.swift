@@ -24,7 +24,7 @@ extension LabAction {
     }
   }
 
-  /// A clearer version of ``text`` for a terminal. Scripts may match ``text``, so that cannot change.
+  /// A clearer version of ``text`` for a terminal. ``text`` keeps its wording, because scripts may match it.
   public var plainText: String {
     switch self {
     case .delay(.zero, let from, let to): "messages from \(from) to \(to) are no longer delayed"
@@ -69,7 +69,7 @@ extension LabEvent.Kind {
   }
 }
 
-/// A share as typed: `30%` or `30`.
+/// Converts between a fraction and a percentage such as `30%` or `30`.
 public enum Percent {
   static func text(_ share: Double) -> String {
     let tenths = Int((share * 1000).rounded())
@@ -79,7 +79,7 @@ public enum Percent {
   /// Returns the share as a number from 0 to 1; nil if the text isn't a percentage.
   public static func share(_ text: String) -> Double? {
     let digits = text.hasSuffix("%") ? text.dropLast() : text[...]
-    guard digits.allSatisfy({ $0.isASCII && $0.isNumber || $0 == "." }), let percent = Double(digits), percent <= 100
+    guard digits.allSatisfy({ ($0.isASCII && $0.isNumber) || $0 == "." }), let percent = Double(digits), percent <= 100
     else { return nil }
     return percent / 100
   }

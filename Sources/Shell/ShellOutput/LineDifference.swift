@@ -13,16 +13,15 @@ package struct LineDifference {
 
   /// The number of unchanged lines to show before and after a change.
   private static let context = 3
-  /// If there are more pairs of lines to compare, everything in between counts as changed.
+  /// Limits the quadratic comparison. Above it, all lines between the common head and tail count as changed.
   private static let pairsMax = 4_000_000
 
-  /// - Parameters:
-  ///   - old: nil if there was no text, which differs from an empty one.
+  /// Compares two texts. A nil text has no lines, whereas an empty text has one empty line.
   package static func lines(from old: Data?, to new: Data?) -> [Line] {
     let old = split(old)
     let new = split(new)
-    // Most changes create or delete a key, or replace one line. A search for common lines would take most of their time.
-    if old.isEmpty || new.isEmpty || old.count == 1 && new.count == 1 && old != new {
+    // Fast path for the most common changes, which create or delete a key or replace its only line.
+    if old.isEmpty || new.isEmpty || (old.count == 1 && new.count == 1 && old != new) {
       return old.map(Line.removed) + new.map(Line.added)
     }
     let head = zip(old, new).prefix { $0 == $1 }.count
@@ -44,8 +43,8 @@ package struct LineDifference {
   /// - Parameter decodes: false for the values as they are stored.
   package static func comparable(_ old: Data?, _ new: Data?, decodes: Bool) -> (Data?, Data?) {
     guard decodes else { return (old, new) }
-    let values = [old, new].map { ($0, $0.flatMap(KubernetesObject.init)) }
-    if values.allSatisfy({ $0.1 == nil }), let one = old.flatMap(PrettyJSON.layOut),
+    let values = [old, new].map { (value: $0, object: $0.flatMap(KubernetesObject.init)) }
+    if values.allSatisfy({ $0.object == nil }), let one = old.flatMap(PrettyJSON.layOut),
       let other = new.flatMap(PrettyJSON.layOut), one != other
     {
       return (Data(one.utf8), Data(other.utf8))

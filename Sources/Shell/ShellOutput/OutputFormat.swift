@@ -1,6 +1,6 @@
 import EtcdAPI
 
-/// The output formats (`-w`). ``OutputWriter`` chooses the file that implements each of them.
+/// The output formats (`-w`). ``OutputWriter`` dispatches to the type that implements each of them.
 ///
 /// The first five write the same bytes as etcdctl of the server's release; ``ndjson`` and ``yaml`` are etch's own.
 public enum OutputFormat: String, CaseIterable, Sendable {
@@ -29,7 +29,7 @@ public struct UnsupportedFormat: Error, Equatable {
   public var message: String { "\(format.rawValue) not supported as output format" }
 }
 
-/// The place of some keys in the response to a `get`, which is written as they arrive. A first part has keys.
+/// The position of one page in the output of a `get`, which is written page by page. The first of several has keys.
 public struct RangePart: Sendable, Equatable {
   let isFirst: Bool
   let isLast: Bool
@@ -49,7 +49,7 @@ public struct OutputWriter: Sendable {
   var hex: Bool
   /// Set if the output is for a person: adds colours, alignment and escapes to the simple format.
   var terminal: TerminalStyle?
-  /// The release whose etcdctl to follow where its output has changed.
+  /// The etcdctl release to imitate, where releases differ in their output.
   public var release: MinorVersion
 
   public init(
@@ -61,7 +61,7 @@ public struct OutputWriter: Sendable {
     self.release = release
   }
 
-  /// True for the form for a terminal, which has colours, and escapes the rest by itself.
+  /// True if the writer escapes control characters itself. Escaping its output again would destroy the colours.
   public var escapesControls: Bool { terminal != nil && format == .simple && !hex }
 
   /// True if releases of etcdctl write this output differently, so that the server's release has to be known.

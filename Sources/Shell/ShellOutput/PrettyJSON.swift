@@ -23,7 +23,7 @@ public struct PrettyJSON {
 
   private init(spacing: Spacing) { self.spacing = spacing }
 
-  /// Lays out an object or array that is written on one long line, with or without a final newline; nil for anything else.
+  /// Lays out an object or array that is written on one long line. Returns nil for anything else.
   public static func layOut(_ data: Data) -> String? { layOut(data, longerThan: shortEnough) }
 
   public static func layOut(_ data: Data, longerThan columns: Int) -> String? {
@@ -33,7 +33,7 @@ public struct PrettyJSON {
     return text(of: data, spacing: .lines)
   }
 
-  /// Nil if the bytes are not JSON in UTF-8.
+  /// Reformats JSON with the given spacing. Returns nil if the bytes are not JSON in UTF-8.
   package static func text(of data: Data, spacing: Spacing) -> String? {
     guard let value = try? JSONScanner.only(ArraySlice(data)) else { return nil }
     var layout = PrettyJSON(spacing: spacing)
@@ -48,7 +48,7 @@ public struct PrettyJSON {
     }
   }
 
-  /// Returns false if the value is nested so deeply that its lines would be mostly spaces.
+  /// Appends a value. Returns false if it is nested too deeply to indent.
   private mutating func add(_ value: JSONValue, depth: Int) -> Bool {
     switch value {
     case .null: text += "null".utf8
@@ -72,7 +72,8 @@ public struct PrettyJSON {
         add(quoting: name)
         text += (spacing == .none ? ":" : ": ").utf8
       }
-      guard depth < Self.maximumDepth || spacing != .lines, add(item.value, depth: depth + 1) else { return false }
+      if spacing == .lines, depth >= Self.maximumDepth { return false }
+      guard add(item.value, depth: depth + 1) else { return false }
     }
     if !items.isEmpty { separate(depth, isAfterComma: false) }
     text += closing.utf8
@@ -88,9 +89,9 @@ public struct PrettyJSON {
   private mutating func separate(_ depth: Int, isAfterComma: Bool) {
     if spacing == .lines {
       text.append(UInt8(ascii: "\n"))
-      text.append(contentsOf: repeatElement(0x20, count: depth * 2))
-    } else if spacing == .insideBrackets || spacing == .afterPunctuation && isAfterComma {
-      text.append(0x20)
+      text.append(contentsOf: repeatElement(UInt8(ascii: " "), count: depth * 2))
+    } else if spacing == .insideBrackets || (spacing == .afterPunctuation && isAfterComma) {
+      text.append(UInt8(ascii: " "))
     }
   }
 }

@@ -1,8 +1,8 @@
 import Documents
 import GoText
 
-/// A way to write bytes between double quotes. Its rules are those of a function on strings, but it copies plain runs
-/// whole, which is many times faster.
+/// A style of writing bytes between double quotes. It wraps a quoting function and gives the same output many times
+/// faster, by copying runs of bytes that need no escape and looking up the ASCII escapes in a table.
 public struct Quotes: Sendable {
   /// Go's JSON.
   static let goJSON = Quotes { String(validating: $0, as: UTF8.self).map(GoValue.json) }
@@ -11,11 +11,11 @@ public struct Quotes: Sendable {
   /// Go's `%q`.
   static let go = Quotes { GoValue.quoted($0) }
 
-  /// Returns nil for bytes that it has no form for.
+  /// The quoting function. Returns nil for bytes that this style cannot represent.
   private let quote: @Sendable ([UInt8]) -> String?
-  /// For each byte: 1 if it stands for itself, otherwise 0.
+  /// Indexed by byte: 1 if the byte needs no escape, otherwise 0.
   private let isPlain: [UInt8]
-  /// For each byte of ASCII.
+  /// Indexed by ASCII byte: the byte as it is written between the quotes.
   private let escapes: [[UInt8]]
 
   private init(_ quote: @escaping @Sendable ([UInt8]) -> String?) {
@@ -25,7 +25,7 @@ public struct Quotes: Sendable {
     isPlain = (0..<256).map { $0 < escapes.count && escapes[$0].count == 1 ? 1 : 0 }
   }
 
-  /// - Returns: false, with nothing written, if the bytes have no form.
+  /// Appends the quoted bytes. Returns false and appends nothing if this style cannot represent them.
   func write(_ bytes: UnsafeRawBufferPointer, to out: inout [UInt8]) -> Bool {
     let countBefore = out.count
     out.append(UInt8(ascii: "\""))
@@ -56,6 +56,7 @@ public struct Quotes: Sendable {
     isPlain.withUnsafeBufferPointer { isPlain in
       func plain(_ index: Int) -> UInt8 { isPlain[Int(bytes[index])] }
       var end = start
+      // Test four bytes per iteration, for speed.
       while end &+ 4 <= bytes.count, plain(end) & plain(end &+ 1) & plain(end &+ 2) & plain(end &+ 3) == 1 { end &+= 4 }
       while end < bytes.count, plain(end) == 1 { end &+= 1 }
       return end

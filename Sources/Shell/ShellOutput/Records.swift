@@ -22,7 +22,7 @@ public struct Records: Sendable, Equatable {
     case key(Data)
     case keys([Data])
     case texts([String])
-    /// Only JSON shows these.
+    /// Nested rows, which only JSON shows.
     case records(Records)
     /// Unknown or meaningless in this row; left out of JSON.
     case nothing
@@ -63,7 +63,7 @@ public struct Records: Sendable, Equatable {
 
   public var names: [String]
   public var rows: [[Field]] = []
-  /// JSON writes the only row without an array around it.
+  /// True if there is exactly one row, which JSON writes as an object instead of an array.
   private(set) var isSingle = false
   private(set) var layout = TableLayout()
 
@@ -89,6 +89,7 @@ extension JSONObject {
 
   mutating func fields(_ fields: some Sequence<(String, Records.Field)>) {
     for (name, field) in fields {
+      // Spaces and capitals sort before "a", so this skips the conversion to snake case for most names.
       let isJSONName = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
       let name = isJSONName ? name : name.lowercased().split(separator: " ").joined(separator: "_")
       switch field {

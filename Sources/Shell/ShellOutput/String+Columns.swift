@@ -1,7 +1,7 @@
 import ShellLanguage
 
 extension String {
-  /// The text without its colours, which take no space.
+  /// The text without its colour escape sequences, which run from ESC to `m`.
   package var withoutColors: String {
     var kept = [UInt8]()
     var isInSequence = false

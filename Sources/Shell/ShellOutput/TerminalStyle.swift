@@ -21,6 +21,7 @@ public struct TerminalStyle: Sendable, Equatable {
 
   package func paint(_ type: Event.EventType) -> String { paint(type.name, type == .delete ? Self.bad : Self.good) }
 
+  // SGR codes for cyan, bold, faint, green, yellow and red.
   public static let key = "36"
   public static let heading = "1"
   public static let dim = "2"

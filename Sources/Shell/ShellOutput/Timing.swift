@@ -1,4 +1,4 @@
-/// Durations for people.
+/// Formats durations for display.
 public enum Timing {
   /// `812 µs`, `4.31 ms`, `2.07 s`
   public static func text(_ duration: Duration) -> String {
@@ -13,7 +13,9 @@ public enum Timing {
   /// `12.204`
   public static func seconds(_ duration: Duration) -> String {
     let (seconds, attoseconds) = duration.components
-    return "\(seconds)." + String(1000 + attoseconds / 1_000_000_000_000_000).dropFirst()
+    let milliseconds = attoseconds / 1_000_000_000_000_000
+    // Adding 1000 and dropping the leading 1 pads the number to three digits.
+    return "\(seconds)." + String(1000 + milliseconds).dropFirst()
   }
 
   private static func hundredths(_ value: Int64) -> String {

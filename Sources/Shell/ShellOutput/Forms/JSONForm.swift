@@ -7,7 +7,7 @@ import SwiftProtobuf
 /// `-w json`: the output of Go's encoding/json for etcd's structs: one line, base64 for bytes, plain numbers for IDs,
 /// and no zero fields where the struct's tag omits them.
 struct JSONForm {
-  /// Writes the IDs of members in hexadecimal: since etcdctl 3.7 in all member commands, and before in `member list` only.
+  /// Writes member IDs in hexadecimal. etcdctl 3.7 does so in all member commands, and older ones in `member list`.
   var hex = false
   var release = MinorVersion.etcd35
 
@@ -27,7 +27,7 @@ struct JSONForm {
       out.json(endpoints) { entry, json in
         json.string("Endpoint", entry.endpoint)
         var status = entry.status
-        // etch sends the fields of etcd 3.6 even where it answers as 3.5.
+        // etch's server sends these fields of etcd 3.6 even when it reports version 3.5, whose etcdctl lacks them.
         if !entry.isDetailed {
           status.storageVersion = ""
           status.dbSizeQuota = 0
@@ -47,7 +47,7 @@ struct JSONForm {
     out.newline()
   }
 
-  /// Writes a part of a response that has several.
+  /// Writes one page of a range that is read in several requests. The pages together form one JSON object.
   func range(_ response: RangeResponse, _ part: RangePart, to out: inout ByteWriter) {
     if part.isFirst {
       out.text("{\"header\":")
@@ -114,7 +114,7 @@ struct JSONForm {
     }
   }
 
-  /// etcdctl up to 3.6 writes this object by hand: it has every field, and up to 3.5 its own spelling of `clientURLs`.
+  /// Writes `member list --hex` as etcdctl does up to 3.6: with empty fields, and in 3.5 with the name `clientURLS`.
   private func listWithHexIDs(_ response: MemberListResponse, to out: inout ByteWriter) {
     let clientURLs = release < .etcd36 ? "clientURLS" : "clientURLs"
     out.json { json in
@@ -133,7 +133,7 @@ struct JSONForm {
   }
 }
 
-// MARK: Messages that come by the thousand, or that etcdctl doesn't write by their schema
+// MARK: Messages that are written by hand, for speed or because etcdctl deviates from their schema
 
 extension JSONObject {
   fileprivate mutating func header(_ isPresent: Bool, _ header: ResponseHeader) {
@@ -222,7 +222,7 @@ extension JSONObject {
 // MARK: Any other message
 
 extension JSONObject {
-  /// Go's names are those of the schema, and it omits the fields that protobuf does.
+  /// Writes a message by its protobuf schema. Go's JSON has the same field names, and also omits default values.
   fileprivate mutating func fields(of message: some Message) {
     fields(in: message.withEncodedBytes { Array($0) }[...], as: type(of: message).protoMessageName)
   }

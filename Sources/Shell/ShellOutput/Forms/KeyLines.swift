@@ -1,7 +1,7 @@
 import EtcdAPI
 
-/// Writes the responses to `put`, `del` and `txn` as etcdctl's plain lines. A terminal gets the same lines as a pipe, but
-/// coloured and with keys and values laid out.
+/// Writes the responses to `put`, `del` and `txn` as etcdctl's plain lines. A terminal gets the same lines as a pipe,
+/// but coloured and with keys and values laid out.
 protocol KeyLines {
   func pair(_ kv: KeyValue, valueOnly: Bool, to out: inout ByteWriter)
   /// The word that reports whether a write succeeded.

@@ -48,7 +48,7 @@ struct ProtobufForm {
     }
   }
 
-  /// Writes a part of a response. Messages that follow each other are read as one.
+  /// Writes one page of a range. Protobuf decoders merge concatenated messages, so the pages form one response.
   func range(_ response: RangeResponse, _ part: RangePart, to out: inout ByteWriter) {
     var fields = response
     if !part.isFirst { fields.clearHeader() }

@@ -15,7 +15,7 @@ struct TerminalForm: KeyLines {
     case .put(let response): put(response, to: &out)
     case .deleteRange(let response): deleteRange(response, to: &out)
     case .txn(let response): txn(response, to: &out)
-    case .watch(let response, let lead): for event in response.events { write(event, after: lead, to: &out) }
+    case .watch(let response, let prefix): for event in response.events { write(event, after: prefix, to: &out) }
     case .leaseTimeToLive(let response, let keys):
       guard keys, !response.keys.isEmpty else { return SimpleForm().write(output, to: &out) }
       SimpleForm().write(.leaseTimeToLive(response, keys: false), to: &out)
@@ -45,15 +45,15 @@ struct TerminalForm: KeyLines {
   ///     {
   ///       "port": 9
   ///     }
-  private func write(_ event: Event, after lead: String, to out: inout ByteWriter) {
+  private func write(_ event: Event, after prefix: String, to out: inout ByteWriter) {
     let isDeletion = event.type == .delete
     let name = style.paint(event.type)
     let key = Quoting.name(event.kv.key, at: event.kv.modRevision)
-    let start = style.paint(lead, TerminalStyle.dim) + name + " " + style.paint(key, TerminalStyle.key)
+    let start = style.paint(prefix, TerminalStyle.dim) + name + " " + style.paint(key, TerminalStyle.key)
 
     let value = isDeletion ? "" : " = \(short(event.kv.value))"
     let before = event.hasPrevKv ? " (was \(short(event.prevKv.value)))" : ""
-    let width = "\(lead)\(event.type.name) \(key)\(value)\(before)".columnCount
+    let width = "\(prefix)\(event.type.name) \(key)\(value)\(before)".columnCount
     if width <= style.width ?? 80, !value.contains("\n"), !before.contains("\n") {
       return out.line(start + value + before)
     }

@@ -4,8 +4,8 @@ import EtcdAPI
 import ShellLanguage
 import StoredValues
 
-/// `-w yaml`: a document for each key or event. A Kubernetes object is written as kubectl prints it, and any other key as a
-/// map that `import` reads. All other output has the fields of ``NDJSONForm``.
+/// `-w yaml`: a document for each key or event. A Kubernetes object is written as kubectl prints it, and any other key
+/// as a map that `import` reads. All other output has the fields of ``NDJSONForm``.
 ///
 ///     --- # /registry/namespaces/shop
 ///     apiVersion: v1
@@ -22,8 +22,8 @@ package struct YAMLForm {
 
   func write(_ output: CommandOutput, to out: inout ByteWriter) {
     switch output {
-    case .range(let response, let valueOnly, false):
-      for kv in response.kvs { write(kv, isAlone: valueOnly, to: &out) }
+    case .range(let response, let valueOnly, keysOnly: false):
+      for kv in response.kvs { write(kv, valueOnly: valueOnly, to: &out) }
     case .watch(let response, _):
       for event in response.events {
         let label = "\(event.type.name) \(Quoting.quoted(event.kv.key + Array("@\(event.kv.modRevision)".utf8)))"
@@ -40,11 +40,17 @@ package struct YAMLForm {
     }
   }
 
-  private func write(_ kv: KeyValue, label: String? = nil, isAlone: Bool = false, to out: inout ByteWriter) {
+  private func write(_ kv: KeyValue, label: String? = nil, valueOnly: Bool = false, to out: inout ByteWriter) {
     let object = KubernetesObject.yaml(of: kv.value)
-    let name = label ?? (object == nil || isAlone ? nil : Quoting.quoted(kv.key))
+    // A Kubernetes object doesn't contain its etcd key, so the key goes into a comment.
+    let needsKeyComment = object != nil && !valueOnly
+    let name = label ?? (needsKeyComment ? Quoting.quoted(kv.key) : nil)
     let comments = [name, EncryptedValue(kv.value)?.description].compactMap(\.self)
-    if !comments.isEmpty { out.line("--- # " + comments.joined(separator: ": ")) } else if !isAlone { out.line("---") }
+    if !comments.isEmpty {
+      out.line("--- # " + comments.joined(separator: ": "))
+    } else if !valueOnly {
+      out.line("---")
+    }
     out.raw(object ?? Document.map([Document.Member(kv.key, .text(kv.value))]).yaml)
   }
 }

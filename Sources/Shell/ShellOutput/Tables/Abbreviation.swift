@@ -7,9 +7,9 @@ import ShellLanguage
 ///     https://10.0.12.34:2379             10.0.12.34:2379
 enum Abbreviation: Sendable, Equatable {
   case text, hostName, address
-  /// A value or its start, which need not differ from the others.
+  /// The preview of a value. Shortened previews are allowed to look the same.
   case preview
-  /// The user typed the directory, so it is the first part to go.
+  /// A key. Its directory is removed first, because the user has just typed it.
   case key(directory: String)
 
   /// Cells up to this width, such as numbers, IDs and IPv4 addresses, are never cut.
@@ -21,10 +21,10 @@ enum Abbreviation: Sendable, Equatable {
     }
   }
 
-  /// Returns nil if the cells can't be told apart at this width.
+  /// Shortens the cells to `width` columns. Returns nil if different cells would then look the same.
   func shorten(_ cells: [String], to width: Int) -> [String]? {
     if self == .preview {
-      // A value that has lost its end already is not cut in a second place.
+      // A preview that already ends in an ellipsis is cut at its end, so that it doesn't get a second one.
       let cutOnce = cells.map { $0.hasSuffix("…") ? $0.truncated(to: width) : $0 }
       return Self.text.shorten(cutOnce, to: width) ?? cells.map { $0.truncated(to: width) }
     }
@@ -34,6 +34,7 @@ enum Abbreviation: Sendable, Equatable {
     let distinctCount = Set(cells).count
     let texts = self == .address ? cells.map(Self.withoutSchemes) : cells
     let sharedCount = Self.sharedWordsLength(of: texts.filter { $0.columnCount > width })
+    // In order of preference, cut out the middle, the end, the words that all cells start with, or the start.
     var cuts: [(String) -> String] = [
       { $0.prefix(columns: width / 3) + "…" + $0.suffix(columns: width - width / 3 - 1) },
       { $0.truncated(to: width) },
@@ -67,8 +68,9 @@ enum Abbreviation: Sendable, Equatable {
   /// The number of characters in the whole words with which all texts begin.
   private static func sharedWordsLength(of texts: [String]) -> Int {
     guard let first = texts.min(), let last = texts.max() else { return 0 }
-    let shared = zip(first, last).prefix { $0 == $1 }
-    return shared.lastIndex { !$0.0.isLetter && !$0.0.isNumber }.map { $0 + 1 } ?? shared.count
+    let shared = zip(first, last).prefix { $0 == $1 }.map { character, _ in character }
+    guard let lastSeparator = shared.lastIndex(where: { !$0.isLetter && !$0.isNumber }) else { return shared.count }
+    return lastSeparator + 1
   }
 }
 

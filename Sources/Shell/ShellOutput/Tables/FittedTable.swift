@@ -29,7 +29,7 @@ package struct FittedTable {
 
     var minimumWidth: Int { min(width, max(heading.columnCount, rule.abbreviation.minimumWidth)) }
 
-    /// An important column is informative even if it is false in every row: no member is the leader.
+    /// True if every cell is `false`. Important columns are exempt: an all-false "is leader" means there is no leader.
     var isUninformative: Bool { rule.priority < .high && !cells.isEmpty && cells.allSatisfy { $0 == "false" } }
 
     private static func width(of cells: [String], under heading: String) -> Int {
@@ -43,7 +43,7 @@ package struct FittedTable {
   private let remedy: String?
   private let limit: Int
   private var columns: [Column] = []
-  /// The most important column comes first.
+  /// The dropped columns, most important first.
   private var hidden: [Column] = []
   private var isShortened = false
 
@@ -65,7 +65,7 @@ package struct FittedTable {
     dropColumns(upTo: .high, measuring: \.minimumWidth)
     shortenCells()
     restoreColumnsThatFit()
-    // The terminal wraps what is still too wide. At the end of the row, that leaves the other columns aligned.
+    // If the table is still too wide, move a wide column to the end, where wrapping leaves the others aligned.
     if total(\.width) > limit, let wide = columns.lastIndex(where: { $0.width > $0.minimumWidth }) {
       columns.append(columns.remove(at: wide))
     }
@@ -139,10 +139,11 @@ package struct FittedTable {
   private var note: String? {
     if rows.isEmpty { return nil }
     let advice = remedy.map { "; \($0) to see everything" } ?? ""
-    if hidden.isEmpty { return isShortened && remedy != nil ? "shortened to fit\(advice)" : nil }
+    if hidden.isEmpty { return (isShortened && remedy != nil) ? "shortened to fit\(advice)" : nil }
     let headings = hidden.sorted { $0.position < $1.position }.map(\.heading).joined(separator: ", ")
     let note = "not shown: \(headings)\(advice)"
-    return note.columnCount <= limit || hidden.count == 1 ? note : "not shown: \(hidden.count) columns\(advice)"
+    if note.columnCount <= limit || hidden.count == 1 { return note }
+    return "not shown: \(hidden.count) columns\(advice)"
   }
 }
 

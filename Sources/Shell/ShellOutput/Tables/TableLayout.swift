@@ -1,6 +1,6 @@
 /// How a table is arranged on a terminal. It has no effect on piped output or on the other formats.
 package struct TableLayout: Sendable, Equatable {
-  /// Decides which columns give way when a table is too wide.
+  /// Decides which columns are dropped first when a table is too wide.
   package enum Priority: Sendable, Comparable {
     /// Dropped before any cell is shortened.
     case low
@@ -28,12 +28,12 @@ package struct TableLayout: Sendable, Equatable {
     package static func address(_ priority: Priority) -> Column { Column(priority: priority, abbreviation: .address) }
   }
 
-  /// By heading. Of the columns that aren't listed, the first column and keys are essential, and the others normal.
+  /// The rules for columns, by heading. By default the first column and key columns are essential, the others normal.
   var columns: [String: Column]
   var sortColumn: String?
   /// Tells the user how to see what didn't fit. Nil for a table that is expected to shorten its cells.
   var remedy: String?
-  /// Keeps the columns of a table that is redrawn from moving when a value comes and goes.
+  /// Shows empty columns too, so that a table that is redrawn doesn't shift when a value appears or disappears.
   var keepsEmptyColumns: Bool
 
   package init(

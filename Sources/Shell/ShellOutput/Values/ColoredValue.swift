@@ -11,13 +11,14 @@ package struct ColoredValue {
   private static let text = "32"
   private static let scalar = "33"
 
-  /// Without control characters.
+  /// The lines of the value, with control characters escaped.
   package let lines: [Line]
 
   package init(_ value: Data) {
     let shown = readable(value).escapingControls
     let lines = shown.split(separator: "\n", omittingEmptySubsequences: false)
-    switch shown.hasPrefix("$'") ? nil : StructuredValue(value) {
+    let isBinary = shown.hasPrefix("$'")
+    switch isBinary ? nil : StructuredValue(value) {
     case .json: self.lines = lines.map(Self.json)
     case .yaml, .kubernetes: self.lines = Self.yaml(lines)
     case nil: self.lines = lines.map { [($0, "")] }
@@ -43,7 +44,7 @@ package struct ColoredValue {
 
   /// The string in double quotes that the text begins with.
   private static func quoted(_ text: Substring) -> Substring {
-    var isEscaped = true
+    var isEscaped = true  // Skips the opening quote.
     for index in text.indices {
       if text[index] == "\"", !isEscaped { return text[...index] }
       isEscaped = text[index] == "\\" && !isEscaped
@@ -52,7 +53,7 @@ package struct ColoredValue {
   }
 
   private static func yaml(_ lines: [Substring]) -> [Line] {
-    /// The column of the name above a block of text, whose lines may look like anything.
+    // Inside a block scalar (`|` or `>`), the column of its key. Lines that are indented further are plain text.
     var blockColumn: Int?
     return lines.map { line in
       if let column = blockColumn, line.prefix(column + 1).allSatisfy({ $0 == " " }) { return [(line, text)] }

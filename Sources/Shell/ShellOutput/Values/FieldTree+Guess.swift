@@ -3,11 +3,11 @@ import ProtobufWire
 import ShellLanguage
 
 extension FieldTree {
-  /// More deeply nested messages are shown as bytes.
+  /// The maximum nesting depth. Messages below it are shown as bytes.
   static let deepest = 64
 
   /// Guesses that bytes are a protobuf message of unknown type, and names its fields by their numbers. The bytes must
-  /// read as a message from end to end and contain words.
+  /// parse completely as a message, and contain some text.
   ///
   ///     1:
   ///       1: web
@@ -33,18 +33,20 @@ extension FieldTree {
 }
 
 extension ProtobufFields {
-  /// Encoders write fields in the order of their numbers, which are rarely above a thousand. A message without words
-  /// might as well be a number or a hash.
+  /// True if the fields look like a real message, rather than a number or hash that happens to parse: their numbers are
+  /// ascending and below 1000, and some field contains text.
   fileprivate var isPlausible: Bool {
     let numbers = fields.map(\.number)
-    return numbers == numbers.sorted() && numbers.last ?? .max < 1000 && holdsWords(0)
+    guard let highest = numbers.last else { return false }
+    return numbers == numbers.sorted() && highest < 1000 && containsText(depth: 0)
   }
 
-  private func holdsWords(_ depth: Int) -> Bool {
+  private func containsText(depth: Int) -> Bool {
     fields.contains { _, value in
       guard case .bytes(let bytes) = value, bytes.count > 1 else { return false }
       if bytes.isText { return true }
-      return depth < FieldTree.deepest && ProtobufFields(bytes)?.holdsWords(depth + 1) ?? false
+      guard depth < FieldTree.deepest, let nested = ProtobufFields(bytes) else { return false }
+      return nested.containsText(depth: depth + 1)
     }
   }
 }

@@ -4,23 +4,24 @@ import ShellLanguage
 
 /// The passwords in the secret fields of a document, which its other fields may repeat.
 struct FoundPasswords {
-  /// A shorter password could be part of an ordinary word by chance.
+  /// The minimum length of a password that is matched as a substring. Shorter ones would match by chance.
   private static let shortestInWord = 6
-  /// A shorter password could be an ordinary word or number by chance.
+  /// The minimum length of a password that is matched as a whole word.
   private static let shortestAsWord = 4
-  /// Searching each field for more passwords would take too long.
+  /// The maximum number of substrings for which it is fast enough to search every field.
   private static let countMax = 1000
 
-  /// A YAML alias or a renamed field can have the same secret under a harmless name.
+  /// Secrets that match an entire field. A YAML alias or a renamed field can repeat one under a harmless name.
   private var wholeTexts: Set<[UInt8]> = []
-  /// These are also masked within a longer text, such as `redis-cli -a PASSWORD`.
-  private var parts: Set<[UInt8]>
+  /// Passwords that match anywhere in a field, as in `redis-cli -a PASSWORD`.
+  private var substrings: Set<[UInt8]>
+  /// Short passwords, which match only a whole word.
   private var words: Set<ArraySlice<UInt8>> = []
 
-  /// - Parameter known: secrets that count at any length.
-  init(known: [[UInt8]] = []) { parts = Set(known) }
+  /// - Parameter known: secrets that are matched as substrings, however short they are.
+  init(known: [[UInt8]] = []) { substrings = Set(known) }
 
-  var areTooMany: Bool { parts.count > Self.countMax }
+  var areTooMany: Bool { substrings.count > Self.countMax }
 
   mutating func add(from secret: Document, on evidence: SecretEvidence) {
     guard let text = secret.bytes else {
@@ -31,7 +32,7 @@ struct FoundPasswords {
     let isPassword = evidence == .name && (secret.meaning == .text || text.count >= Self.shortestInWord)
     for password in Secrets.passwords(in: text) + (isPassword ? [text[...]] : []) {
       if password.count >= Self.shortestInWord {
-        parts.insert(Array(password))
+        substrings.insert(Array(password))
       } else if password.count >= Self.shortestAsWord {
         words.insert(password)
       }
@@ -39,7 +40,9 @@ struct FoundPasswords {
   }
 
   func occur(in text: [UInt8]) -> Bool {
-    if wholeTexts.contains(text) || text.withUnsafeBytes({ parts.contains(where: $0.contains(text:)) }) { return true }
+    if wholeTexts.contains(text) || text.withUnsafeBytes({ substrings.contains(where: $0.contains(text:)) }) {
+      return true
+    }
     return !words.isEmpty && Secrets.words(in: text).contains(where: words.contains)
   }
 }

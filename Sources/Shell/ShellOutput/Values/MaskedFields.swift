@@ -7,7 +7,7 @@ import StoredValues
 /// Each distinct secret is replaced by a numbered placeholder before the comparison. So a changed secret still differs,
 /// and no secret can get into a path as the name of a list item.
 package struct MaskedFields {
-  /// No plain scalar contains a NUL.
+  /// The prefix of a placeholder. It is unambiguous, because no plain scalar contains a NUL.
   private static let placeholderHead = "\0"
 
   package private(set) var changes: [FieldChange] = []
@@ -16,25 +16,25 @@ package struct MaskedFields {
   /// The format of each side that exists.
   private var formats: [String] = []
   private let inserted: [[UInt8]]
-  private var numbers: [[UInt8]: Int] = [:]
+  private var placeholderNumbers: [[UInt8]: Int] = [:]
   private var passwords: FoundPasswords
 
-  /// Nil if the values can only be hidden as a whole. The old value of a new key is nil.
+  /// Returns nil if the values can only be hidden as a whole. `old` is nil for a new key.
   ///
   /// - Parameter inserted: the secrets that variables have put into the new value, including empty ones.
   init?(from old: Data?, to new: Data, named key: Data, inserted: [[UInt8]]) {
     self.inserted = inserted
     passwords = FoundPasswords(known: inserted.filter { !$0.isEmpty })
-    let comments = [old, new].compactMap {
-      $0?.split(separator: UInt8(ascii: "\n")).filter { $0.trimmed.first == UInt8(ascii: "#") }
+    let comments = [old, new].compactMap { value in
+      value?.split(separator: UInt8(ascii: "\n")).filter { $0.trimmed.first == UInt8(ascii: "#") }
     }
     areCommentsChanged = comments.first != comments.last
-    guard inserted.isEmpty || StructuredValue(new).map({ hasInsertedSecretsIntact($0.document) }) == true
-    else { return nil }
-    let before = old.flatMap { withPlaceholders($0, named: key) }
-    guard (before == nil) == (old == nil), let after = withPlaceholders(new, named: key), !passwords.areTooMany else {
-      return nil
+    if !inserted.isEmpty {
+      guard let structured = StructuredValue(new), hasInsertedSecretsIntact(structured.document) else { return nil }
     }
+    let before = old.flatMap { withPlaceholders($0, named: key) }
+    if old != nil, before == nil { return nil }
+    guard let after = withPlaceholders(new, named: key), !passwords.areTooMany else { return nil }
     changes = FieldChange.all(from: before, to: after).flatMap(Self.leaves).map(masked)
     if changes.isEmpty, let before { isOrderChanged = Self.names(in: before) != Self.names(in: after) }
   }
@@ -64,7 +64,8 @@ package struct MaskedFields {
     }
   }
 
-  /// False if a secret has become a name, or syntax: YAML cuts `a #b` short, and the rest could not be recognised.
+  /// True if each inserted secret is still whole, and in a field's value rather than its name. Parsing can split a
+  /// secret: YAML reads `a #b` as `a` and a comment, and the fragment would not be masked.
   private func hasInsertedSecretsIntact(_ document: Document) -> Bool {
     let fields = Self.leaves(of: FieldChange(path: [], new: document))
     return inserted.filter { !$0.isEmpty }.allSatisfy { secret in
@@ -89,8 +90,8 @@ package struct MaskedFields {
     else { return nil }
     return Secrets.replacingSecrets(in: document, named: root) { secret, evidence in
       passwords.add(from: secret, on: evidence)
-      let number = numbers[secret.identity] ?? numbers.count
-      numbers[secret.identity] = number
+      let number = placeholderNumbers[secret.identity] ?? placeholderNumbers.count
+      placeholderNumbers[secret.identity] = number
       return .plain(Self.placeholderHead + String(number))
     }
   }
@@ -113,22 +114,23 @@ package struct MaskedFields {
     text.starts(with: Self.placeholderHead.utf8) || passwords.occur(in: text)
   }
 
-  /// If one side of a field is a secret, the other probably is too, unless it is empty.
+  /// Masks the secrets in a change. If the old or the new value is a secret, both are masked unless they are empty.
   private func masked(_ change: FieldChange) -> FieldChange {
     let isHidden = [change.old, change.new].compactMap { $0?.bytes }.contains(where: isSecret)
     func shown(_ field: Document, isHidden: Bool) -> Document {
       isHidden && field.bytes != [] ? .plain(Secrets.mask) : field.maskingScalars(where: isSecret)
     }
-    // Nothing shows where the old value had its secrets. Only a number or a switch that stays in its place is safe.
+    // If variables inserted secrets, the old value may have had them in any field. An old field is then shown only if
+    // it is a non-text scalar that still has a value and is not identified by a list index.
     let wasText = change.old?.bytes == nil || change.old?.meaning == .text
     let isAtPosition = change.path.contains { if case .item(let name) = $0 { Int(name) != nil } else { false } }
     let isGone = change.new == nil || change.new?.bytes == []
-    let mayHaveMoved = !inserted.isEmpty && (isAtPosition || isGone || wasText)
+    let mayBeOldSecret = !inserted.isEmpty && (isAtPosition || isGone || wasText)
     let path = change.path.map { step -> FieldChange.Step in
       if case .item(let name) = step, isSecret(Array(name.utf8)) { .item(Secrets.mask) } else { step }
     }
     return FieldChange(
-      path: path, old: change.old.map { shown($0, isHidden: isHidden || mayHaveMoved) },
+      path: path, old: change.old.map { shown($0, isHidden: isHidden || mayBeOldSecret) },
       new: change.new.map { shown($0, isHidden: isHidden) })
   }
 }

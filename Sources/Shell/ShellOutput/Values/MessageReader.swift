@@ -12,7 +12,7 @@ public struct MessageReader: Sendable {
   /// The message with one line for each field; empty if the bytes aren't a message.
   public func text(of wire: [UInt8], as type: String) -> String { tree(wire[...], as: type)?.text ?? "" }
 
-  /// Nil if the bytes aren't a message. Fields missing from the schema are named by their numbers and come last.
+  /// Decodes a message, or returns nil. Fields missing from the schema are named by their numbers and come last.
   func tree(_ wire: ArraySlice<UInt8>, as type: String, depth: Int = 0) -> FieldTree? {
     guard depth < FieldTree.deepest, let message = ProtobufFields(wire) else { return nil }
     let known = schema.messages[type] ?? []

@@ -2,10 +2,10 @@ import Essentials
 import Keyspace
 import ShellLanguage
 
-/// What a session has learned about keys by carrying values to them.
+/// Tracks which keys a session has written secrets to (marks), and which keys it has copied values between (links).
 ///
-/// The links to sources are followed only when a value is about to be shown. So a copy is also hidden if a later line
-/// shows its source to be secret, as `put KEY $DB_PASSWORD` does after `cp KEY OLD`.
+/// Links are followed only when a value is about to be shown, so a copy is hidden even if its source is marked later.
+/// For example, after `cp KEY OLD` and `put KEY $DB_PASSWORD`, the value of OLD is hidden too.
 package struct SecretMarks: Sendable {
   package typealias Key = [UInt8]
 
@@ -17,11 +17,12 @@ package struct SecretMarks: Sendable {
 
   private struct Origin {
     var keys: Set<Key> = []
-    /// The fingerprint of the value, if that arrived unchanged.
+    /// The fingerprint of the value, if it was copied unchanged.
     var copy: Int?
   }
 
-  private struct Emptying {
+  /// The writes to a key that used a secret variable whose value was empty.
+  private struct EmptySecretWrites {
     var evidence = SecretEvidence.none
     /// The values that were built from the empty secret, and so have nothing to hide.
     var values: Set<Data> = []
@@ -29,8 +30,8 @@ package struct SecretMarks: Sendable {
 
   private var marks: [Key: Mark] = [:]
   private var origins: [Key: Origin] = [:]
-  private var emptyings: [Key: Emptying] = [:]
-  /// The transfers that had too many keys to link each one, oldest first.
+  private var emptySecretWrites: [Key: EmptySecretWrites] = [:]
+  /// Links between whole prefixes, oldest first, for copies and moves with too many keys to link individually.
   private var prefixes: [(source: Key, target: Key, isCopy: Bool)] = []
 
   package init() {}
@@ -44,17 +45,17 @@ package struct SecretMarks: Sendable {
   /// Hides all values of the key from now on, including the one that a write replaces.
   package mutating func mark(_ key: Key, on evidence: SecretEvidence, containing secrets: [TracedValue] = []) {
     var mark = Mark(evidence: evidence, secrets: secrets)
-    // After different secrets, it is unknown which of them the value has.
+    // If the key was marked differently before, it is unknown which secrets a value has, so hide the whole value.
     if let earlier = marks[key], earlier != mark { mark = Mark(evidence: max(evidence, earlier.evidence), secrets: []) }
     marks[key] = mark
   }
 
-  /// Hides the values of the key, except for this one, which has an empty secret in the place of a real one.
+  /// Hides all values of the key except `value`, which was built from an empty secret.
   package mutating func mark(_ key: Key, on evidence: SecretEvidence, except value: Data) {
-    var emptying = emptyings.removeValue(forKey: key) ?? Emptying()
-    emptying.evidence = max(emptying.evidence, evidence)
-    emptying.values.insert(value)
-    emptyings[key] = emptying
+    var writes = emptySecretWrites.removeValue(forKey: key) ?? EmptySecretWrites()
+    writes.evidence = max(writes.evidence, evidence)
+    writes.values.insert(value)
+    emptySecretWrites[key] = writes
   }
 
   /// - Parameter copy: the key's new value, if that is a source's value unchanged.
@@ -63,7 +64,7 @@ package struct SecretMarks: Sendable {
     if let copy { origins[key]?.copy = copy.fingerprint() }
   }
 
-  /// Takes every key with the target prefix for one that came from the source prefix.
+  /// Records that every key with the prefix `target` came from the corresponding key with the prefix `source`.
   package mutating func link(prefix target: Key, to source: Key, isCopy: Bool) {
     prefixes.append((source, target, isCopy))
   }
@@ -75,7 +76,7 @@ package struct SecretMarks: Sendable {
     marks.isEmpty ? .none : marks[Array(key)]?.evidence ?? .none
   }
 
-  /// The secrets for which the key's own mark hides it; empty if it must be hidden as a whole.
+  /// The known secrets within the key's value. Empty for a marked key means that the whole value must be hidden.
   func secrets(at key: Key, on needed: SecretEvidence) -> [[UInt8]] {
     (marks[key]?.secrets ?? []).filter { $0.evidence >= needed }.map(\.bytes)
   }
@@ -88,11 +89,12 @@ package struct SecretMarks: Sendable {
     return (sources.map { evidence(at: $0) } + fromNames).max() ?? .none
   }
 
-  /// The evidence from an empty secret that has replaced the value, in this key or in one that the value came from.
+  /// The evidence that `value` is a secret because an empty secret has overwritten this key or one of its sources.
   func evidence(forReplaced value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
-    if emptyings.isEmpty { return .none }
-    let found = ([Array(key)] + ancestors(of: Array(key)).keys).compactMap { emptyings[$0] }
-    return found.contains { $0.values.contains(value) } ? .none : found.map(\.evidence).max() ?? .none
+    if emptySecretWrites.isEmpty { return .none }
+    let found = ([Array(key)] + ancestors(of: Array(key)).keys).compactMap { emptySecretWrites[$0] }
+    if found.contains(where: { $0.values.contains(value) }) { return .none }
+    return found.map(\.evidence).max() ?? .none
   }
 
   func isCopy(_ value: Data, at key: Key) -> Bool {
@@ -100,7 +102,7 @@ package struct SecretMarks: Sendable {
     return prefixes.contains { $0.isCopy && key.starts(with: $0.target) }
   }
 
-  /// All other keys that the key's values came from, and those of them that are known only by their prefix.
+  /// All keys that the key's values came from, directly or not. `byPrefix` has those reached through a prefix link.
   private func ancestors(of key: Key) -> (keys: Set<Key>, byPrefix: [Key]) {
     var keys: Set<Key> = []
     func addWithSources(_ names: [Key]) {

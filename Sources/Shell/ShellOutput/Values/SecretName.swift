@@ -18,24 +18,24 @@ enum SecretName {
   case identifier
   case ordinary
 
-  /// These count anywhere in a word, as in `requirepass`.
+  /// Fragments that indicate a credential anywhere in a word, as in `requirepass`.
   private static let credentialFragments = ["credential", "pass", "pwd", "secret", "token"].map { Array($0.utf8) }
   private static let unrelatedWords: Set = [
     "bypass", "compass", "oauth", "passed", "passenger", "passengers", "passes", "passing", "passive", "passport",
     "passthrough", "passwordless",
     "secretary", "tokenizer",
   ]
-  /// These are too short to count within a word.
+  /// Terms that indicate a credential only as whole words, because they are short.
   private static let credentialWords: Set = [
     "cred", "creds", "dsn", "hmac", "otp", "pem", "pin", "psk", "salt", "totp",
   ]
   private static let topicEndings = ["auth", "authorization", "bearer", "cookie", "jwt", "private", "webhook"]
-  /// In etcd, the word `key` alone says nothing.
+  /// Words that make a following `key` a credential, as in `api_key`. In etcd, `key` alone is too common.
   private static let kindsOfKey = [
     "access", "account", "api", "auth", "client", "encryption", "license", "master", "priv", "private", "session",
     "signing", "ssh", "ssl", "tls",
   ]
-  /// As a last word, these name a property of a credential.
+  /// Final words that name a property of a credential, as in `token_ttl`.
   private static let properties: Set = [
     "algorithm", "count", "days", "enabled", "expiration", "expiry", "field", "host",
     "interval", "issuer", "length", "lifetime", "limit", "message", "method", "mode", "name", "policy", "port",
@@ -43,7 +43,7 @@ enum SecretName {
   ]
   private static let addresses: Set = ["endpoint", "uri", "url"]
   private static let locations = addresses.union(["dir", "file", "path"])
-  /// As a last word, these name something public, unless the name has a credential, as `secret_id` does.
+  /// Final words that name something public, unless the name also indicates a credential, as `secret_id` does.
   private static let identifiers: Set = [
     "checksum", "commit", "digest", "domain", "email", "env", "id", "image", "ip", "leader", "level", "owner",
     "provider", "realm", "region", "release", "revision", "sha", "state", "status", "tag", "uid", "user", "username",
@@ -54,7 +54,7 @@ enum SecretName {
   private static let cues =
     credentialFragments + (topicEndings + credentialWords + ["key", "pw"]).map { Array($0.utf8) }
 
-  /// A quick test for the many words of a value. False only if the name doesn't suggest a secret.
+  /// A fast filter with false positives but no false negatives, for scanning the many words of a value.
   static func maySuggestSecret(_ name: ArraySlice<UInt8>) -> Bool {
     let lowerCaseBit: UInt8 = 0x20
     return name.map { $0 | lowerCaseBit }.withUnsafeBytes { cues.contains(where: $0.contains(text:)) }
@@ -77,8 +77,8 @@ enum SecretName {
     } else if credential != nil, Self.locations.contains(last) {
       self = .location
     } else if Self.identifiers.contains(last) {
-      let isEnvironmentFile = segments.last?.suffix(4).elementsEqual(".env".utf8) == true
-      self = words.contains("session") || isEnvironmentFile ? .ordinary : .identifier
+      let isEnvironmentFile = (segments.last ?? []).suffix(4).elementsEqual(".env".utf8)
+      self = (words.contains("session") || isEnvironmentFile) ? .ordinary : .identifier
     } else if Self.isTopic(last) {
       self = .topic
     } else {
@@ -101,7 +101,7 @@ enum SecretName {
       || words.contains(["tokens", "per"]) || words.suffix(2) == ["key", "prefix"]
   }
 
-  /// Whoever knows the address of a webhook can use it.
+  /// True for names such as `webhook_url`, where knowing the address is enough to use it.
   private static func isSecretAddress(_ words: [String], after parent: String) -> Bool {
     addresses.contains(words.last ?? "") && (words + [parent]).contains { $0.hasSuffix("webhook") || $0 == "secret" }
   }

@@ -1,9 +1,9 @@
 import Essentials
 import ShellLanguage
 
-/// Decides what previews and errors hide. What the user has said comes before the rules of ``Secrets``.
+/// Decides which values previews and errors hide. `--show-secrets` and the session's marks override ``Secrets``.
 ///
-/// The parameter `needed` is the weakest evidence that is enough. An empty value is never hidden.
+/// In each method, `needed` is the minimum evidence for hiding a value. An empty value is never hidden.
 package struct SecretPolicy: Sendable {
   private let showsSecrets: Bool
   private let marks: SecretMarks
@@ -19,7 +19,7 @@ package struct SecretPolicy: Sendable {
     isSecret(value, named: name, on: needed) || isReplacedSecret(value, named: name, on: needed)
   }
 
-  /// If one side of a change is a secret, the other probably is too, unless it is empty or has an empty secret.
+  /// Returns which sides of a change to hide. If either side is a secret, both are hidden unless they are empty.
   package func hiddenSides(from old: Data?, to new: Data?, named key: Data, on needed: SecretEvidence = .appearance)
     -> (old: Bool, new: Bool)
   {
@@ -36,16 +36,16 @@ package struct SecretPolicy: Sendable {
     !showsSecrets && (marks.evidence(at: name) != .none || Secrets.isSecretName(name))
   }
 
-  /// What the session knows about a value beyond its name and content.
+  /// The evidence from the session's earlier writes and copies, as opposed to the value's own name and content.
   package func markedEvidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
     let inherited = max(marks.inheritedEvidence(for: value, at: name), marks.evidence(forReplaced: value, at: name))
-    // Only a variable itself changes the output of `set` and `rm`, which scripts read.
+    // Inherited evidence is capped at `.name`. Stronger evidence would change the output of `set` and `rm` in scripts.
     return max(marks.evidence(at: name), min(inherited, .name))
   }
 
-  /// What can still be shown of a hidden change; nil if nothing can.
+  /// The changed fields of a hidden value, with secrets masked. Returns nil if the whole change must stay hidden.
   ///
-  /// A document may have passwords that etch doesn't recognise, so one that is only deleted or copied lists no fields.
+  /// A deleted or copied document lists no fields, because it may have passwords that etch doesn't recognise.
   package func changedFields(from old: Data?, to new: Data?, named key: Data, on needed: SecretEvidence = .appearance)
     -> MaskedFields?
   {

@@ -32,13 +32,14 @@ extension Secrets {
     return min(found, .content)
   }
 
-  /// The fields of a webhook include its secret address. Other topics, such as `auth`, are mostly just services.
+  /// The name that prefixes the field paths of a key's document. It is `webhook` if the key mentions one, so that a
+  /// `url` field counts as a secret, and otherwise empty.
   static func rootName(forKey name: some Collection<UInt8>) -> [UInt8] {
     let webhook = Array("webhook".utf8)
     return Array(name).withUnsafeBytes { $0.contains(text: webhook) } ? webhook : []
   }
 
-  /// A field's name is its path, as if the document were split into keys.
+  /// Replaces each secret in a document. A field is judged by its path, such as `/db/password`, as if it were a key.
   static func replacingSecrets(
     in document: Document, named name: [UInt8], by replacement: (Document, SecretEvidence) -> Document
   ) -> Document {
@@ -46,14 +47,16 @@ extension Secrets {
     func path(labelledBy labels: [Document]) -> [UInt8] {
       labels.compactMap(\.bytes).first(where: isSecretName).map { name + "/".utf8 + $0 } ?? name
     }
-    var own = SecretEvidence.none
+    var ownEvidence = SecretEvidence.none
     if let bytes = document.bytes {
-      own = evidence(inText: bytes, SecretName(name))
+      ownEvidence = evidence(inText: bytes, SecretName(name))
     } else if SecretName(name) == .credential {
-      own = .name
+      ownEvidence = .name
     } else if let items = document.items {
-      return .list(
-        zip([.null] + items, items).map { replacingSecrets(in: $1, named: path(labelledBy: [$0]), by: replacement) })
+      let shown = zip([.null] + items, items).map { previous, item in
+        replacingSecrets(in: item, named: path(labelledBy: [previous]), by: replacement)
+      }
+      return .list(shown)
     } else if let members = document.members {
       let parent = path(labelledBy: ["name", "key", "type", "kind"].compactMap { document[$0] })
       let shown = members.map { member in
@@ -61,14 +64,15 @@ extension Secrets {
         return Document.Member(member.key, replacingSecrets(in: member.value, named: path, by: replacement))
       }
       guard members.contains(where: hasGeneratedName) else { return .map(shown) }
-      own = members.contains { hasRandomToken($0.key) } ? .token : .appearance
+      ownEvidence = members.contains { hasRandomToken($0.key) } ? .token : .appearance
     }
-    return own == .none ? document : replacement(document, own)
+    return ownEvidence == .none ? document : replacement(document, ownEvidence)
   }
 
-  /// Text that only happens to be valid YAML can have anything in a name. So can `{password: a,b}`.
+  /// True if a field's name may contain a secret. That happens if text is valid YAML only by accident, or if a comma
+  /// splits a value: `{password: a,b}` has a field named `b`.
   static func hasSecretInName(_ document: Document) -> Bool {
-    guard let members = document.members else { return document.items?.contains(where: hasSecretInName) == true }
+    guard let members = document.members else { return (document.items ?? []).contains(where: hasSecretInName) }
     let hasSplitValue = zip(members, members.dropFirst()).contains { before, member in
       member.value.meaning == .null && member.value.bytes == [] && before.place?.line == member.place?.line
     }
@@ -78,7 +82,7 @@ extension Secrets {
       }
   }
 
-  /// False for `oauth2ClientId`, which has the vowels and the few capitals of real words.
+  /// True if the field's name looks random. `oauth2ClientId` doesn't, as it has the vowels and few capitals of words.
   private static func hasGeneratedName(_ member: Document.Member) -> Bool {
     let name = member.name
     guard hasGeneratedToken(name[...]) else { return false }

@@ -7,20 +7,20 @@ import StoredValues
 /// Anything doubtful is hidden, since `get` always shows the value.
 package enum Secrets {
   package static let mask = "***"
-  /// Larger values would take too long to check.
+  /// The maximum size of a value that is inspected. Larger values would take too long.
   static let sizeLimit = 32 * 1024
-  /// More characters than a preview shows, so that a token is recognised even if only its start would be visible.
+  /// The number of leading characters to search for tokens. It exceeds a preview's length, to catch a cut-off token.
   private static let headLength = 256
-  private static let switches: Set = ["", "0", "1", "true", "false", "yes", "no", "on", "off", "null"]
+  private static let booleanLikeValues: Set = ["", "0", "1", "true", "false", "yes", "no", "on", "off", "null"]
   private static let markers = ["PRIVATE KEY", "kind: Secret"].map { Array($0.utf8) }
-  /// By byte, whether it separates names and values.
+  /// Indexed by byte: whether the byte separates names and values.
   private static let isSeparator = (UInt8.min...UInt8.max).map { " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains($0) }
   private static let shortestToken = 12
   private static let publicKeyHeads = [
     "-----BEGIN CERTIFICATE", "-----BEGIN PUBLIC KEY", "ssh-rsa ", "ssh-ed25519 ", "ecdsa-sha2-",
   ]
 
-  // A regular expression is slow to set up. These have no closures, so threads can share them.
+  // These regexes are cached, because they are slow to build. They have no closures, so threads can share them.
   private nonisolated(unsafe) static let path = /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/
   private nonisolated(unsafe) static let startOfLocation = /(?:[a-z\d_~-]*|[A-Z_${}]+)[.:\/]|[\w\/.-]+\.[a-z\d]+$/
   private nonisolated(unsafe) static let address =
@@ -31,13 +31,13 @@ package enum Secrets {
     (value.count > sizeLimit && KubernetesObject(value) == nil) || evidence(for: value, named: name) != .none
   }
 
-  /// For a value that is not known.
+  /// True if the name alone suggests a secret. Use it when the value is not known.
   package static func isSecretName(_ name: some Collection<UInt8>) -> Bool { SecretName(name).suggestsSecret }
 
   package static func evidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
     let kind = SecretName(name)
     if let object = KubernetesObject(value) {
-      // Every object has a generated ID, and most mention tokens.
+      // Don't inspect the content: every Kubernetes object has a generated ID, and most mention tokens.
       if kind == .credential { return .name }
       return object.kind == "Secret" ? .content : .none
     }
@@ -63,7 +63,7 @@ package enum Secrets {
   /// The evidence that a variable is a credential itself, and not a document that contains one.
   package static func evidence(forVariable name: String, holding value: Data) -> SecretEvidence {
     guard value.isEmpty ? isSecretName(name.utf8) : isCredential(value, named: name.utf8) else { return .none }
-    // `SORT_KEY=name` is too doubtful to change a result that programs read.
+    // A mere `_KEY` suffix, as in `SORT_KEY=name`, is too weak for `.variable`, which changes output that scripts read.
     let suffix = "_key"
     let isOnlyKey =
       name.lowercased().hasSuffix(suffix) && SecretName((name.dropLast(suffix.count) + "-key").utf8) == .ordinary
@@ -77,11 +77,12 @@ package enum Secrets {
     let found = evidence(for: value, named: name)
     guard found >= .content else { return false }
     let text = String(decoding: value, as: UTF8.self)
-    // `ssh://git@host` has no password, and `LOCK_KEY=/lock` names a key.
+    // A user name without a password, as in `ssh://git@host`, is not a credential.
     if found == .content {
       let withoutUser = text.trimmingPrefix(/(?:[\w+]+:\/\/|mailto:)[a-z\d._-]{1,19}@/)
       return evidence(for: Data(withoutUser.utf8), named: name) >= .token
     }
+    // `LOCK_KEY=/lock` names an etcd key, not a cryptographic one.
     let variable = String(decoding: name, as: UTF8.self).lowercased()
     let isKeyName = variable.hasSuffix("key") && !isSecretName(variable.replacing("_key", with: "-key").utf8)
     return !isKeyName || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
@@ -90,7 +91,8 @@ package enum Secrets {
   static func evidence(inText bytes: [UInt8], _ name: SecretName) -> SecretEvidence {
     let isNamed = mayBeCredential(bytes[...], name)
     let hasToken = (name != .identifier || hasAssignment(bytes)) && hasRandomToken(bytes)
-    if isNamed, name != .withinTopic || hasToken && !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
+    if isNamed, name != .withinTopic { return .name }
+    if isNamed, hasToken, !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
     let pieces = bytes.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }
     let hasMarker = bytes.withUnsafeBytes { markers.contains(where: $0.contains(text:)) }
     if hasMarker || pieces.contains(where: hasAccount) { return .content }
@@ -104,23 +106,16 @@ package enum Secrets {
   private static func mayBeCredential(_ value: ArraySlice<UInt8>, _ name: SecretName) -> Bool {
     guard name.suggestsSecret || name == .withinTopic || name == .location else { return false }
     let text = String(decoding: value.trimmed, as: UTF8.self)
-    if switches.contains(text.lowercased()) { return false }
-    if value.contains(UInt8(ascii: "/")), text.wholeMatch(of: path) != nil {
-      return false
-    }
+    if booleanLikeValues.contains(text.lowercased()) { return false }
+    if value.contains(UInt8(ascii: "/")), text.wholeMatch(of: path) != nil { return false }
     if name == .credential { return true }
-    // A path or a URL has a separator after at most one plain word or variable, or else an extension. A query may
-    // contain a key.
-    if name == .location {
-      return text.contains("?") || text.prefixMatch(of: startOfLocation) == nil
-    }
-    if text.wholeMatch(of: address) != nil {
-      return false
-    }
+    // A location is harmless if it looks like a path or URL, and has no query string that could contain an API key.
+    if name == .location { return text.contains("?") || text.prefixMatch(of: startOfLocation) == nil }
+    if text.wholeMatch(of: address) != nil { return false }
     return name == .topic || text.wholeMatch(of: quantityOrHost) == nil
   }
 
-  /// `password=x`, `token: x`, `<secret>x`, and less certainly `--password x`.
+  /// The evidence from assignments such as `password=x`, `token: x`, `<secret>x` and, more weakly, `--password x`.
   private static func evidence(inAssignmentsOf text: [UInt8]) -> SecretEvidence {
     let tokens = words(in: text)
     var found = SecretEvidence.none
@@ -132,9 +127,8 @@ package enum Secrets {
       let value = line.prefix { !"\"',;&<}".utf8.contains($0) }
       if name == .credential, assigns(gap), !endsValue(line[value.endIndex...]) { return .content }
       // In `auth:8080`, the name is that of a host.
-      guard mayBeCredential(value, name == .topic && gap.elementsEqual(":".utf8) ? .withinTopic : name) else {
-        continue
-      }
+      let mayBeHost = name == .topic && gap.elementsEqual(":".utf8)
+      guard mayBeCredential(value, mayBeHost ? .withinTopic : name) else { continue }
       // Attributes can come between an element's name and its value.
       let isElement = name == .credential && text[..<token.startIndex].last == UInt8(ascii: "<")
       if assigns(gap) || isElement { return .content }
@@ -188,7 +182,7 @@ package enum Secrets {
     return assigns(restOfLine[word.endIndex...].prefix { isSeparator[Int($0)] })
   }
 
-  /// `postgres://joe:x@host`, `joe:x@tcp(host)/db`, but not the image `shop:1.5@sha256:…`.
+  /// True for `postgres://joe:x@host` and `joe:x@tcp(host)/db`, but not for the image `shop:1.5@sha256:…`.
   private static func hasAccount(_ text: ArraySlice<UInt8>) -> Bool {
     let rest = text.drop { $0 != UInt8(ascii: ":") }.drop { $0 != UInt8(ascii: "@") }
     return !rest.isEmpty && (!rest.starts(with: "@sha256:".utf8) || rest.dropFirst().contains(UInt8(ascii: "@")))
@@ -204,6 +198,7 @@ package enum Secrets {
         return false
       }
       let inWords = run.split { !small.contains($0) }.filter { $0.count >= 3 }.joined().count
+      // Fewer than 60% of the characters belong to lowercase words.
       return inWords * 5 < run.count * 3
     }
     return hasToken && !publicKeyHeads.contains { text.starts(with: $0.utf8) }

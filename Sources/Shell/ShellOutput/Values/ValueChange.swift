@@ -11,10 +11,12 @@ import StoredValues
 ///     - old line                                                          other text
 ///     + new line
 package struct ValueChange {
+  /// A run of text with its SGR style.
   private typealias Piece = (text: String, style: String)
 
   private static let partsMax = 12
 
+  /// One part for each changed field or line.
   private var parts: [[Piece]] = []
   private var notes: [String] = []
   /// False for lines of a text, which can't be joined by commas.
@@ -56,9 +58,9 @@ package struct ValueChange {
     let note = style.paint(notes.joined(separator: ", "), TerminalStyle.dim)
     func fits(_ line: String) -> Bool { !line.contains("\n") && line.withoutColors.columnCount <= width }
     func painted(_ part: [Piece]) -> String { part.map { $1.isEmpty ? $0 : style.paint($0, $1) }.joined() }
-    func noted(_ line: String) -> String { notes.isEmpty ? line : "\(line)  \(note)" }
+    func withNote(_ line: String) -> String { notes.isEmpty ? line : "\(line)  \(note)" }
     let shown = parts.prefix(parts.count > Self.partsMax ? Self.partsMax - 1 : Self.partsMax).map(painted)
-    let line = noted(head + (shown.isEmpty ? "" : " " + shown.joined(separator: ", ")) + tail)
+    let line = withNote(head + (shown.isEmpty ? "" : " " + shown.joined(separator: ", ")) + tail)
     if joinsParts, shown.count == parts.count, fits(line) { return [line] }
     var lines = [head + tail]
     for part in shown { lines += "  \(part)".split(separator: "\n").map(String.init) }
@@ -66,10 +68,12 @@ package struct ValueChange {
       lines.append(style.paint("  … and \(parts.count - shown.count) more", TerminalStyle.dim))
     }
     guard !notes.isEmpty else { return lines }
-    guard let row = [lines.count == 2 ? 1 : 0, 0].first(where: { fits(noted(lines[$0])) }) else {
+    // The note goes after the only part if there is just one, or else after the head, or else on its own line.
+    let candidateRows = lines.count == 2 ? [1, 0] : [0]
+    guard let row = candidateRows.first(where: { fits(withNote(lines[$0])) }) else {
       return lines + ["  " + note]
     }
-    lines[row] = noted(lines[row])
+    lines[row] = withNote(lines[row])
     return lines
   }
 
@@ -109,7 +113,7 @@ package struct ValueChange {
     }
     parts = fields.map(pieces)
     guard parts.isEmpty, notes.isEmpty else { return true }
-    // A comment in YAML is worth seeing, and so is a change between YAML and JSON.
+    // No field changed. With YAML, fall back to comparing text, which shows a changed comment or format.
     if case .yaml = new { return false }
     if case .yaml = old { return false }
     notes = ["only the formatting changed"]
@@ -127,23 +131,23 @@ package struct ValueChange {
     let name = change.name.escapingControls.replacing("\n", with: "\\n")
     let old = change.old.map(Self.text)
     let new = change.new.map(Self.text)
-    var lead = name.isEmpty ? "" : name + " "
+    var label = name.isEmpty ? "" : name + " "
     if old == nil {
-      lead = "+ " + lead
+      label = "+ " + label
     } else if new == nil {
-      lead = "- " + lead
+      label = "- " + label
     }
-    var room = width - 2 - lead.columnCount
+    var room = width - 2 - label.columnCount
     // After a long name, the values get a line of their own.
     if room < min(width / 2, [old, new].compactMap(\.self).joined(separator: " → ").columnCount) {
-      lead = lead.dropLast() + "\n    "
+      label = label.dropLast() + "\n    "
       room = width - 4
     }
-    if let old, let new { return [(lead, "")] + Self.arrow(from: old, to: new, within: room) }
-    return [(lead + (old ?? new ?? "").truncated(to: room), old == nil ? TerminalStyle.good : TerminalStyle.bad)]
+    if let old, let new { return [(label, "")] + Self.arrow(from: old, to: new, within: room) }
+    return [(label + (old ?? new ?? "").truncated(to: room), old == nil ? TerminalStyle.good : TerminalStyle.bad)]
   }
 
-  /// A text has quotes if it could be taken for something else, such as a number.
+  /// Formats a field's value. A string is quoted if it could be taken for something else, such as a number.
   static func text(of field: Document) -> String {
     if field.meaning == .null { return "null" }
     if let word = field.string, !word.isEmpty, Quoting.isPrintable(word), !word.contains(where: " ,\"{[".contains) {
@@ -178,10 +182,11 @@ package struct ValueChange {
 
   private static func oneLine(_ bytes: Data) -> String {
     if bytes.isEmpty { return "''" }
-    return bytes.first == 0x20 || bytes.last == 0x20 ? Quoting.quoted(bytes) : Quoting.pastable(bytes)
+    let hasOuterSpace = bytes.first == UInt8(ascii: " ") || bytes.last == UInt8(ascii: " ")
+    return hasOuterSpace ? Quoting.quoted(bytes) : Quoting.pastable(bytes)
   }
 
-  /// Two texts that are too wide are shown from just before their first difference.
+  /// Formats `old → new`. If that is too wide, both texts are shown from just before their first difference.
   private static func arrow(from old: String, to new: String, within columns: Int) -> [Piece] {
     var texts = [old, new]
     let arrow = " → "
