@@ -1,6 +1,6 @@
 import Platform
 
-/// Sets the C library's character encoding, which libedit uses, to UTF-8 if it is another.
+/// Makes sure that the C library's character encoding, which libedit uses, is UTF-8.
 enum CharacterSet {
   private static let prepared: Void = {
     setlocale(LC_CTYPE, "")

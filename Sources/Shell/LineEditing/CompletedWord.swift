@@ -13,7 +13,7 @@ struct CompletedWord {
     return CompletedWord(line: .init(text: text, cursor: end), range: range.lowerBound..<end)
   }
 
-  /// The word after one character was typed or deleted at the cursor. Nil after any other edit, or if the word has ended.
+  /// The word after one character was typed or deleted at the cursor. Nil after any other edit, or after a space.
   func continued(in new: UndoStack.State) -> CompletedWord? {
     let start = range.lowerBound
     guard abs(new.cursor - line.cursor) == 1, new.cursor > start, !new.text[new.cursor - 1].properties.isWhitespace,
@@ -24,7 +24,7 @@ struct CompletedWord {
 
   var endsLine: Bool { range.upperBound == line.text.count }
 
-  /// Ignores quoting.
+  /// Whether the word has fewer characters than `other`, not counting quotes and backslashes.
   func isShorter(than other: String) -> Bool { Self.unquoted(text).count < Self.unquoted(other).count }
 
   private static func unquoted(_ text: String) -> [Unicode.Scalar] {

@@ -1,15 +1,15 @@
 /// The result of a completion: candidates for a part of the line.
 ///
-/// Tab inserts an only candidate. Otherwise it opens a menu with the candidates in their order, and inserts their common
-/// prefix if that contains all the typed characters in order, in any case. While the menu is open, the editor asks for a
-/// new completion in the background whenever the word changes.
+/// If there is one candidate, Tab inserts it. Otherwise Tab opens a menu, and inserts the candidates' common prefix if
+/// it contains all the typed characters in order, ignoring case. While the menu is open, the editor asks for a new
+/// completion in the background whenever the word changes.
 public struct Completion: Sendable {
   /// The part of the line to replace, as UTF-8 offsets. Usually the word under the cursor.
   public var replacing: Range<Int>
   public var candidates: [Candidate]
   /// True if the search is still running. The editor keeps asking until it has ended.
   public var isPartial: Bool
-  /// False if a search that is still running is not expected to end soon, so that typed keys must not wait for it.
+  /// Whether typed keys should wait for a running search. False if the search is not expected to end soon.
   public var isWorthWaitingFor = true
   /// The error that ended the search. It is treated like ``note``, and shown instead of it.
   public var failure: String?

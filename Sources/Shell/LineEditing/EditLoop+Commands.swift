@@ -18,7 +18,10 @@ extension EditLoop {
     }
     add("etch-next-char", "Move right one character") { line, _ in EditLoop.of(line!).move { _, _ in 1 } }
     add("etch-line-start", "Move to the start of the current line") { line, _ in
-      EditLoop.of(line!).move { text, cursor in (text[..<cursor].lastIndex(of: "\n") ?? -1) + 1 - cursor }
+      EditLoop.of(line!).move { text, cursor in
+        guard let newline = text[..<cursor].lastIndex(of: "\n") else { return -cursor }
+        return newline + 1 - cursor
+      }
     }
     add("etch-line-end", "Move to the end of the current line") { line, _ in
       EditLoop.of(line!).move { text, cursor in (text[cursor...].firstIndex(of: "\n") ?? text.count) - cursor }
@@ -75,12 +78,13 @@ extension EditLoop {
   func character(for key: Key) -> wchar_t? {
     let binding: KeyBinding
     switch key {
-    case .scalar("\u{1a}"): binding = .suspend
+    case .scalar(.control("Z")): binding = .suspend
     case .scalar(let scalar) where decoder.isInSequence && scalar.isASCII: return wchar_t(scalar.value)
-    case .scalar("\u{5}") where suggestedRest != nil, .end where suggestedRest != nil,
-      .scalar("\u{6}") where suggestedRest != nil, .right where suggestedRest != nil:
+    case .scalar(.control("E")) where suggestedRest != nil, .end where suggestedRest != nil,
+      .scalar(.control("F")) where suggestedRest != nil, .right where suggestedRest != nil:
       binding = .acceptSuggestion
     case .scalar(let scalar):
+      // The C1 control codes are reserved for `KeyBinding`.
       return (0x80..<0xa0).contains(scalar.value) ? nil : wchar_t(scalar.value)
     case .paste(let text):
       pasted = text
@@ -103,7 +107,7 @@ extension EditLoop {
       el_winsertstr(line, wide("\n"))
       return refresh
     }
-    // libedit's record of the last change continues across lines. Repeating it must not run those lines again.
+    // The keys that vi's `.` replays can include the Enter of earlier lines, which must not run again.
     if isRepeatingChange { return unchanged }
     el_cursor(line, Int32(text.count - cursor))
     el_winsertstr(line, wide("\n"))
@@ -112,7 +116,7 @@ extension EditLoop {
 
   private func clearScreen() -> UInt8 {
     painter.forget()
-    SystemCalls.write("\u{1b}[H\u{1b}[2J", to: output)
+    SystemCalls.write(ANSI.clearScreen, to: output)
     return refresh
   }
 
@@ -184,16 +188,16 @@ extension EditLoop {
   }
 
   private func suspend() -> UInt8 {
-    SystemCalls.write(painter.leave() + "\u{1b}[?2004l", to: output)
+    SystemCalls.write(painter.leave() + ANSI.disableBracketedPaste, to: output)
     editline_set_edit_mode(line, 0)
     kill(0, SIGTSTP)
-    // Another thread may receive the signal first, and without a shell in the process group it has no effect. So
-    // continue after a short pause, whether the process was stopped or not.
+    // Give the signal time to stop the process, as another thread may receive it. Don't wait for SIGCONT, because
+    // SIGTSTP has no effect if no shell controls the process group.
     var pause = timespec(tv_sec: 0, tv_nsec: 50_000_000)
     nanosleep(&pause, nil)
     waitForForeground()
     editline_set_edit_mode(line, 1)
-    SystemCalls.write("\u{1b}[?2004h", to: output)
+    SystemCalls.write(ANSI.enableBracketedPaste, to: output)
     measure()
     return refresh
   }

@@ -15,16 +15,16 @@ struct CompletionSearch {
 
 extension EditLoop {
   /// The time after which typed keys no longer wait for a search.
-  private static let completionPatience = Duration.seconds(4)
+  private static let completionTimeout = Duration.seconds(4)
 
   /// Tab: inserts as much as is certain, and opens the menu. If that changes nothing, selects the next candidate.
   func complete() -> UInt8 {
-    // vi's `.` replays keys without reading them.
+    // The menu may be out of date, because keys that vi's `.` replays bypass the reader that narrows it.
     narrowMenu()
     let wasOpen = menu?.candidates.isEmpty == false
-    if !wasOpen || isNarrowing && menu?.selection == nil {
+    if !wasOpen || (isNarrowing && menu?.selection == nil) {
       awaitCandidates()
-      if menu?.completion.isPartial == true { return UInt8(CC_REFRESH) }
+      if let menu, menu.completion.isPartial { return UInt8(CC_REFRESH) }
     }
     if !insertCertainText(), wasOpen { moveSelection(.next) }
     return UInt8(CC_REFRESH)
@@ -33,7 +33,7 @@ extension EditLoop {
   /// Whether the menu is waiting for candidates because the user has typed since the last Tab.
   private var isNarrowing: Bool {
     guard let menu else { return false }
-    return menu.isStale || menu.completion.isPartial && completionSearch?.mayInsert == false
+    return menu.isStale || (menu.completion.isPartial && completionSearch?.mayInsert == false)
   }
 
   /// Uses a result that has arrived in the background.
@@ -61,7 +61,7 @@ extension EditLoop {
   private func awaitCandidates() {
     closeMenu()
     startCompletionSearch(in: lineState, mayInsert: true)
-    let deadline = ContinuousClock.now + Self.completionPatience
+    let deadline = ContinuousClock.now + Self.completionTimeout
     while !isCancelled, !decoder.holdsInterrupt, waitForInput() {
       guard let found = completionSearch?.arrived else { continue }
       guard takeCandidates() else { return closeMenu() }
@@ -80,9 +80,10 @@ extension EditLoop {
     let word = CompletedWord(line: search.line, offsets: found.replacing)
     let new = menu?.updated(with: found) ?? CompletionMenu(found, word: word)
     // A character such as a semicolon begins another word, which the user has not asked to complete.
-    if new.word.range != word.range || new.candidates.isEmpty && found.footer == nil {
-      if search.mayInsert { SystemCalls.write("\u{7}", to: output) }
-      // The user may be about to accept the selection, and Enter would then run the line instead.
+    let isOtherWord = new.word.range != word.range
+    if isOtherWord || (new.candidates.isEmpty && found.footer == nil) {
+      if search.mayInsert { SystemCalls.write(ANSI.bell, to: output) }
+      // Keep a menu with a selection open, so that an Enter meant for the selection doesn't run the line.
       if new.selection == nil { closeMenu() }
       return false
     }

@@ -2,7 +2,7 @@ import CEditline
 
 /// Keeps libedit away from the states in which its commands access memory outside their buffers.
 extension EditLoop {
-  /// Call this before libedit gets a key, and after changing the line outside of a command.
+  /// Repairs libedit's cursor and buffer. Call it before each key, and after changing the line outside of a command.
   func prepareForKey() {
     // In vi mode, `ed-move-to-end` on an empty line moves the cursor before the start, where the next command writes.
     let info = el_wline(line)!.pointee

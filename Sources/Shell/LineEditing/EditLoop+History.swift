@@ -21,26 +21,25 @@ struct InsertedWord {
 }
 
 extension EditLoop {
-  /// Shows the next entry in a direction that contains the text before the cursor. With a step of 1, the typed line
-  /// follows the newest entry.
+  /// Shows the nearest older (`step` is -1) or newer (`step` is 1) entry that contains the text before the cursor.
+  /// Stepping past the newest entry restores the typed line.
   func showHistory(by step: Int) -> UInt8 {
     let (text, cursor) = lineAndCursor()
     let entries = history.entries
     func newWalk(from position: Int, substring: ArraySlice<Unicode.Scalar> = []) -> HistoryWalk {
       HistoryWalk(
         typed: .init(text: text, cursor: cursor), substring: String(String.UnicodeScalarView(substring)),
-        position: position,
-        shown: text)
+        position: position, shown: text)
     }
     let current = historyWalk.flatMap { $0.position < entries.count ? $0 : nil }
     let next: HistoryWalk?
     if let found = endedSearch?.current.position, found < entries.count {
-      // Shows the neighbours of the entry that was found.
+      // Continue from the entry that Ctrl-R has just found.
       next = neighbour(of: newWalk(from: found), by: step)
     } else if let current, current.shown == text {
       next = neighbour(of: current, by: step)
     } else {
-      // If no other entry contains one that was edited, its neighbours follow.
+      // Start a new walk. If the line is an edited entry that matches no other, step on from that entry instead.
       next =
         neighbour(of: newWalk(from: entries.count, substring: text[..<cursor]), by: step)
         ?? current.flatMap { neighbour(of: newWalk(from: $0.position), by: step) }
@@ -70,7 +69,7 @@ extension EditLoop {
     return (0...entries.count).contains(walk.position) ? walk : nil
   }
 
-  /// Inserts the last word of the newest entry. Pressed again, replaces it by that of an older one.
+  /// Inserts the last word of the newest entry. Each repetition replaces it with the last word of an older entry.
   func insertLastWord() -> UInt8 {
     let (text, cursor) = lineAndCursor()
     let last = insertedWord.flatMap { $0.line == .init(text: text, cursor: cursor) ? $0 : nil }

@@ -16,10 +16,10 @@ extension EditLoop {
       return false
     }
     switch key {
-    case .scalar("\u{1b}") where isEscapeForLibedit:
+    case .scalar(.escape) where isEscapeForLibedit:
       closeMenu()
       return false
-    case .scalar("\u{1b}"), .scalar("\u{7}"):
+    case .scalar(.escape), .scalar(.control("G")):
       decoder.endSequence()
       lineState = menu.word.line
       closeMenu()
@@ -35,7 +35,7 @@ extension EditLoop {
     return true
   }
 
-  /// In vi, Escape begins command mode unless there is a selection to cancel. In emacs, it may be half of an Alt key.
+  /// True if Escape goes to libedit: in vi mode if there is no selection to cancel, in emacs mode if it is an Alt key.
   private var isEscapeForLibedit: Bool {
     editline_uses_vi(line) != 0 ? menu?.selection == nil : decoder.hasPendingInput
   }
@@ -43,8 +43,8 @@ extension EditLoop {
   private func movement(for key: Key) -> CompletionMenu.Movement? {
     let hasSelection = menu?.selection != nil
     return switch key {
-    case .down, .scalar("\u{e}"): .next
-    case .up, .scalar("\u{10}"), .backTab: .previous
+    case .down, .scalar(.control("N")): .next
+    case .up, .scalar(.control("P")), .backTab: .previous
     case .pageUp: .pageUp
     case .pageDown: .pageDown
     case .scalar("\t") where hasSelection: .next
@@ -71,9 +71,9 @@ extension EditLoop {
     lineState = word.line
     typedLength = lineLength
     let isDirectory = word.text.hasSuffix("/") && word.text != typed.text
-    // In a URL, the second slash belongs to the name.
+    // A slash typed after a completed slash is ignored, except after `http:/`, which needs a second one.
     isAfterCompletedSlash = isDirectory && !word.text.hasSuffix(":/")
-    quoteLeftOpen = isDirectory && word.endsLine ? menu?.completion.openQuote : nil
+    quoteLeftOpen = (isDirectory && word.endsLine) ? menu?.completion.openQuote : nil
   }
 
   /// Narrows or closes the menu if libedit has changed the line.

@@ -30,7 +30,7 @@ extension EditLoop {
         let rest = String(decoding: entry.utf8.dropFirst(text.utf8.count), as: UTF8.self)
         suggestion = (content.line, rest)
         let firstLine = rest.unicodeScalars.prefix { $0 != "\n" }
-        // Limit it to the screen and one more, because entries can have a megabyte.
+        // An entry can be very long, so convert only one row, plus one character so that the layout adds an ellipsis.
         content.hint = Cell.cells(plain: firstLine.prefix(screen.columns + 1), style: configuration.dim)
         if firstLine.endIndex != rest.endIndex { content.hint += Cell.cells(plain: "…".unicodeScalars) }
       } else if let hint = configuration.hinter(text) {
@@ -44,7 +44,7 @@ extension EditLoop {
     return Layout(content, columns: screen.columns)
   }
 
-  /// A longer line is a pasted value, and would slow typing.
+  /// The maximum length of a line that is highlighted. Highlighting a long pasted value would slow down typing.
   private static let highlightedLength = 4096
 
   /// The prompt and the line, without hints and candidates.

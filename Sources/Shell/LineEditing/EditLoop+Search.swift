@@ -1,8 +1,8 @@
 import CEditline
 import Platform
 
-/// The search of Ctrl-R. libedit's own compiles a regular expression for each position in an entry, which takes seconds
-/// for a pasted certificate.
+/// The incremental search of Ctrl-R. It replaces libedit's, which compiles a regular expression for each position in
+/// an entry and so takes seconds for a pasted certificate.
 struct HistorySearch {
   struct Step {
     var word = ""
@@ -15,7 +15,7 @@ struct HistorySearch {
 
   /// The line before the search.
   let typed: String
-  /// The start, and a step for each key since. Backspace takes one back.
+  /// The initial state, and one step for each key typed since. Backspace removes the last step.
   var steps: [Step]
 
   var current: Step { steps.last! }
@@ -28,16 +28,19 @@ struct HistorySearch {
 
   /// Adds a step to the nearest entry that contains the word.
   ///
-  /// - Parameter moves: true to pass over the shown entry and its copies.
-  mutating func find(_ word: String, backward: Bool, moves: Bool, in entries: [String]) {
+  /// - Parameter skipsShown: true to pass over the shown entry and its copies.
+  mutating func find(_ word: String, backward: Bool, skipsShown: Bool, in entries: [String]) {
     var step = current
-    (step.word, step.isBackward, step.isFound) = (word, backward, false)
+    step.word = word
+    step.isBackward = backward
+    step.isFound = false
     let shown = text(at: step.position, of: entries)
     for position in stride(from: step.position, through: backward ? 0 : entries.count, by: backward ? -1 : 1) {
       let entry = text(at: position, of: entries)
-      guard let offset = entry.offset(ofSearched: word), !moves || entry != shown else { continue }
+      guard let offset = entry.offset(ofSearched: word), !skipsShown || entry != shown else { continue }
       step.cursor = entry.utf8.prefix(offset).count { !UTF8.isContinuation($0) }
-      (step.position, step.isFound) = (position, true)
+      step.position = position
+      step.isFound = true
       break
     }
     steps.append(step)
@@ -45,21 +48,21 @@ struct HistorySearch {
 }
 
 extension String {
-  /// The UTF-8 offset of the first match. A text without capitals also matches capitals.
+  /// The UTF-8 offset of the first match of `text`. The search ignores ASCII case unless `text` has capitals.
   func offset(ofSearched text: String) -> Int? {
     let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
     let ignoresCase = !text.utf8.contains(where: capitals.contains)
-    let searched =
-      ignoresCase ? String(decoding: utf8.map { capitals.contains($0) ? $0 | 0x20 : $0 }, as: UTF8.self) : self
+    func lowercased(_ byte: UInt8) -> UInt8 { capitals.contains(byte) ? byte | 0x20 : byte }
+    let searched = ignoresCase ? String(decoding: utf8.map(lowercased), as: UTF8.self) : self
     return searched.withCString { start in strstr(start, text).map { UnsafePointer($0) - start } }
   }
 }
 
 extension EditLoop {
-  /// Begins a search. If this key has just ended one, that search goes on to its next entry.
+  /// Begins a search. If the key was pressed during a search, resumes that search at its next match.
   func searchHistory(backward: Bool) -> UInt8 {
     if var search = endedSearch {
-      search.find(search.current.word, backward: backward, moves: true, in: history.entries)
+      search.find(search.current.word, backward: backward, skipsShown: true, in: history.entries)
       show(search)
     } else {
       let (text, cursor) = lineAndCursor()
@@ -75,17 +78,17 @@ extension EditLoop {
     endedSearch = nil
     guard var search = historySearch.take() else { return false }
     switch key {
-    case .scalar("\u{1b}"): return true
-    case .scalar("\u{7}"):
+    case .scalar(.escape): return true
+    case .scalar(.control("G")):
       search.steps.removeSubrange(1...)
       show(search)
       historySearch = nil
-    case .scalar("\u{8}"), .scalar("\u{7f}"):
+    case .scalar(.backspace), .scalar(.del):
       if search.steps.count > 1 { search.steps.removeLast() }
       show(search)
     case .scalar(let scalar) where scalar.properties.generalCategory != .control:
       let step = search.current
-      search.find(step.word + String(scalar), backward: step.isBackward, moves: false, in: history.entries)
+      search.find(step.word + String(scalar), backward: step.isBackward, skipsShown: false, in: history.entries)
       show(search)
     default:
       endedSearch = search

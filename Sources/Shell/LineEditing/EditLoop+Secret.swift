@@ -18,11 +18,11 @@ extension EditLoop {
       while let key = decoder.next() {
         switch key {
         case .scalar("\n"), .scalar("\r"): return String(String.UnicodeScalarView(secret))
-        case .scalar("\u{3}"): return nil
-        case .scalar("\u{4}"):
+        case .scalar(.control("C")): return nil
+        case .scalar(.control("D")):
           if secret.isEmpty { return nil }
-        case .scalar("\u{8}"), .scalar("\u{7f}"): _ = secret.popLast()
-        case .scalar("\u{15}"): secret = []
+        case .scalar(.backspace), .scalar(.del): _ = secret.popLast()
+        case .scalar(.control("U")): secret = []
         case .scalar(let scalar) where scalar.value >= 0x20: secret.append(scalar)
         case .paste(let text): secret += text.unicodeScalars.filter { $0.value >= 0x20 }
         default: break

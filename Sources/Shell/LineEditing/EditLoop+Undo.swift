@@ -22,7 +22,7 @@ extension EditLoop {
     set { replaceLine(with: newValue.text, cursor: newValue.cursor) }
   }
 
-  /// - Parameter cursor: the end if nil.
+  /// Replaces the whole line. The cursor goes to the end unless a position is given.
   func replaceLine(with new: [Unicode.Scalar], cursor: Int? = nil) {
     typedLength = nil
     editline_truncate(line, 0)

@@ -3,8 +3,8 @@ import Platform
 
 /// A history search with vi's `/` or `?`.
 ///
-/// libedit's own corrupts the heap. Given an empty pattern, it appends to the previous one without checking its length,
-/// and Page Up on a long line leaves a pattern that fills the buffer. On macOS, Backspace also moves before the line.
+/// It replaces libedit's search, which corrupts the heap: given an empty pattern, libedit appends to the previous
+/// pattern without checking its length. On macOS, its Backspace also moves the cursor before the start of the line.
 struct ViSearch {
   var pattern = ""
   var isBackward: Bool
@@ -17,7 +17,7 @@ struct ViSearch {
     let isExpression = regcomp(&expression, pattern, REG_NOSUB) == 0
     defer { if isExpression { regfree(&expression) } }
     func matches(_ entry: String) -> Bool {
-      strstr(entry, pattern) != nil || isExpression && regexec(&expression, entry, 0, nil, 0) == 0
+      strstr(entry, pattern) != nil || (isExpression && regexec(&expression, entry, 0, nil, 0) == 0)
     }
     if isBackward { return entries.prefix(start).lastIndex(where: matches) }
     return entries.dropFirst(start + 1).firstIndex(where: matches)
@@ -38,9 +38,10 @@ extension EditLoop {
         if search.pattern.isEmpty { search.pattern = lastViSearch.pattern }
         lastViSearch = search
         return repeatViSearch(reversed: false)
-      case "\u{1b}": return UInt8(CC_NORM)
-      case "\u{8}", "\u{7f}":
-        if search.pattern.popLast() == nil { return UInt8(CC_NORM) }
+      case .some(.escape): return UInt8(CC_NORM)
+      case .some(.backspace), .some(.del):
+        if search.pattern.isEmpty { return UInt8(CC_NORM) }
+        search.pattern.removeLast()
       case Unicode.Scalar(KeyBinding.insertPaste.rawValue):
         search.pattern += pasted.prefix { !$0.isNewline }
         pasted = ""

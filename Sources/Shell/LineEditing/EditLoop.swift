@@ -17,9 +17,9 @@ final class EditLoop {
   let mailbox: Mailbox
   let line: OpaquePointer
   let history: History
-  private let nowhere: UnsafeMutablePointer<FILE>
+  private let nullFile: UnsafeMutablePointer<FILE>
 
-  /// Requests that arrived during another one.
+  /// Requests that arrived while an earlier request was being served.
   private var waiting: [Mailbox.Message] = []
   /// Messages that arrived together with the current request. They must not wait for its result.
   private var arrivedWithRequest: [Mailbox.Message] = []
@@ -42,12 +42,12 @@ final class EditLoop {
   var pasted = ""
   /// The text that the current line begins with, until it is inserted.
   private var start: LineStart?
-  /// The line's length after text was last typed into it. Only then may a suggestion extend the line: after recalling or
-  /// deleting, it would look like a part of the line.
+  /// The line's length after text was last typed. A suggestion is shown only at this length, because after recalling
+  /// or deleting it would look like a part of the line.
   var typedLength: Int?
   /// True until the next key if Tab has inserted a final slash.
   var isAfterCompletedSlash = false
-  /// Until the next key, the quote that is still open after such a slash.
+  /// The quote that is still open after Tab has inserted a final slash. The next key clears it.
   var quoteLeftOpen: String?
   var undoStack = UndoStack()
   var historyWalk: HistoryWalk?
@@ -95,13 +95,13 @@ final class EditLoop {
     CharacterSet.prepare()
     // This must come first, because libedit restores the modes that it finds now.
     TerminalGuard.take(input)
-    guard let nowhere = fopen("/dev/null", "r+"),
-      let line = el_init_fd(configuration.programName, nowhere, nowhere, nowhere, input, output, output)
+    guard let nullFile = fopen("/dev/null", "r+"),
+      let line = el_init_fd(configuration.programName, nullFile, nullFile, nullFile, input, output, output)
     else {
       TerminalGuard.release()
       throw LineEditor.Failure(message: "the line editor could not start: \(SystemCalls.errorText())")
     }
-    self.nowhere = nowhere
+    self.nullFile = nullFile
     self.line = line
     history = History(
       file: configuration.historyFile.map { HistoryFile(path: $0, limit: configuration.historyLimit) },
@@ -119,7 +119,7 @@ final class EditLoop {
     el_end(line)
     TerminalGuard.release()
     commandTexts.forEach { $0.deallocate() }
-    fclose(nowhere)
+    fclose(nullFile)
     closed?()
   }
 
@@ -182,9 +182,9 @@ final class EditLoop {
     start = request.start
     waitForForeground()
     TerminalGuard.beginLine()
-    SystemCalls.write("\u{1b}[?2004h", to: output)
+    SystemCalls.write(ANSI.enableBracketedPaste, to: output)
     defer {
-      SystemCalls.write("\u{1b}[?2004l", to: output)
+      SystemCalls.write(ANSI.disableBracketedPaste, to: output)
       TerminalGuard.endLine()
     }
     return read()
@@ -212,7 +212,7 @@ final class EditLoop {
         TerminalGuard.stopFlowControl(input)
         editline_set_edit_mode(line, 0)
         editline_set_edit_mode(line, 1)
-        SystemCalls.write("\u{1b}[?2004h" + painter.erase(), to: output)
+        SystemCalls.write(ANSI.enableBracketedPaste + painter.erase(), to: output)
       case .read, .readSecret: waiting.append(message)
       case .close:
         waiting.append(message)
@@ -269,7 +269,7 @@ final class EditLoop {
     var content = content()
     if content.line.last == "\n" { content.line.removeLast() }
     content.line += mark.unicodeScalars
-    // On the last character, not after it: after a full row, that would add an empty row.
+    // Put the cursor on the last character. Placing it after a full row would add an empty row.
     content.cursor = max(content.line.count - 1, 0)
     content.right = []
     let layout = Layout(content, columns: screen.columns)
@@ -305,11 +305,12 @@ final class EditLoop {
         return nil
       }
       while let key = decoder.next() {
-        if key == .scalar("\u{3}") {
+        if key == .scalar(.control("C")) {
           ending = .interrupted
           return nil
         }
-        if exchange(&isAfterCompletedSlash, with: false), key == .scalar("/") {
+        let followsCompletedSlash = exchange(&isAfterCompletedSlash, with: false)
+        if followsCompletedSlash, key == .scalar("/") {
           closeMenu()
           continue
         }
@@ -338,7 +339,7 @@ final class EditLoop {
     }
   }
 
-  /// Returns false if Ctrl-C was among the keys.
+  /// Discards the keys that were typed before the prompt appeared. Returns false if Ctrl-C was among them.
   private func dropTypedAhead() -> Bool {
     while poll(forInput: true, milliseconds: 0).input, let bytes = SystemCalls.read(from: input), !bytes.isEmpty {
       decoder.feed(bytes)
@@ -346,7 +347,7 @@ final class EditLoop {
     decoder.expire()
     var keys: [Key] = []
     while let key = decoder.next() { keys.append(key) }
-    if keys.contains(.scalar("\u{3}")) { return false }
+    if keys.contains(.scalar(.control("C"))) { return false }
     if keys.contains(where: { $0 != .scalar("\n") && $0 != .scalar("\r") }) {
       let subject = prompt().isQuestion ? "question" : "line"
       SystemCalls.write("ignoring input that was typed before this \(subject) appeared\r\n", to: output)
@@ -354,8 +355,8 @@ final class EditLoop {
     return true
   }
 
-  /// While history entries are shown, libedit keeps only this many characters of the line that was being typed. When it is
-  /// shown again, its end consists of zeros.
+  /// While history entries are shown, libedit saves only this many characters of the line that was being typed. When
+  /// it restores that line, the remaining characters are zeros.
   private static let keptLength = 1024
 
   private func restoreLongLine() {

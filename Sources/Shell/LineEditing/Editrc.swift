@@ -37,7 +37,7 @@ enum Editrc {
     }
   }
 
-  /// The command in `bind` or `etch:bind`; nil in `mysql:bind`. Before the colon stands a regular expression.
+  /// Returns `bind` for `bind` or `etch:bind`, and nil for `mysql:bind`. The prefix is a regex for the program's name.
   private static func name(in word: String, for program: String) -> Substring? {
     guard let colon = word.firstIndex(of: ":") else { return word[...] }
     guard colon != word.startIndex, let programs = try? Regex(String(word[..<colon])), program.contains(programs)

@@ -3,10 +3,8 @@ import Synchronization
 
 /// Takes over the whole terminal for a view that draws lines and receives single keys.
 ///
-///     begin                                   end
-///       | empty screen, no cursor, raw keys     |   the earlier screen and modes are back
-///
-/// They also come back if the process ends in between, by a signal or a crash. Ctrl-Z suspends the process as usual.
+/// ``begin()`` switches to an empty screen with raw input and no cursor. ``end()`` restores the earlier screen and
+/// modes, and so does a fatal signal or a crash. Ctrl-Z suspends the process as usual.
 public final class FullScreen: Sendable {
   public enum Event: Sendable, Equatable {
     /// Keys that arrived together, so that no screen was drawn between them.
@@ -30,6 +28,8 @@ public final class FullScreen: Sendable {
     case resized, continued, end
   }
 
+  // Entering turns on the alternate screen (1049) and bracketed paste (2004), and turns off the cursor (25) and line
+  // wrapping (7). Leaving reverses that.
   private static let entering = "\u{1b}[?1049h\u{1b}[?2004h\u{1b}[?25l\u{1b}[?7l\u{1b}[H\u{1b}[2J"
   static let leaving: StaticString = "\u{1b}[0m\u{1b}[?7h\u{1b}[?25h\u{1b}[?2004l\u{1b}[?1049l"
 
@@ -71,7 +71,7 @@ public final class FullScreen: Sendable {
     let ownsGuard = !TerminalGuard.isTaken
     if ownsGuard { TerminalGuard.take(input) }
     enter()
-    // Left over from signals that arrived while the terminal was lent.
+    // Discard messages from signals that arrived while another program had the terminal.
     _ = messages.read()
     thread.submit { [self] in
       readKeys()
@@ -136,7 +136,7 @@ public final class FullScreen: Sendable {
       if descriptors[1].revents != 0, !JobControl.isInBackground(of: input), let bytes = SystemCalls.read(from: input) {
         if bytes.isEmpty {
           report(.closed)
-          // Waits for the end only, because the terminal stays readable.
+          // Wait only for the `end` message. A closed terminal is always readable, so polling it would spin.
           while !messages.wait().contains(Message.end.rawValue) {}
           return
         }
@@ -145,8 +145,8 @@ public final class FullScreen: Sendable {
       var keys: [Key] = []
       while let key = decoder.next() {
         switch key {
-        case .scalar("\u{1a}"): suspend()
-        case .scalar("\u{c}"):
+        case .scalar(.control("Z")): suspend()
+        case .scalar(.control("L")):
           clear()
           report(.cleared)
         default: keys.append(key)
@@ -159,7 +159,7 @@ public final class FullScreen: Sendable {
   private func suspend() {
     leave()
     kill(0, SIGTSTP)
-    // Without a shell in the process group, the signal has no effect. Another thread may receive it first.
+    // Give the signal time to stop the process, as another thread may receive it.
     var pause = timespec(tv_sec: 0, tv_nsec: 50_000_000)
     nanosleep(&pause, nil)
   }
@@ -189,7 +189,7 @@ public final class FullScreen: Sendable {
   private func clear() {
     state.withLock { state in
       state.shown = []
-      SystemCalls.write("\u{1b}[H\u{1b}[2J", to: output)
+      SystemCalls.write(ANSI.clearScreen, to: output)
     }
   }
 

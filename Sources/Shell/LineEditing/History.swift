@@ -2,7 +2,7 @@ import CEditline
 
 /// The history entries: in memory for libedit's commands and suggestions, and in a file shared with other sessions.
 ///
-/// The file is read only once. Otherwise Up would recall what was just typed in another window, for another cluster.
+/// The file is read only once, so that Up doesn't recall what was just typed in another window for another cluster.
 final class History {
   let editlineHistory: OpaquePointer
   private var file: HistoryFile?
@@ -19,7 +19,7 @@ final class History {
 
   deinit { history_wend(editlineHistory) }
 
-  /// Takes the entries of earlier sessions, unless it already has.
+  /// Loads the entries of earlier sessions. Further calls do nothing.
   func load() throws(HistoryFile.Failure) {
     guard !isLoaded else { return }
     isLoaded = true
@@ -38,7 +38,7 @@ final class History {
     entries.last { $0.utf8.count > prefix.utf8.count && $0.utf8.starts(with: prefix.utf8) && isWanted($0) }
   }
 
-  /// An error message for the user. The session then keeps its history only in memory.
+  /// Stops using the history file after a failure, and returns the message to show to the user.
   func errorMessage(_ failure: HistoryFile.Failure) -> String {
     file = nil
     return "This session's history is not saved: \(failure.message)\n"

@@ -8,7 +8,7 @@ struct HistoryFile {
   let path: String
   /// Number of entries kept when the file is trimmed.
   let limit: Int
-  /// The entries that this session knows of. Those that others add meanwhile are counted by the next session.
+  /// The number of entries in the file, not counting those that other sessions have added since it was read.
   private var count = 0
 
   struct Failure: Error, Equatable {
@@ -46,14 +46,15 @@ struct HistoryFile {
     // End an incomplete line left by a full disk, so that it doesn't damage this entry.
     var last = Self.newline
     if end > 0 { _ = pread(descriptor, &last, 1, end - 1) }
-    let start = end == 0 ? HistoryText.header + "\n" : last == Self.newline ? "" : "\n"
+    let missingNewline = last == Self.newline ? "" : "\n"
+    let start = end == 0 ? HistoryText.header + "\n" : missingNewline
     guard SystemCalls.write(start + HistoryText.encode(entry) + "\n", to: descriptor) else { throw failure() }
     count += 1
     if count > limit + max(limit / 4, 16) { try trim(descriptor) }
   }
 
-  /// People turn a history off with a link to /dev/null. Others need that device, so it must get no other mode, and must
-  /// not be replaced by a trimmed file.
+  /// True for a special file, such as a link to /dev/null that turns the history off. It is left alone, because
+  /// appending would change its permissions and trimming would replace it.
   private var isDeviceOrPipe: Bool {
     var status = stat()
     return stat(path, &status) == 0 && ![S_IFREG, S_IFDIR].contains(status.st_mode & S_IFMT)
@@ -102,7 +103,7 @@ struct HistoryFile {
     let replacement = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard replacement >= 0 else { throw failure() }
     defer { close(replacement) }
-    // Under sudo, this may be another user's history.
+    // Keep the file's owner, because under sudo this may be another user's history.
     var status = stat()
     if fstat(descriptor, &status) == 0 { _ = fchown(replacement, status.st_uid, status.st_gid) }
     guard SystemCalls.write(text, to: replacement), fsync(replacement) == 0, rename(temporary, path) == 0 else {

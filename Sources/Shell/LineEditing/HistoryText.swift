@@ -15,10 +15,8 @@ enum HistoryText {
       case UInt8(ascii: "\\"):
         bytes += [byte, byte]
       case 0...0x20, 0x7f:
-        bytes += [
-          UInt8(ascii: "\\"), UInt8(ascii: "0") + byte >> 6, UInt8(ascii: "0") + byte >> 3 & 7,
-          UInt8(ascii: "0") + byte & 7,
-        ]
+        let zero = UInt8(ascii: "0")
+        bytes += [UInt8(ascii: "\\"), zero + byte / 64, zero + (byte / 8) % 8, zero + byte % 8]
       default:
         bytes.append(byte)
       }
@@ -26,7 +24,7 @@ enum HistoryText {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  /// Also decodes the other escapes that libedit may have written: `\^A`, `\M-a`, `\M^A`.
+  /// Decodes an entry. Also accepts libedit's escapes for control and high-bit bytes: `\^A`, `\M-a` and `\M^A`.
   static func decode(_ line: some Sequence<UInt8>) -> String {
     var bytes: [UInt8] = []
     var rest = Array(line)[...]

@@ -3,8 +3,8 @@ import CEditline
 /// Keys other than characters. libedit looks up commands by characters below 256, so these keys use the codes of the C1
 /// control characters, which can't be typed. They are bound in both key maps.
 ///
-/// Their escape sequences aren't bound, because ESC would then be a prefix, and vi's command mode would wait for the next
-/// key.
+/// Their escape sequences aren't bound, because ESC would then be a prefix, and vi's command mode would wait for the
+/// next key.
 enum KeyBinding: UInt8, CaseIterable {
   case previousHistory = 0x80, nextHistory, previousLine, nextLine
   case left, right, home, end, delete, deleteWord, wordLeft, wordRight
@@ -15,7 +15,7 @@ enum KeyBinding: UInt8, CaseIterable {
   /// Not a key: libedit's command for vi's `.`.
   case repeatChange
 
-  /// The binding of a key that does the same on every line; nil for characters, pasted text and Shift-Tab.
+  /// The default binding of a key; nil for characters, pasted text and Shift-Tab.
   init?(_ key: Key) {
     switch key {
     case .scalar, .paste, .backTab: return nil
@@ -45,8 +45,8 @@ enum KeyBinding: UInt8, CaseIterable {
     }
   }
 
-  /// The command in vi's command mode. There the cursor stays on a character, which libedit's own commands enforce,
-  /// even in insert mode.
+  /// The command in vi's command mode. libedit's own movements suit this mode, because they never move the cursor past
+  /// the last character. They do the same in insert mode, which is why ``command`` replaces some of them.
   var commandInCommandMode: String {
     switch self {
     case .previousHistory: "etch-prev-history"
@@ -77,22 +77,22 @@ enum KeyBinding: UInt8, CaseIterable {
     ("\n", "etch-return", .all),
     ("\r", "etch-return", .all),
     ("\t", "etch-complete", .typing),
-    ("\u{1}", "etch-line-start", .typing),
-    ("\u{5}", "etch-line-end", .typing),
-    ("\u{c}", "etch-clear-screen", .all),
-    ("\u{e}", "etch-next-history", .all),
-    ("\u{10}", "etch-prev-history", .all),
-    ("\u{12}", "etch-search-prev", .all),
-    ("\u{13}", "etch-search-next", .all),
-    ("\u{15}", "vi-kill-line-prev", .typing),
-    ("\u{17}", "ed-delete-prev-word", .typing),
-    ("\u{18}\u{5}", "etch-edit-line", .typing),
-    ("\u{18}\u{15}", "etch-undo", .typing),
-    ("\u{1f}", "etch-undo", .typing),
-    ("\u{1b}.", "etch-last-word", .emacs),
-    ("\u{1b}f", "etch-next-word", .emacs),
+    ("\u{1}", "etch-line-start", .typing),  // Ctrl-A
+    ("\u{5}", "etch-line-end", .typing),  // Ctrl-E
+    ("\u{c}", "etch-clear-screen", .all),  // Ctrl-L
+    ("\u{e}", "etch-next-history", .all),  // Ctrl-N
+    ("\u{10}", "etch-prev-history", .all),  // Ctrl-P
+    ("\u{12}", "etch-search-prev", .all),  // Ctrl-R
+    ("\u{13}", "etch-search-next", .all),  // Ctrl-S
+    ("\u{15}", "vi-kill-line-prev", .typing),  // Ctrl-U
+    ("\u{17}", "ed-delete-prev-word", .typing),  // Ctrl-W
+    ("\u{18}\u{5}", "etch-edit-line", .typing),  // Ctrl-X Ctrl-E
+    ("\u{18}\u{15}", "etch-undo", .typing),  // Ctrl-X Ctrl-U
+    ("\u{1f}", "etch-undo", .typing),  // Ctrl-_
+    ("\u{1b}.", "etch-last-word", .emacs),  // Alt-.
+    ("\u{1b}f", "etch-next-word", .emacs),  // Alt-F
     ("$", "etch-last-character", .command),
-    ("\u{5}", "etch-last-character", .command),
+    ("\u{5}", "etch-last-character", .command),  // Ctrl-E
     ("j", "etch-next-history", .command),
     ("k", "etch-prev-history", .command),
     ("/", "etch-vi-search-prev", .command),
@@ -115,7 +115,7 @@ enum KeyBinding: UInt8, CaseIterable {
   static func bindAll(_ line: OpaquePointer) {
     let usesVi = editline_uses_vi(line) != 0
     for (key, command, modes) in defaults {
-      if modes == .typing || modes == .all || modes == .emacs && !usesVi {
+      if modes == .typing || modes == .all || (modes == .emacs && !usesVi) {
         editline_bind(line, wide(key), wide(command))
       }
       if modes == .command || modes == .all { editline_bind_alternative(line, wide(key), wide(command)) }

@@ -24,7 +24,7 @@ struct KeyDecoder {
   private var pasted: [UInt8]?
   private var isExpired = false
   private var beginsSequence = false
-  /// True if the key before the last one began a sequence, as Ctrl-X, Ctrl-V and a single ESC do.
+  /// True if the key that `next()` last returned follows a prefix key: Ctrl-X, Ctrl-V or a single ESC.
   private(set) var isInSequence = false
 
   mutating func feed(_ more: some Sequence<UInt8>) {
@@ -66,7 +66,7 @@ struct KeyDecoder {
   mutating func next() -> Key? {
     guard let key = nextKey() else { return nil }
     isInSequence = beginsSequence
-    beginsSequence = [.scalar("\u{1b}"), .scalar("\u{18}"), .scalar("\u{16}")].contains(key)
+    beginsSequence = [.scalar(.escape), .scalar(.control("X")), .scalar(.control("V"))].contains(key)
     return key
   }
 
@@ -159,7 +159,8 @@ struct KeyDecoder {
     var decoder = UTF8()
     var rest = bytes[head...].prefix(4).makeIterator()
     let first = bytes[head]
-    let length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4
+    // In UTF-8, the number of leading one bits is the length of a multi-byte character.
+    let length = (~first).leadingZeroBitCount
     if bytes.count - head < length && !isExpired && Self.isPrefix(bytes[head...]) { return nil }
     switch decoder.decode(&rest) {
     case .scalarValue(let scalar):

@@ -16,7 +16,7 @@ struct Layout: Equatable {
     var prompt: [Cell] = []
     var continuation: [Cell] = []
     var line: [Unicode.Scalar] = []
-    /// The style of each character of the line; plain where it ends early.
+    /// The style of each character of the line. Characters beyond the end of this array are plain.
     var styles: [Cell.Style] = []
     /// The cursor's position in `line`.
     var cursor = 0
@@ -57,7 +57,8 @@ struct Layout: Equatable {
     }
 
     func style(_ index: Int) -> Cell.Style {
-      if let status = content.status, index > status { return "2" }
+      let faint: Cell.Style = "2"
+      if let status = content.status, index > status { return faint }
       return index < content.styles.count ? content.styles[index] : .plain
     }
 
@@ -70,7 +71,8 @@ struct Layout: Equatable {
       } else if scalar == "\t" {
         if index == content.cursor { placeCursor(before: 1) }
         if column == columns { newRow() }
-        for _ in column..<min((column / 8 + 1) * 8, columns) { add(Cell(text: " ", width: 1, style: .plain)) }
+        let nextTabStop = (column / 8 + 1) * 8
+        for _ in column..<min(nextTabStop, columns) { add(Cell(text: " ", width: 1, style: .plain)) }
       } else if let width = scalar.columnCount {
         if index == content.cursor { placeCursor(before: width) }
         add(Cell(text: String(scalar), width: width, style: style(index)))
@@ -95,7 +97,8 @@ struct Layout: Equatable {
   /// relative to the first of them.
   func window(height: Int, from start: Int) -> (layout: Layout, start: Int) {
     guard rows.count > height else { return (self, 0) }
-    let first = min(max(min(start, cursorRow), cursorRow - height + 1), rows.count - height)
+    let startShowingCursor = max(min(start, cursorRow), cursorRow - height + 1)
+    let first = min(startShowingCursor, rows.count - height)
     var window = self
     window.rows = Array(rows[first..<(first + height)])
     window.cursorRow -= first

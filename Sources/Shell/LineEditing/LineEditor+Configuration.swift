@@ -14,7 +14,7 @@ extension LineEditor {
     /// Whether an entry needs another line, because of an open quote or a trailing backslash.
     public var isIncomplete: @Sendable (String) -> Bool = { _ in false }
     /// Returns the candidates at a cursor (a UTF-8 offset). Keys typed meanwhile are kept, and Ctrl-C cancels its task.
-    /// A slow search returns a partial result after a short wait, and is called again until the word changes or the menu closes.
+    /// A slow search returns a partial result, and is called again until the word changes or the menu closes.
     public var completer: @Sendable (_ line: String, _ cursor: Int) async -> Completion = { _, cursor in
       Completion(replacing: cursor..<cursor, candidates: [])
     }
@@ -25,7 +25,7 @@ extension LineEditor {
     public var highlighter: @Sendable (_ line: String) -> [Highlight] = { _ in [] }
     /// Returns the last word of a history entry, quoted if necessary.
     public var lastWord: @Sendable (_ entry: String) -> String? = { $0.split(separator: " ").last.map(String.init) }
-    /// Whether hints and descriptions are grey; otherwise they are faint.
+    /// Whether hints and descriptions are grey rather than faint. By default, true if NO_COLOR is unset or empty.
     public var usesColor = getenv("NO_COLOR").map { $0.pointee == 0 } ?? true
 
     public init(programName: String) { self.programName = programName }

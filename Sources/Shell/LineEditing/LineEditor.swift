@@ -48,7 +48,7 @@ public final class LineEditor: Sendable {
     do { return try ThreadPool() } catch { throw Failure(message: error.description) }
   }
 
-  /// libedit saves and changes the terminal's modes when it starts, and in the background they are another program's.
+  /// Starts the editor when the process reaches the foreground, because libedit changes the terminal's modes at once.
   private static func runOnceInForeground(
     _ configuration: Configuration, input: Int32, output: Int32, mailbox: Mailbox
   ) {
@@ -87,9 +87,8 @@ public final class LineEditor: Sendable {
     await ask({ Prompt(prompt) }, otherwise: nil) { .readSecret($0) }
   }
 
-  /// Prints complete lines, above the line being edited if there is one. It can be called from any thread, and keeps
-  /// the order of each. It doesn't wait for the terminal, so callers with much output should call `flush` from time to
-  /// time.
+  /// Prints complete lines, above the line being edited if there is one. It is thread-safe, and keeps the order of each
+  /// thread's calls. It doesn't wait for the terminal, so callers with much output should call `flush` regularly.
   public func print(_ text: String) {
     let text = text.hasSuffix("\n") || text.isEmpty ? text : text + "\n"
     if !post(.print(text)) { SystemCalls.write(text, to: output) }
@@ -130,7 +129,7 @@ public final class LineEditor: Sendable {
     }
   }
 
-  /// Returns false if the editor is closed, because the edit thread handles nothing after `close`.
+  /// Sends a message to the edit thread. Returns false if the editor is closed.
   @discardableResult
   private func post(_ message: Mailbox.Message) -> Bool {
     isClosed.withLock { isClosed in

@@ -3,7 +3,7 @@
 ///     get     read keys              alarm  defrag  lease
 ///     grep    search values          auth   del     lock
 struct MenuGrid {
-  /// The widths of the widest label and description. They are measured once, because every watch event redraws the menu.
+  /// The widths of the widest label and description. They are cached, because every watch event redraws the menu.
   struct Widths {
     let label: Int
     let description: Int
@@ -51,7 +51,7 @@ struct MenuGrid {
     return cells
   }
 
-  /// A label that is too long loses its middle instead of its end, if only the end tells it from a neighbour.
+  /// The label, truncated at its end. If it would then look like a neighbour, its middle is cut out instead.
   private func label(at index: Int) -> [Cell] {
     let display = candidates[index].display
     let cells = Cell.cells(plain: display.unicodeScalars)
@@ -61,7 +61,9 @@ struct MenuGrid {
       return cut
     }
     let start = cells.truncated(to: labelWidth / 3)
-    return start + Array(cells.reversed()).truncated(to: labelWidth - start.width + 1).dropLast().reversed()
+    // `dropLast` removes the second ellipsis.
+    let end = Array(cells.reversed()).truncated(to: labelWidth - start.width + 1).dropLast().reversed()
+    return start + end
   }
 
   private func entry(at index: Int, typed: Substring, dim: Cell.Style) -> [Cell] {

@@ -69,8 +69,9 @@ struct Painter {
   /// do.
   mutating func eraseAfterResize(columns newColumns: Int) -> String {
     guard isShowing else { return "" }
-    let above = shown[..<row].reduce(0) { $0 + max(1, ($1.width + newColumns - 1) / newColumns) }
-    let up = above + max(0, min(column, columns - 1)) / newColumns
+    let rowsAbove = shown[..<row].reduce(0) { $0 + max(1, ($1.width + newColumns - 1) / newColumns) }
+    let wrapsBeforeCursor = max(0, min(column, columns - 1)) / newColumns
+    let up = rowsAbove + wrapsBeforeCursor
     forget()
     return (up > 0 ? "\u{1b}[\(up)A" : "") + "\r\u{1b}[J"
   }
@@ -97,6 +98,7 @@ struct Painter {
       output += "\r"
     } else if newColumn < column {
       let back = column - newColumn
+      // Up to three backspaces are shorter than the escape sequence.
       output += back < 4 ? String(repeating: "\u{8}", count: back) : "\u{1b}[\(back)D"
     } else {
       output += "\u{1b}[\(newColumn - column)C"

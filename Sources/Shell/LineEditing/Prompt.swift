@@ -5,7 +5,7 @@ public struct Prompt: Sendable, Equatable {
   public var rightText: String
   /// Shown before each further line of an entry.
   public var continuation: String
-  /// True if the line is a command, and not an answer. Only a command is highlighted, and can be edited elsewhere.
+  /// True if the line is a command, not an answer. Only commands are highlighted and can open in an external editor.
   public var isForCommand: Bool
   /// True if all that was typed before this prompt is dropped, so that it can't be taken for the answer.
   public var isQuestion = false
@@ -27,7 +27,7 @@ public struct Prompt: Sendable, Equatable {
 public struct LineStart: Sendable, Equatable {
   public var text: String
   /// True if the line is entered at once, as if the user had pressed Enter. Otherwise the user can edit it, and keys
-  /// that were typed before it appeared can't enter it.
+  /// that were typed ahead are discarded.
   public var isEntered: Bool
   /// True if the user did not ask for this text, and so may begin another command without noticing it.
   private(set) var isOffer = false

@@ -4,11 +4,7 @@ import Synchronization
 /// Restores the terminal's modes, even if the process ends while a line is edited: by `exit`, a fatal signal or a
 /// crash.
 ///
-///     take                         release
-///       | beginLine  endLine | …     |
-///       |  raw mode, bracketed paste  |         if the process ends, changed modes are restored
-///
-/// Signals with other handlers are left unchanged.
+/// The guard is active from `take` to `release`. It handles only signals that have no other handler.
 package enum TerminalGuard {
   /// Read by a signal handler, which can't take a lock. Modes and descriptor are written before `isArmed` is set.
   private struct Saved: ~Copyable {
@@ -59,7 +55,7 @@ package enum TerminalGuard {
     stopFlowControl(descriptor)
   }
 
-  /// Call this also after the process was stopped, because the modes may have been reset.
+  /// Disables Ctrl-S and Ctrl-Q. Call it again after the process was stopped, because the modes may have been reset.
   static func stopFlowControl(_ descriptor: Int32) {
     var modes = termios()
     guard tcgetattr(descriptor, &modes) == 0 else { return }
@@ -80,7 +76,7 @@ package enum TerminalGuard {
     restore()
   }
 
-  /// Calls only functions that are allowed in a signal handler.
+  /// Restores the saved modes and the normal screen. It is safe to call from a signal handler.
   package static func restore() {
     guard saved.pointee.isArmed.exchange(false, ordering: .acquiringAndReleasing) else { return }
     let errorNumber = errno
@@ -91,7 +87,7 @@ package enum TerminalGuard {
     if saved.pointee.isInFullScreen.load(ordering: .acquiring) {
       leave = FullScreen.leaving
     } else if saved.pointee.isInLine.load(ordering: .acquiring) {
-      leave = "\u{1b}[?2004l\u{1b}[0m\r\n"
+      leave = "\u{1b}[?2004l\u{1b}[0m\r\n"  // Turns off bracketed paste and colours.
     } else {
       return
     }

@@ -14,14 +14,15 @@ struct UndoStack {
   /// The last key, if it typed a character.
   private var lastTyped: Unicode.Scalar?
 
-  /// The newest state is kept, however long it is.
+  /// The number of characters above which the oldest states are dropped. The newest state is always kept.
   private static let sizeLimit = 1 << 20
 
   /// Call this before each key, with the state that the key may change.
   ///
   /// - Parameter isInSequence: true if an earlier key, such as Ctrl-X, has changed the meaning of this one.
   mutating func keep(before key: Unicode.Scalar, isInSequence: Bool = false, _ state: () -> State) {
-    let isTyped = key.value >= 0x20 && !(0x7f..<0xa0).contains(key.value) && !isInSequence
+    let isControl = key.value < 0x20 || (0x7f..<0xa0).contains(key.value)
+    let isTyped = !isControl && !isInSequence
     let continuesWord = isTyped && lastTyped != nil && (lastTyped != " " || key == " ")
     lastTyped = isTyped ? key : nil
     guard !continuesWord else { return }
@@ -32,7 +33,7 @@ struct UndoStack {
     while size > Self.sizeLimit, states.count > 1 { size -= states.removeFirst().text.count }
   }
 
-  /// Returns the newest state with another text, and forgets those after it. Nil if there is none.
+  /// Pops states until one differs from the current text, and returns that state. Returns nil if none differs.
   mutating func undo(_ text: [Unicode.Scalar]) -> State? {
     while let state = states.popLast() {
       size -= state.text.count
