@@ -5,7 +5,7 @@ import Synchronization
 /// Writes results to standard output, and everything else to standard error.
 ///
 /// Output is buffered, and flushed before the shell waits for input, before anything goes to standard error, and
-/// immediately on a terminal. Control characters are escaped there, because a server's names and values may be in any text.
+/// immediately on a terminal. On a terminal, control characters are escaped, as any text may come from a server.
 package final class Console: Sendable {
   /// Receives the bytes: the process's files, a test's memory, or the line editor.
   package protocol Sink: Sendable {
@@ -20,7 +20,7 @@ package final class Console: Sendable {
 
   /// Where the results go.
   package enum Destination: Equatable, Sendable {
-    /// A terminal that knows the usual escapes.
+    /// A terminal that supports ANSI escape sequences.
     case terminal(isColored: Bool)
     /// A regular file as standard output.
     case file
@@ -37,7 +37,7 @@ package final class Console: Sendable {
   private let destination: Destination
   /// True if a person reads the errors and warnings.
   package let isErrorTerminal: Bool
-  /// Takes the result that a command has beside its output, for `let`; nil if nothing keeps it.
+  /// Collects the command's result for `let`; nil if the output doesn't go to a variable.
   package let result: KeptResult?
   private let sink: any Sink
   private let passesControls: Bool
@@ -61,7 +61,7 @@ package final class Console: Sendable {
     self.destination = destination
     self.isErrorTerminal = isErrorTerminal ?? destination.isTerminal
     self.passesControls = passesControls
-    // A cast that fails would slow down every start.
+    // Compare the types first, because a failing dynamic cast would slow down startup.
     result = type(of: sink) == KeptResult.self ? sink as? KeptResult : nil
   }
 
@@ -91,9 +91,9 @@ package final class Console: Sendable {
 
   package func writeLine(_ text: String) { write(text + "\n") }
 
-  package func writeLine(_ bytes: Data, after lead: String = "") {
+  package func writeLine(_ bytes: Data, after prefix: String = "") {
     write { output in
-      output += lead.utf8
+      output += prefix.utf8
       bytes.withUnsafeBytes { output += $0 }
       output.append(UInt8(ascii: "\n"))
     }
@@ -144,7 +144,7 @@ package final class Console: Sendable {
     buffer.withLock { _ in
       guard let text else { return eraseStatus() }
       guard isErrorTerminal, !isInLine.load(ordering: .relaxed), heldOutput.withLock({ $0 == nil }) else { return }
-      // A line that wraps couldn't be erased.
+      // Cut the text to the terminal's width, because a line that wraps couldn't be erased.
       writeAtOnce("\r\(text.prefix(max(1, Terminal.size?.columns ?? .max) - 1))\u{1b}[K")
       showsStatus.store(true, ordering: .relaxed)
     }

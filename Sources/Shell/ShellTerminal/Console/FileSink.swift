@@ -3,8 +3,8 @@ import ShellLanguage
 
 /// Writes to the process's standard output and standard error.
 package struct FileSink: Console.Sink {
-
   package init() {}
+
   package func write(_ bytes: [UInt8], toErrors: Bool) {
     Self.write(bytes, to: toErrors ? STDERR_FILENO : STDOUT_FILENO)
   }
@@ -16,7 +16,7 @@ package struct FileSink: Console.Sink {
   /// Exits: nothing that follows makes sense if results are lost.
   private static func giveUp(_ descriptor: Int32, _ error: Int32) -> Never {
     if error == EPIPE {
-      // In `etch … | head`, exits like every filter, by the signal that the network layer ignores.
+      // In `etch … | head`, die of SIGPIPE like other Unix tools. The network code has set it to be ignored.
       signal(SIGPIPE, SIG_DFL)
       raise(SIGPIPE)
     }

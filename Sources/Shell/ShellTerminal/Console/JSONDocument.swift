@@ -26,20 +26,22 @@ package final class JSONDocument: Sendable {
     }
   }
 
-  /// An earlier result becomes a row.
+  /// Sets the command's result. If there already is a result, the earlier one is written as a row.
   package func add(result: Record) {
     if isArray { return add(row: result.json) }
     if let earlier = state.withLock({ exchange(&$0.result, with: result) }) { add(row: earlier.json) }
   }
 
-  /// - Parameter isComplete: false after an error, when an empty list would be a wrong answer.
+  /// Closes the document. If the command failed (`isComplete` is false), no misleading empty list is written.
   package func end(isComplete: Bool) {
     let (hasRows, result) = state.withLock { $0 }
     if isArray {
       if hasRows || isComplete { console.write(hasRows ? "]\n" : "[]\n") }
     } else if hasRows {
-      let rest = (result ?? [:]).jsonLine.dropFirst()
-      console.write(Array((rest.first == UInt8(ascii: "}") ? "]" : "],").utf8) + rest)
+      // The object is already open, so drop the result's opening brace.
+      let fields = (result ?? [:]).jsonLine.dropFirst()
+      let hasFields = fields.first != UInt8(ascii: "}")
+      console.write(Array((hasFields ? "]," : "]").utf8) + fields)
     } else if let result {
       console.write(result.jsonLine)
     }

@@ -51,7 +51,8 @@ package final class Page: Console.Sink {
         task.cancel()
       }
     } catch {
-      if Task.isCancelled || !task.isCancelled { throw error }
+      let hasUserLeftPager = !Task.isCancelled && task.isCancelled
+      if !hasUserLeftPager { throw error }
     }
   }
 
@@ -70,7 +71,8 @@ package final class Page: Console.Sink {
         // The prompt needs the last row.
         guard rows >= size.rows else { return }
         screen.lendTerminal()
-        let owner = ChildProcess.Owner(console: screen, warn: { [screen] in screen.writeAtOnce($0 + "\n") }) { false }
+        let owner = ChildProcess.Owner(
+          console: screen, warn: { [screen] in screen.writeAtOnce($0 + "\n") }, holdsLock: { false })
         let pager = Pager(program, for: owner) { [self] in
           if self.pager != nil { command.withLock { $0 }?.cancel() }
         }

@@ -77,7 +77,9 @@ package final class Pager: Sendable {
     guard let input else { return }
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       queue.async {
-        while let chunk = SystemCalls.read(from: file), !chunk.isEmpty, SystemCalls.write(chunk, to: input) {}
+        while let chunk = SystemCalls.read(from: file), !chunk.isEmpty {
+          guard SystemCalls.write(chunk, to: input) else { break }
+        }
         continuation.resume()
       }
     }

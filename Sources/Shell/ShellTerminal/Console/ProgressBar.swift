@@ -6,8 +6,8 @@ import Synchronization
 package final class ProgressBar: Sendable {
   private struct State {
     var count = 0
-    /// The fifth of a second in which it was drawn last.
-    var drawn = -1
+    /// The number of the 200 ms interval in which the bar was last drawn. It is drawn at most once per interval.
+    var lastDrawnInterval = -1
   }
 
   private let console: Console
@@ -22,10 +22,10 @@ package final class ProgressBar: Sendable {
     self.total = total.map { max(1, $0) }
   }
 
-  /// May be called from any thread.
+  /// Adds to the count. May be called from any thread.
   package func advance(by step: Int = 1) { draw(total: total) { $0 + step } }
 
-  /// For a task that does its own counting. Removes the bar when the count is complete.
+  /// Sets the count and the total. Removes the bar when the count reaches the total.
   package func show(_ count: Int, of total: Int) {
     if count < total { draw(total: total) { _ in count } } else { end() }
   }
@@ -38,9 +38,9 @@ package final class ProgressBar: Sendable {
     let count: Int? = state.withLock { state in
       state.count = min(total ?? .max, newCount(state.count))
       let elapsed = ContinuousClock.now - start
-      let mark = Int(elapsed / .milliseconds(200))
-      guard mark != state.drawn, elapsed > .seconds(1) else { return nil }
-      state.drawn = mark
+      let interval = Int(elapsed / .milliseconds(200))
+      guard interval != state.lastDrawnInterval, elapsed > .seconds(1) else { return nil }
+      state.lastDrawnInterval = interval
       return state.count
     }
     guard let count else { return }

@@ -1,10 +1,10 @@
 import Platform
 import ShellLanguage
 
-/// Reads a password where there is no line editor: before the prompt starts, and in one-shots.
+/// Reads a password where there is no line editor: before the prompt starts, or when etch runs a single command.
 package enum Secret {
-  /// Reads the next line of standard input if that's a pipe or a file, as etcdctl does. At a terminal, or when the input
-  /// has ended, asks the user.
+  /// Reads the next line of standard input if that's a pipe or a file, as etcdctl does. At a terminal, or when the
+  /// input has ended, asks the user.
   package static func read(_ prompt: String) throws(ShellError) -> String? {
     if isatty(STDIN_FILENO) == 0, let line = try nextLine(of: STDIN_FILENO) { return line }
     return ask(prompt)

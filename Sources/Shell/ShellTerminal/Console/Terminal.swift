@@ -12,18 +12,20 @@ package struct Terminal {
   package let isColored: Bool
 
   package init(environment: [String: String]) {
-    let isDumb = environment["TERM"].map { $0 == "dumb" || $0.isEmpty } ?? true
+    let terminalType = environment["TERM"] ?? ""
+    let isDumb = terminalType.isEmpty || terminalType == "dumb"
     isInputTerminal = isatty(STDIN_FILENO) == 1
     isOutputTerminal = isatty(STDOUT_FILENO) == 1
     isErrorTerminal = isatty(STDERR_FILENO) == 1
-    isColored = isOutputTerminal && !isDumb && environment["NO_COLOR"]?.isEmpty ?? true
+    isColored = isOutputTerminal && !isDumb && environment["NO_COLOR", default: ""].isEmpty
   }
 
   /// Where standard output goes.
   package var destination: Console.Destination {
     if isOutputTerminal { return .terminal(isColored: isColored) }
     var status = stat()
-    return fstat(STDOUT_FILENO, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? .file : .stream
+    let isRegularFile = fstat(STDOUT_FILENO, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+    return isRegularFile ? .file : .stream
   }
 
   /// The current size of the terminal; nil if the output isn't one.

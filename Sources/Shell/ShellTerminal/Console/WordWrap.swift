@@ -30,8 +30,9 @@ extension String {
   package func lines(fitting width: Int) -> [String] { Self.fill(self[...], firstWidth: width, width: width) }
 
   private static func wrap(_ line: Substring, _ width: Int) -> String {
+    // The label is the indentation, plus a leading `word: ` or a first column that ends in two or more spaces.
     let label = line.prefixMatch(of: /\ *(?:\S+:\ +|\S.*?\ {2,})?/)?.0 ?? ""
-    // Below a wide label, such as a long flag, a small indent has to do.
+    // Aligning below a wide label, such as a long flag, would leave too little room, so indent by four instead.
     let isWide = String(label).columnCount > width / 2
     let indent = isWide ? label.prefix { $0 == " " }.count + 4 : String(label).columnCount
     let margin = String(repeating: " ", count: indent)

@@ -22,7 +22,7 @@ extension ChildProcess {
     let read: Int32
     let write: Int32
 
-    /// - Parameter program: the one that can't be run without this pipe.
+    /// - Parameter program: the program to name in the error message.
     init(for program: String) throws(ShellError) {
       var ends: [Int32] = [0, 0]
       guard pipe(&ends) == 0 else {
@@ -70,7 +70,7 @@ extension ChildProcess {
     var pointer = environ
     while let entry = pointer.pointee {
       let text = String(cString: entry)
-      if !variables.contains(where: { text.hasPrefix("\($0.0)=") }) { result.append(text) }
+      if !variables.contains(where: { name, _ in text.hasPrefix("\(name)=") }) { result.append(text) }
       pointer += 1
     }
     return result

@@ -41,7 +41,7 @@ package final class ChildProcess: Sendable {
     var status: Int32?
     var waiters: [CheckedContinuation<Int32, Never>] = []
 
-    /// Returns false if the program has already been reaped.
+    /// Keeps the program from being reaped, so that its PID isn't reused. Returns false if it was already reaped.
     mutating func reserveID() -> Bool {
       if status == nil { stopCount += 1 }
       return status == nil
@@ -91,6 +91,7 @@ package final class ChildProcess: Sendable {
     }
     var input = input
     if output != nil, case .own = input { input = .nothing }
+    // A random tag of fixed length in the environment lets `ProcessTree` recognise the program's descendants.
     let tag = String(UInt64.random(in: (1 << 63)...UInt64.max), radix: 36)
     let outerTags = getenv(ProcessTree.tagVariable).map { String(cString: $0) + "," } ?? ""
     let environment = environment(adding: variables + [(ProcessTree.tagVariable, outerTags + tag)])
@@ -199,7 +200,10 @@ package final class ChildProcess: Sendable {
   /// Blocks until all programs have exited. Their statuses are never reported, so that no command continues.
   static func stopAllBeforeExit() {
     running.withLock { running in
-      for child in running where child.state.withLock({ $0.reserveID() }) { child.stop() }
+      for child in running {
+        let isReserved = child.state.withLock { $0.reserveID() }
+        if isReserved { child.stop() }
+      }
       while running.contains(where: \.isStopping) { usleep(10_000) }
     }
   }
@@ -207,7 +211,11 @@ package final class ChildProcess: Sendable {
   /// Like ``stopAllBeforeExit()``, but leaves no time for cleanup.
   static func killAllBeforeExit() {
     running.withLock { running in
-      let unfinished = running.filter { $0.state.withLock { $0.reserveID() && $0.stopPhase != .finished } }
+      var unfinished: [ChildProcess] = []
+      for child in running {
+        let needsKilling = child.state.withLock { $0.reserveID() && $0.stopPhase != .finished }
+        if needsKilling { unfinished.append(child) }
+      }
       for child in unfinished { child.makeStopper().killNow() }
     }
   }
@@ -234,7 +242,7 @@ package final class ChildProcess: Sendable {
     // A signal to the process group can end the program before etch notices it, while its descendants still clean up.
     let wasKilled = info.si_code == Int32(CLD_KILLED)
     if wasKilled, state.withLock({ $0.stopPhase == .notRequested }) { SignalWitness.waitForSender() }
-    // An interactive program may have continued after Ctrl-C.
+    // After a signal, stop the descendants too, unless it was a Ctrl-C that an interactive program has survived.
     if let signal = Termination.lastSignal, wasKilled || signal != SIGINT { stop() }
     while !reapUnlessReserved() { stopEnded.wait() }
     Self.running.withLock { $0.removeAll { $0 === self } }
@@ -252,7 +260,7 @@ package final class ChildProcess: Sendable {
     return true
   }
 
-  /// Prints whole lines until the program closes its output or the console is full. A very long line is printed in parts.
+  /// Prints whole lines until the program closes its output or the console is full. Very long lines are split.
   private static func printLines(from descriptor: Int32, on console: Console) {
     let newline = UInt8(ascii: "\n")
     var held: [UInt8] = []

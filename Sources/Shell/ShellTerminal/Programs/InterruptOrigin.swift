@@ -1,7 +1,7 @@
 import Platform
 import Synchronization
 
-/// Tells Ctrl-C, which the terminal also sends to child programs, from a SIGINT that only etch has received.
+/// Distinguishes Ctrl-C, which the terminal also sends to child programs, from a SIGINT that only etch has received.
 enum InterruptOrigin {
   #if os(Linux)
     private static let wasSentByKernel = Atomic(false)
@@ -10,7 +10,7 @@ enum InterruptOrigin {
     /// True if the last SIGINT came from the terminal.
     static var isTerminal: Bool { wasSentByKernel.load(ordering: .sequentiallyConsistent) }
 
-    /// Call this after SIGINT's handler has been installed.
+    /// Wraps the SIGINT handler, which must already be installed, to record where each signal came from.
     static func startRecording() {
       var action = sigaction()
       sigaction(SIGINT, nil, &action)

@@ -4,7 +4,7 @@ import Platform
 ///
 /// Linux can make them children of this process instead of init. Other systems can't, so there are none to find.
 struct Orphans {
-  /// These don't come from the program. A shell passes on its children with `server & exec etch …`.
+  /// The descendants that existed before the program started, as after `server & exec etch …`. They are left alone.
   private let earlierProcesses: Set<pid_t>
 
   /// Adopts the orphans of all programs from now on.
@@ -18,11 +18,11 @@ struct Orphans {
     Self.descendants { earlierProcesses.contains($0) || ChildProcess.supervises($0) || SignalWitness.has(id: $0) }
   }
 
-  /// Collects the orphans that exit, until this process has no children. They would otherwise seem to be running to a
-  /// program that waits for its daemon to stop.
+  /// Reaps orphans as they exit, until this process has no children. As zombies, they would still seem to be running to
+  /// a program that waits for its daemon to stop.
   func startReaping() {
     #if os(Linux)
-      // Without the thread, the orphans are collected only when etch exits.
+      // If the thread cannot start, the orphans are reaped only when etch exits.
       try? startDedicatedThread {
         var info = siginfo_t()
         while true {
@@ -31,7 +31,7 @@ struct Orphans {
             return
           }
           let id = info._sifields._sigchld.si_pid
-          // The supervisor needs the status of its own programs.
+          // Leave supervised programs to `ChildProcess`, which needs their exit status.
           if ChildProcess.supervises(id) {
             usleep(10_000)
           } else if SignalWitness.has(id: id) {
@@ -45,7 +45,7 @@ struct Orphans {
   }
 
   private static func descendants(exceptThroughChild isSpared: (pid_t) -> Bool) -> Set<pid_t> {
-    // Reading all processes would take longer than a short program.
+    // Skip the process table if there are no children, because reading it takes longer than running a short program.
     var info = siginfo_t()
     let hasChildren = waitid(P_ALL, 0, &info, WEXITED | WNOWAIT | WNOHANG) == 0
     guard hasChildren else { return [] }

@@ -17,8 +17,8 @@ final class ProcessStopper {
 
     var gracePeriod: Duration { self == .cancellation ? .seconds(5) : .seconds(20) }
 
-    /// How long a process may run after the program has exited. A filter may still have the program's last output,
-    /// and exits by itself at the end of its input.
+    /// How long a process may run after the program has exited. A filter, which reads a pipe, gets longer, because it
+    /// may still be processing the program's last output.
     func delay(forFilter isFilter: Bool) -> Duration {
       switch (self, isFilter) {
       case (.leftovers, true): .seconds(10)
@@ -67,7 +67,7 @@ final class ProcessStopper {
     for id in killAll() { warn("killed \(name(of: id)), which was still running") }
   }
 
-  /// A signal to etch's process group has already reached the processes in that group.
+  /// Records a signal to etch's whole process group as sent to the group's members, so that they don't get it twice.
   private func recordGroupSignal() {
     let members = tree.findMembers()
     if members.isEmpty { return }
@@ -81,10 +81,11 @@ final class ProcessStopper {
 
   private func isProgram(among members: Set<pid_t>) -> Bool { tree.root.map(members.contains) ?? false }
 
+  /// Whether it is time to send SIGTERM to a process.
   private func isDue(
     _ id: pid_t, among members: Set<pid_t>, because reason: Reason, programEnd: ContinuousClock.Instant
   ) -> Bool {
-    // If etch gets SIGTERM later, it must reach a process that has continued after another signal.
+    // Don't signal a process a second time, unless etch itself has received SIGTERM.
     if signals[id] != nil, Termination.lastSignal != SIGTERM { return false }
     if isProgram(among: members) { return id == tree.root }
     guard let parent = ProcessTable.liveEntry(id)?.parent, !members.contains(parent) else { return false }
@@ -93,7 +94,7 @@ final class ProcessStopper {
 
   private func force(after gracePeriod: Duration) {
     let terminated = send(SIGTERM, to: tree.findMembers())
-    // A shell runs its trap only after its current command has exited.
+    // Allow some more time, because a shell runs its trap only after its current command has exited.
     if !terminated.isEmpty { wait(until: .now + .seconds(2)) { $0.isSubset(of: unstoppable) } }
     let killed = killAll()
     let reason = "because the program did not stop within \(gracePeriod.components.seconds) seconds"
@@ -113,7 +114,7 @@ final class ProcessStopper {
     return killed.filter { !unstoppable.contains($0) }
   }
 
-  /// Skips the processes that have already received this signal.
+  /// Sends a signal to the processes that have not received it yet.
   ///
   /// - Returns: the processes that were signalled.
   @discardableResult private func send(_ signal: Int32, to ids: Set<pid_t>) -> [pid_t] {
@@ -123,7 +124,7 @@ final class ProcessStopper {
       names[id] = name(of: id)
       if kill(id, SIGSTOP) == 0 { suspended.append(id) } else if errno == EPERM { refused.append(id) }
     }
-    // The children must be found while they have their parents, which can't start further ones while suspended.
+    // Find the children now, while their suspended parents can neither exit nor start more of them.
     if !suspended.isEmpty { _ = tree.findMembers() }
     for id in suspended {
       kill(id, signal)
@@ -140,7 +141,7 @@ final class ProcessStopper {
     warn("cannot stop \(name(of: id)), because \(reason)\(outcome)")
   }
 
-  /// Omits the arguments, which may contain a password.
+  /// Describes a process by name and PID, without its arguments, which may contain a password.
   private func name(of id: pid_t) -> String {
     guard let name = ProcessTable.name(of: id) else { return names[id] ?? "process \(id)" }
     return "\(name.escapingControls) (PID \(id))"
@@ -148,7 +149,7 @@ final class ProcessStopper {
 
   private func warn(_ message: String) { report { $0.warn(message) } }
 
-  /// Standard error may be a full pipe, which must not keep etch from exiting.
+  /// Writes on another thread with a timeout, so that a full pipe on standard error doesn't keep etch from exiting.
   private func report(_ write: @escaping @Sendable (ChildProcess.Owner) -> Void) {
     let written = DispatchSemaphore(value: 0)
     startThread { [owner] in
@@ -158,7 +159,7 @@ final class ProcessStopper {
     _ = written.wait(timeout: .now() + .seconds(1))
   }
 
-  /// Returns false if the deadline has passed.
+  /// Polls the processes until `isDone` is true. Returns false if the deadline passes first.
   @discardableResult private func wait(
     until deadline: ContinuousClock.Instant?, isDone: (_ members: Set<pid_t>) -> Bool
   ) -> Bool {

@@ -92,7 +92,9 @@ enum ProcessTable {
 
     private static func allIDs() -> [pid_t] {
       // If /proc belongs to another PID namespace, its numbers mean other processes here.
-      guard ProcessDirectory.own.contents(of: "stat")?.starts(with: "\(getpid()) ".utf8) == true else { return [] }
+      guard let ownStat = ProcessDirectory.own.contents(of: "stat"), ownStat.starts(with: "\(getpid()) ".utf8) else {
+        return []
+      }
       return ProcessDirectory.allIDs
     }
 
@@ -105,7 +107,7 @@ enum ProcessTable {
 
     /// The environment with which a process started; empty if it can't be read.
     static func environment(of id: pid_t) -> [UInt8] {
-      // During `exec`, a process briefly has neither arguments nor an environment.
+      // Retry an empty result, because during `exec` a process briefly has neither arguments nor an environment.
       let deadline = ContinuousClock.now + .seconds(1)
       var hasArguments = false
       let process = ProcessDirectory(id: id)

@@ -9,9 +9,9 @@ struct ProcessTree {
   /// Holds one tag for each etch among a process's ancestors.
   static let tagVariable = "ETCH_PROCESS_TAGS"
 
-  /// The program: a child of this process that has not been reaped. Nil afterwards.
+  /// The program's PID, or nil if the program has already been reaped.
   let root: pid_t?
-  /// Nil if only the program itself is to be stopped.
+  /// The tag in the environment of the program's descendants. Nil if only the program itself is to be stopped.
   private let tag: String?
   private let orphans: Orphans?
   private var members: Set<pid_t> = []
@@ -50,16 +50,18 @@ struct ProcessTree {
     }
   }
 
-  /// `sudo` removes the tag, and another user's environment can't be read anyway. An orphan that has appeared in this
-  /// process group since the program started most likely belongs to the program. It can only be waited for.
+  /// True for another user's orphan that has appeared in etch's process group since the program started. It most likely
+  /// came from the program through `sudo`, although its environment can't be read to check for the tag.
   private func isOrphanOfOtherUser(_ entry: ProcessTable.Entry, in session: [ProcessTable.Entry]) -> Bool {
     func startTicks(of id: pid_t) -> Int? { ProcessDirectory(id: id).status?[.startTicks].flatMap { Int($0) } }
-    guard let root, kill(entry.id, 0) != 0, errno == EPERM, getpgid(entry.id) == getpgrp(),
-      entry.parent != getpid(), !session.contains(where: { $0.id == entry.parent && $0.id != 1 }),
-      let start = startTicks(of: entry.id), let programStart = startTicks(of: root),
+    guard let root else { return false }
+    let belongsToOtherUser = kill(entry.id, 0) != 0 && errno == EPERM
+    guard belongsToOtherUser, getpgid(entry.id) == getpgrp() else { return false }
+    let hasParent = entry.parent == getpid() || session.contains { $0.id == entry.parent && $0.id != 1 }
+    guard !hasParent, let start = startTicks(of: entry.id), let programStart = startTicks(of: root),
       let ownStart = startTicks(of: getpid())
     else { return false }
-    // A tick is long enough to start both etch and the program.
+    // Exclude the clock tick in which etch started, which an older process may share with the program.
     return start >= programStart && start > ownStart
   }
 }

@@ -1,7 +1,7 @@
 import Platform
 import Synchronization
 
-/// Tells a signal to etch's whole process group, which programs receive too, from one that only etch has received.
+/// Detects whether a signal went to etch's whole process group, including its child programs, or only to etch.
 ///
 /// The system doesn't reveal the difference. The witness is an idle `cat` in the same group, which only a signal to the
 /// group ends. Without `cat`, every signal seems to be for etch alone.
@@ -13,7 +13,7 @@ enum SignalWitness {
 
     mutating func end() {
       guard let (id, input) = process.take() else { return }
-      // A signal that is already on its way takes effect before the end of the input.
+      // Closing the input makes `cat` exit, but a pending signal kills it first and so shows in its status.
       close(input)
       kill(id, SIGCONT)
       let status = ProcessTable.reap(id)
@@ -22,7 +22,7 @@ enum SignalWitness {
   }
 
   private static let state = Mutex(State())
-  /// The first process of a container may never reap an orphan.
+  /// Reaps the witness at exit, because a container's init process may never reap orphans.
   private static let endAtExit: Void = { atexit { _ = SignalWitness.end() } }()
 
   /// Starts a witness, unless one is running.
@@ -44,7 +44,7 @@ enum SignalWitness {
 
   static func has(id: pid_t) -> Bool { state.withLock { $0.process?.id == id } }
 
-  /// Blocks until a signal has reached all its recipients. `timeout` and systemd signal them one after another.
+  /// Pauses so that a signal can reach all its recipients. `timeout` and systemd signal them one after another.
   static func waitForSender() { usleep(100_000) }
 
   /// Ends the witness, and returns the signal that it had received, if any.

@@ -2,8 +2,8 @@ import LineEditing
 import Platform
 import Synchronization
 
-/// The signals that end a process. Once one has been handled it stays watched, and ends the process when nothing
-/// handles it.
+/// Handles SIGINT, SIGTERM and SIGHUP. Each signal is watched from its first use on. If it arrives while no handler is
+/// set, etch stops its child programs and exits.
 package enum Termination {
   private static let signals = [SIGINT, SIGTERM, SIGHUP]
 
@@ -60,10 +60,11 @@ package enum Termination {
     }
   }
 
-  /// True under `nohup`, and for SIGINT in the background job of a shell script.
+  /// True if the signal is ignored, as SIGHUP is under `nohup`, and SIGINT in the background job of a shell script.
   static func isIgnored(_ number: Int32) -> Bool {
     var action = sigaction()
     sigaction(number, nil, &action)
+    // The handler is the struct's first field, whose name differs between platforms.
     return withUnsafeBytes(of: action) { $0.load(as: Int.self) } == unsafeBitCast(SIG_IGN, to: Int.self)
   }
 }

@@ -8,13 +8,13 @@ package struct ListCursor: Sendable, Equatable {
 
   package init() {}
 
-  /// Moves by a key. Returns false if the key moves nothing.
+  /// Applies a movement key. Returns false for any other key.
   package mutating func move(by key: Key, count: Int, height: Int) -> Bool {
     switch key {
     case .up, .scalar("k"): row -= 1
     case .down, .scalar("j"): row += 1
-    case .pageUp, .scalar("\u{2}"): row -= height
-    case .pageDown, .scalar("\u{6}"), .scalar(" "): row += height
+    case .pageUp, .scalar("\u{2}"): row -= height  // Ctrl-B
+    case .pageDown, .scalar("\u{6}"), .scalar(" "): row += height  // Ctrl-F
     case .home, .scalar("g"): row = 0
     case .end, .scalar("G"): row = count - 1
     default: return false
@@ -32,7 +32,8 @@ package struct ListCursor: Sendable, Equatable {
 
   /// The rows on the screen.
   package func visible(count: Int, height: Int) -> Range<Int> {
-    min(top, count)..<max(min(top, count), min(top + height, count))
+    let start = min(top, count)
+    return start..<max(start, min(top + height, count))
   }
 }
 
@@ -46,8 +47,8 @@ package struct TextEntry: Sendable, Equatable {
 
   package mutating func take(_ key: Key) {
     switch key {
-    case .scalar("\u{7f}"), .scalar("\u{8}"): _ = text.popLast()
-    case .scalar("\u{15}"): text = ""
+    case .scalar("\u{7f}"), .scalar("\u{8}"): _ = text.popLast()  // Backspace
+    case .scalar("\u{15}"): text = ""  // Ctrl-U
     case .scalar(let scalar) where scalar.value >= 0x20: text.unicodeScalars.append(scalar)
     case .paste(let pasted): text += pasted.filter { !$0.isNewline }
     default: break

@@ -54,7 +54,7 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
     return line.fitted(to: columns)
   }
 
-  /// The line in rows of at most this width, cut where they are full.
+  /// Wraps the line into rows of at most this width, breaking at any character.
   package func cut(to columns: Int) -> [ScreenLine] {
     var rows = [ScreenLine()]
     var taken = 0

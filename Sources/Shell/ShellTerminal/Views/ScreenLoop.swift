@@ -3,8 +3,8 @@ import Synchronization
 
 /// Shows a view on the terminal until the user leaves it.
 ///
-/// Requests run beside the drawing, so that none delays a key. All inputs that have arrived are handled before the next
-/// drawing.
+/// Requests run in child tasks, so that they don't delay key presses. All pending inputs are handled before the screen
+/// is redrawn.
 package final class ScreenLoop<View: ScreenView>: Sendable {
   package typealias Perform =
     @Sendable (View.Request, _ answer: @escaping @Sendable (View.Answer) -> Void) async -> Void
@@ -48,7 +48,7 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
       }
       for await _ in arrivals.stream {
         let arrived = inputs.withLock { exchange(&$0, with: []) }
-        // Keys refer to the screen that was drawn, not to a question that has arrived since.
+        // Handle keys first, so that a key can't answer a question that has not been drawn yet.
         for input in arrived.filter(\.isKey) + arrived.filter({ !$0.isKey }) {
           for request in view.handle(input) {
             group.addTask { [self] in await perform(request) { self.post([.answer($0)]) } }
