@@ -37,7 +37,8 @@ extension Command {
       if session.conventions.givesAdvice {
         let command = finalState.isDirectory(selection) ? "ls" : "get"
         let name = Quoting.name(selection, isKey: !finalState.isDirectory(selection))
-        session.input.suggest("\(command) \(selection.first == UInt8(ascii: "-") ? "-- " : "")\(name)")
+        let endOfFlags = selection.first == UInt8(ascii: "-") ? "-- " : ""
+        session.input.suggest("\(command) \(endOfFlags)\(name)")
       } else {
         invocation.report(["key": .key(selection)]) { invocation.console.writeLine(invocation.shownKey(selection)) }
       }

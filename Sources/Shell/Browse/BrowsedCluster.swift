@@ -174,15 +174,15 @@ actor BrowsedCluster {
     }
     watch = stream
     return try await withTaskCancellationHandler {
-      var second = ContinuousClock.now
+      var intervalStart = ContinuousClock.now
       var count = 0
       while let response = try await stream.responses.next(), !response.canceled {
         if response.startsNewHistory {
           stream.cancel()
           return .historyWentBack
         }
-        if .now - second > .seconds(1) {
-          second = .now
+        if .now - intervalStart > .seconds(1) {
+          intervalStart = .now
           count = 0
         }
         count += response.events.count

@@ -14,7 +14,10 @@ extension Browser {
     }
     message = nil
     seeksEnd = false
-    if case .asking = mode {} else if progress == .preparing { progress = .abandoned }
+    switch mode {
+    case .asking: break
+    default: if progress == .preparing { progress = .abandoned }
+    }
     switch mode {
     case .list: pressInList(key)
     case .value: pressInValue(key)

@@ -13,8 +13,8 @@ import ShellTerminal
 ///     keys
 extension Browser {
   private static let smallest = (columns: 40, rows: 8)
-  /// A narrower screen has no room for the value beside the list.
-  private static let narrow = 72
+  /// The minimum screen width at which the value is shown beside the list.
+  private static let splitViewMinimumWidth = 72
 
   private enum Style {
     static let directory = "1"
@@ -28,13 +28,15 @@ extension Browser {
   // MARK: Dimensions
 
   var bodyHeight: Int { max(1, size.rows - 3) }
-  private var isNarrow: Bool { size.columns < Self.narrow }
+  private var isNarrow: Bool { size.columns < Self.splitViewMinimumWidth }
   private var listWidth: Int { isNarrow ? size.columns : max(38, min(size.columns * 2 / 5, 70)) }
   private var sideWidth: Int { size.columns - listWidth - 2 }
-  /// The place for a value's lines, below its name and the facts about it.
-  var valueWidth: Int { mode == .value || isNarrow ? size.columns : sideWidth }
-  var valueHeight: Int { max(1, bodyHeight - 2 - (selection.map { title($0, width: valueWidth).count } ?? 1)) }
-  /// The most rows for a long key or message.
+  /// The width available for a value's lines.
+  var valueWidth: Int { (mode == .value || isNarrow) ? size.columns : sideWidth }
+  /// The rows available for a value, below its key and two lines of metadata.
+  var valueHeight: Int { max(1, bodyHeight - 2 - titleHeight) }
+  private var titleHeight: Int { selection.map { title($0, width: valueWidth).count } ?? 1 }
+  /// The maximum number of rows for a long key or message.
   private var longTextHeight: Int { max(1, bodyHeight / 4) }
 
   // MARK: The screen
@@ -47,21 +49,21 @@ extension Browser {
       ]
     }
     let (text, style) = status
-    var last = text.rows(columns: size.columns, atMost: longTextHeight + 1).map { ScreenLine($0, style) } + [footer]
+    var bottom = text.rows(columns: size.columns, atMost: longTextHeight + 1).map { ScreenLine($0, style) } + [footer]
     if case .asking(_, let facts) = mode {
-      let room = size.rows - 2 - last.count
+      let room = size.rows - 2 - bottom.count
       let shown = facts.count > room ? facts.prefix(room - 1) + ["…"] : facts[...]
-      last = [""] + shown.map { ScreenLine($0.withoutColors.shortened(to: size.columns)) } + last
+      bottom = [""] + shown.map { ScreenLine($0.withoutColors.shortened(to: size.columns)) } + bottom
     }
     // A long status covers the end of the body.
-    return [header] + body.dropLast(last.count - 2) + last.map { $0.fitted(to: size.columns) }
+    return [header] + body.dropLast(bottom.count - 2) + bottom.map { $0.fitted(to: size.columns) }
   }
 
-  private var isWhole: Bool { ranking?.isWhole ?? (level.isComplete && search?.isComplete != false) }
+  private var hasAllEntries: Bool { ranking?.isWhole ?? (level.isComplete && search?.isComplete != false) }
 
   private var header: ScreenLine {
     let revision = pastRevision ?? (newestRevision > 0 ? newestRevision : nil)
-    var count = "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
+    var count = "\(rows.count)\(hasAllEntries ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
     if order != .name { count += ranking == nil ? ", measuring" : " by \(order.rawValue)" }
     let right = ScreenLine(revision.map { "\(count)  rev \($0)" } ?? "reading")
     var left = ScreenLine(place.name, place.style) + (place.isReadOnly ? " (read-only)  " : "  ")
@@ -95,7 +97,7 @@ extension Browser {
   private var entries: [ScreenLine] {
     if rows.isEmpty {
       let progress = filter.text.isEmpty ? "  reading" : "  no match in the first \(level.knownCount) entries"
-      return [ScreenLine(isWhole ? "  nothing here" : progress)]
+      return [ScreenLine(hasAllEntries ? "  nothing here" : progress)]
     }
     return cursor.visible(count: rows.count, height: bodyHeight).map(entry(at:))
   }
@@ -111,9 +113,9 @@ extension Browser {
       case .deleted: ("-", Style.bad)
       case nil: (" ", isDirectory(name) ? Style.directory : "")
       }
-    let count = isDirectory(name) ? " " + Self.right(facts.map { Self.short($0.count) } ?? "", 6) : ""
+    let count = isDirectory(name) ? " " + Self.rightAligned(facts.map { Self.short($0.count) } ?? "", 6) : ""
     let bytes = facts.map { ($0.isEstimate ? "~" : "") + sizeText(Int64($0.size)) } ?? ""
-    let figures = count + " " + Self.right(bytes, 7) + " "
+    let figures = count + " " + Self.rightAligned(bytes, 7) + " "
     let width = listWidth - figures.columnCount
     let neighbours = [row - 1, row + 1].filter(rows.indices.contains).map { shownName(rows[$0]) }
     let shown = shownName(name).distinguished(from: neighbours, columns: width - 2)
@@ -139,7 +141,7 @@ extension Browser {
     count < 1_000_000 ? "\(count)" : decimal(Double(count) / 1_000_000, places: 1) + "M"
   }
 
-  private static func right(_ text: String, _ width: Int) -> String {
+  private static func rightAligned(_ text: String, _ width: Int) -> String {
     String(repeating: " ", count: max(0, width - text.columnCount)) + text
   }
 
@@ -195,7 +197,7 @@ extension Browser {
       let isSelected = row == past.cursor.row
       let text = "\(isSelected ? ">" : " ") rev \(kv.modRevision)  version \(kv.version)"
       return ScreenLine(text, isSelected ? Style.selected : "").fitted(to: listWidth - 10)
-        + ScreenLine(Self.right(sizeText(Int64(kv.value.count)), 8), isSelected ? Style.selected : "")
+        + ScreenLine(Self.rightAligned(sizeText(Int64(kv.value.count)), 8), isSelected ? Style.selected : "")
     }
     if lines.count < bodyHeight { lines.append(ScreenLine("  \(past.end ?? "reading")", Style.dim)) }
     return lines
@@ -230,7 +232,7 @@ extension Browser {
       let isSelected = row == table.cursor.row
       let rest = facts.map { $0.timeToLive < 0 ? "expired" : "\($0.remaining(at: time)) s of \($0.granted)" } ?? ""
       return ScreenLine(
-        "\(isSelected ? ">" : " ") \(leaseText(leases[row])) " + Self.right(rest, listWidth - 20),
+        "\(isSelected ? ">" : " ") \(leaseText(leases[row])) " + Self.rightAligned(rest, listWidth - 20),
         isSelected ? Style.selected : "")
     }
   }
@@ -255,7 +257,7 @@ extension Browser {
     return (filter.text.isEmpty ? "" : "/\(filter.text)  (Esc shows all)", Style.dim)
   }
 
-  /// The last hints stay if the screen is too narrow for all.
+  /// The keyboard hints. On a narrow screen some are dropped, but never the last two.
   private var footer: ScreenLine {
     var hints =
       switch mode {

@@ -4,6 +4,7 @@ import Keyspace
 import ShellFlags
 
 extension Browser {
+  /// Work for ``BrowsedCluster``. Each `number` identifies a listing or ranking, so that stale replies are ignored.
   enum Request: Sendable, Hashable {
     /// Reads the next names below a prefix.
     case list(Data, number: Int)
@@ -18,7 +19,7 @@ extension Browser {
     /// Measures every entry below a prefix for sorting. Sorting by name only cancels the current measurement.
     case rank(Data, by: ListOrder, number: Int)
     case run(Action)
-    /// Answers the question of the command that runs.
+    /// Answers the running command's confirmation question.
     case answer(isYes: Bool)
   }
 
@@ -40,6 +41,7 @@ extension Browser {
   }
 
   enum Reply: Sendable {
+    /// The next entries of a directory. All names before `frontier` are now known; it is nil at the end.
     case names([Data], frontier: Data?, revision: Int64)
     case facts(KeyFacts)
     /// - hasMissedSome: the watch was given up because there were too many changes.

@@ -7,8 +7,7 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-/// The state of `browse`: a directory with its entries, the facts about those on the screen, and what is open above
-/// them.
+/// The state of `browse`: the current directory, the details of its visible entries, and the active mode.
 ///
 /// After each input it returns requests for what the screen lacks, and for nothing else. So the cost depends on the
 /// size of the screen, not on that of the store.
@@ -64,7 +63,7 @@ struct Browser: ScreenView {
   private static let retryPause = Duration.seconds(2)
   /// The newest revision is requested after this time, which also shows whether the cluster still answers.
   private static let pollInterval = Duration.seconds(3)
-  /// Facts contain values, so those of entries that were on the screen long ago are dropped.
+  /// The number of cached details above which those of off-screen entries are dropped, because they contain values.
   private static let factsMax = 500
 
   // MARK: The place
@@ -89,11 +88,11 @@ struct Browser: ScreenView {
   // MARK: The directory
 
   var level: Level
-  /// The entries that begin with the filter, if the directory has not been read up to them.
+  /// A second listing of the entries that start with the filter text, which `level` may not have reached yet.
   var search: Level?
   var filter = TextEntry(text: "")
   private(set) var order = ListOrder.name
-  /// The largest entries, as they were measured; nil until then, and in the order of names.
+  /// The largest entries of the directory; nil while they are being measured, and when sorting by name.
   private(set) var ranking: Ranking?
   private var rankingNumber = 0
   /// The entries that match the filter.
@@ -107,7 +106,7 @@ struct Browser: ScreenView {
   var marks: [Data: Mark] = [:]
   /// The value of the selected key, laid out.
   private(set) var document: Document?
-  /// The key whose value the user has asked to see. Another one takes its place on the screen if it is deleted.
+  /// The key whose value the user has asked to see. Only this key's value is shown even if it may be a secret.
   var openedKey: Data?
   var scroll = 0
   var leaseOfKey: (id: Int64, facts: LeaseFacts)?
@@ -126,7 +125,7 @@ struct Browser: ScreenView {
   private var lastAnswer = Duration.zero
   private var pauseEnd = Duration.zero
   private var lastNumber = 0
-  /// The key that `browse` was started with, if it may not be a directory.
+  /// The argument of `browse`, if it has no trailing slash. It is selected as a key if there is no such directory.
   private var wanted: Data?
 
   /// - Parameter prefix: a directory, with or without its slash, or a key.
@@ -150,11 +149,18 @@ struct Browser: ScreenView {
     updateDerivedState()
     if isFinished { return [] }
     defer { commands = [] }
-    return commands + neededRequests().filter { !refused.contains($0) && inFlight.insert($0).inserted }
+    var requests = commands
+    for request in neededRequests() where !refused.contains(request) {
+      if inFlight.insert(request).inserted { requests.append(request) }
+    }
+    return requests
   }
 
   mutating func start(_ action: Action) {
-    guard progress == nil else { return message = "the last command is still running" }
+    guard progress == nil else {
+      message = "the last command is still running"
+      return
+    }
     progress = if case .edit = action { .editing } else { .preparing }
     commands.append(.run(action))
   }
@@ -226,7 +232,7 @@ struct Browser: ScreenView {
   mutating func setFilter(_ text: TextEntry) {
     filter = text
     lastNumber += 1
-    // Looks up names that have not been read yet by their beginning. With a slash, they are in a deeper directory.
+    // Search by prefix unless `level` has all matches. It lacks unread names, and those in deeper directories.
     let isCovered = level.isComplete && !text.text.contains("/")
     search = text.text.isEmpty || isCovered ? nil : Level(below: level.prefix + text.text.utf8, number: lastNumber)
     selected = nil
@@ -292,7 +298,7 @@ struct Browser: ScreenView {
     var requests: [Request] = []
     let rowsNeeded = cursor.top + 2 * bodyHeight
     // A filter matches anywhere in a name, so the directory is read on until the screen is full.
-    let known = filter.text.isEmpty || level.knownCount == 0 ? level.knownCount : rows.count
+    let known = (filter.text.isEmpty || level.knownCount == 0) ? level.knownCount : rows.count
     if !level.isComplete, ranking == nil || level.revision == nil, known < rowsNeeded || seeksEnd {
       requests.append(.list(level.prefix, number: level.number))
     }
@@ -383,7 +389,7 @@ struct Browser: ScreenView {
     case (.facts(let name, _), .facts(var new)):
       if let change = changedMeanwhile.removeValue(forKey: name), change > new.revision { new.isStale = true }
       let old = facts[name]
-      // A watch that paused has missed this change.
+      // Highlight a change that the watch has missed, for example while it was paused.
       if let old, old.count != new.count || old.kv?.modRevision != new.kv?.modRevision, marks[name] == nil {
         marks[name] = Mark(change: new.count == 0 ? .deleted : .changed, time: time)
       }
@@ -428,11 +434,11 @@ struct Browser: ScreenView {
 
   private mutating func apply(_ event: Event) {
     newestRevision = max(newestRevision, event.kv.modRevision)
-    // The filter may show the key in another place than the directory.
-    var entries: [Data: Bool] = [:]
-    if let (name, isNew) = level.entry(of: event) { entries[name] = isNew }
-    if let (name, isNew) = search?.entry(of: event) { entries[name] = isNew && entries[name] != false }
-    for (name, isNew) in entries {
+    // The listing and the filter's search may show the key under different entries.
+    var isNewByName: [Data: Bool] = [:]
+    if let (name, isNew) = level.entry(of: event) { isNewByName[name] = isNew }
+    if let (name, isNew) = search?.entry(of: event) { isNewByName[name] = isNew && isNewByName[name, default: true] }
+    for (name, isNew) in isNewByName {
       if inFlight.contains(.facts(name, isDirectory: isDirectory(name))) {
         changedMeanwhile[name] = event.kv.modRevision
       }
@@ -444,7 +450,7 @@ struct Browser: ScreenView {
         }
         facts[name] = known
       }
-      let isGone = event.type == .delete && facts[name]?.count ?? 1 == 0
+      let isGone = event.type == .delete && facts[name]?.count == 0
       var change: Mark.Change = isNew ? .added : .changed
       if isGone { change = .deleted }
       marks[name] = Mark(change: change, time: time)

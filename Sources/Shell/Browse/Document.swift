@@ -12,11 +12,11 @@ struct Document: Sendable, Equatable {
     var isHex: Bool
   }
 
-  /// The value and the width that this was made for.
+  /// What this layout was made from, so that the browser can tell when it is out of date.
   let source: Source
   let mayBeSecret: Bool
   private let text: [ScreenLine]
-  /// The bytes, whose lines are only written when they are shown. Nil for text.
+  /// The value in the hexadecimal view, whose lines are formatted on demand. Nil in the text view.
   private let bytes: Data?
 
   init(_ value: Data, _ source: Source, under policy: SecretPolicy) {
@@ -34,7 +34,7 @@ struct Document: Sendable, Equatable {
 
   var count: Int { bytes.map { ($0.count + bytesPerLine - 1) / bytesPerLine } ?? text.count }
 
-  /// `000010  68 6f 73 74 …  host…`
+  /// One line of the text, or of the hexadecimal view: `000010  68 6f 73 74 …  host…`.
   subscript(line: Int) -> ScreenLine {
     guard let bytes else { return text[line] }
     let start = line * bytesPerLine

@@ -4,9 +4,9 @@ import ShellOutput
 
 /// The details of an entry: the key-value pair of a key, or the key count and first keys of a directory.
 struct KeyFacts: Sendable, Equatable {
-  /// Enough to estimate the size of a directory, and to show what is in it.
+  /// The number of keys to read from a directory, to estimate its size and preview its contents.
   static let firstCount: Int64 = 8
-  /// The part of a directory's values that is kept.
+  /// The number of bytes to keep of each previewed value.
   private static let previewSize = 200
 
   /// The store's revision when this was read.
@@ -18,9 +18,9 @@ struct KeyFacts: Sendable, Equatable {
   var isEstimate = false
   /// The key itself, or the first ones of a directory, whose values are cut.
   var first: [KeyValue]
-  /// Those of the first keys whose whole values may be secret.
+  /// The keys in `first` whose values may be secret.
   var secretKeys: Set<Data> = []
-  /// True if something has changed since.
+  /// True if the entry has changed and must be read again.
   var isStale = false
 
   var kv: KeyValue? { first.first }

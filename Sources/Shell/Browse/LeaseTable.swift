@@ -1,9 +1,9 @@
 import Essentials
 import ShellTerminal
 
-/// The leases, with the facts about those that have been on the screen.
+/// The browser's list of leases, with the details of those that have been on the screen.
 struct LeaseTable: Sendable, Equatable {
-  /// Nil until they have been read.
+  /// The lease IDs; nil until they have been read.
   var leases: [Int64]?
   var facts: [Int64: LeaseFacts] = [:]
   var cursor = ListCursor()

@@ -7,14 +7,14 @@ import Keyspace
 ///     names      /a/1  /a/2  /a/db/        /a/web/ …
 ///     frontier                      ^      up to here every name is known
 ///
-/// The names stay while the level is read again; those that are not found any more go when the frontier passes them.
+/// During a refresh the old names stay visible. A name that no longer exists is removed when the frontier passes it.
 struct Level: Sendable, Equatable {
   /// A directory with its slash, or a directory and the beginning of a name.
   let prefix: Data
   /// Distinguishes this reading from earlier ones of the same prefix.
   private(set) var number: Int
   private(set) var names: [Data] = []
-  /// Nil if every name is known.
+  /// The key before which all names have been read; nil if the listing is complete.
   private(set) var frontier: Data? = Data()
   /// The revision of the first read; nil before it.
   private(set) var revision: Int64?
@@ -81,7 +81,8 @@ struct Level: Sendable, Equatable {
   func position(of name: Data) -> Int { names.sortedPosition(of: name) }
 
   private mutating func merge(_ found: [Data]) {
-    if let first = found.first, names.last.map({ $0.lexicographicallyPrecedes(first) }) ?? true {
+    // Fast paths: append names that follow all known ones, and insert a few names without sorting everything.
+    if let first = found.first, names.last?.lexicographicallyPrecedes(first) ?? true {
       names += found
       return
     }

@@ -29,11 +29,12 @@ extension String {
   ///     payments-service-7d9f8b6c5-fghij      paymen…8b6c5-fghij
   func distinguished(from neighbours: [String], columns: Int) -> String {
     guard columnCount > columns else { return self }
-    let shared = neighbours.map { zip(self, $0).prefix { $0 == $1 }.count }.max() ?? 0
+    let sharedLength = neighbours.map { neighbour in zip(self, neighbour).prefix { $0 == $1 }.count }.max() ?? 0
     let start = prefix(columns: columns / 3)
     let room = columns - start.columnCount - 1
-    let lastFit = count - String(reversed()).prefix(columns: room).count
-    let resumption = Swift.min(shared - room / 4, lastFit)
-    return resumption > start.count ? start + "…" + dropFirst(resumption) : shortened(to: columns)
+    let fittingSuffixStart = count - String(reversed()).prefix(columns: room).count
+    // Resume shortly before the first difference, or earlier if the rest of the name still fits.
+    let resumeAt = Swift.min(sharedLength - room / 4, fittingSuffixStart)
+    return resumeAt > start.count ? start + "…" + dropFirst(resumeAt) : shortened(to: columns)
   }
 }

@@ -6,8 +6,8 @@ import StoredValues
 
 /// The earlier values of a key, from the newest back, as far as they have been read.
 ///
-/// Each is found by one read at the revision before the next one. So nothing but these values is read, while a watch
-/// from the start would make the server read the history of all keys.
+/// Each older value is found by reading the key just before the newer value's mod revision. A watch from the first
+/// revision would instead make the server scan the history of all keys.
 struct PastValues: Sendable, Equatable {
   let key: Data
   private(set) var values: [KeyValue]
@@ -17,7 +17,7 @@ struct PastValues: Sendable, Equatable {
   var scroll = 0
   /// The difference between the selected value and the one before it; nil until both have been read.
   private(set) var difference: [LineDifference.Line]?
-  /// The fields that have changed, as `log` names them. A difference of lines may begin with bookkeeping instead.
+  /// The changed fields, as `log` shows them. They are shown above the diff, which may start with mere metadata.
   private(set) var summary: [String] = []
   /// The selected row, and the number of values at the time of the comparison.
   private var compared: Compared?
@@ -51,7 +51,10 @@ struct PastValues: Sendable, Equatable {
     compared = current
     summary = []
     // The value before may not have been read yet.
-    guard row + 1 < values.count || end != nil else { return difference = nil }
+    guard row + 1 < values.count || end != nil else {
+      difference = nil
+      return
+    }
     let value = values[row].value
     if row + 1 < values.count {
       let (before, after) = LineDifference.comparable(values[row + 1].value, value, decodes: decodes)
