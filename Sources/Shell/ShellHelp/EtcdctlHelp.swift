@@ -52,7 +52,7 @@ package struct EtcdctlHelp {
 
 
       COMMANDS:
-      \(Self.columns(commands.map { ("\t\($0.name)", $0.summary) }.sorted { $0.0 < $1.0 }))
+      \(Self.columns(commands.sorted { $0.name < $1.name }.map { ("\t\($0.name)", $0.summary) }))
       OPTIONS:
       \(options(globals))
 
@@ -60,7 +60,7 @@ package struct EtcdctlHelp {
   }
 
   private func page(_ family: String, _ commands: [Command]) -> String {
-    let rows = commands.map { ("\t\($0.name.dropFirst(family.count + 1))", $0.summary) }
+    let rows = commands.map { (label: "\t\($0.name.dropFirst(family.count + 1))", text: $0.summary) }
     return """
       NAME:
       \t\(family) - The commands that begin with \(family)
@@ -73,7 +73,7 @@ package struct EtcdctlHelp {
 
 
       COMMANDS:
-      \(Self.columns(rows.sorted { $0.0 < $1.0 }))
+      \(Self.columns(rows.sorted { $0.label < $1.label }))
       OPTIONS:
       \(options([GlobalFlags.help.flag]))
       GLOBAL OPTIONS:
@@ -120,11 +120,11 @@ package struct EtcdctlHelp {
       })
   }
 
-  /// Writes two columns. The second starts at the first tab stop after all of the first.
-  private static func columns(_ rows: [(String, String)]) -> String {
+  /// Writes two columns. The second starts at the first tab stop after the widest label.
+  private static func columns(_ rows: [HelpLayout.Row]) -> String {
     func width(_ text: String) -> Int { text.hasPrefix("\t") ? text.count - 1 : text.count }
     let tabWidth = 8
-    let stop = (rows.map { width($0.0) }.max() ?? 0) / tabWidth + 1
+    let stop = (rows.map { width($0.label) }.max() ?? 0) / tabWidth + 1
     return rows.map { left, right in
       left + String(repeating: "\t", count: stop - width(left) / tabWidth) + right + "\n"
     }.joined()

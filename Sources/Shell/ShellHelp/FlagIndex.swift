@@ -11,7 +11,7 @@ struct FlagIndex {
 
   /// Every meaning of a flag, under the commands that accept it. Nil if the text isn't a flag, or is also a setting.
   ///
-  /// A name of several words needs no dashes before it, because etcd's configuration file has none.
+  /// A hyphenated name such as `data-dir` may omit the leading dashes, as it does in etcd's configuration file.
   func explanation(of name: String) -> String? {
     guard name.contains("-"), !Setting.all.contains(where: { $0.name == name }) else { return nil }
     let typed = name.hasPrefix("-") ? name : "--\(name)"

@@ -25,6 +25,7 @@ struct GlossaryEntry: Sendable {
     title = section.heading
     names = title.split(whereSeparator: "(,)".contains).map { SearchText($0) }
     definition = section.texts[0]
-    references = section.texts[1].matches(of: /`([^`]+)`|\(([a-z-]+)\.md\)/).map { String($0.1 ?? $0.2 ?? "") }
+    references = section.texts[1].matches(of: /`(?<command>[^`]+)`|\((?<page>[a-z-]+)\.md\)/)
+      .map { String($0.command ?? $0.page ?? "") }
   }
 }

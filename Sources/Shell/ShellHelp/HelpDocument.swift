@@ -25,7 +25,7 @@ struct HelpDocument: Sendable {
     static let body = 1.0
   }
 
-  /// Indexed by the first search, so that starting the program costs nothing.
+  /// All sections of the manual. They are indexed lazily by the first search, to keep startup fast.
   static let manual: [HelpDocument] = ManualPage.all.flatMap { page in
     page.sections.enumerated().map { index, section in
       HelpDocument(

@@ -56,8 +56,8 @@ package struct HelpLayout {
       let prose = lines.prefix { !$0.isEmpty && !$0.hasPrefix(" ") }
       if !prose.isEmpty {
         result += paragraph(prose.joined(separator: " "))
-      } else if let row = line.wholeMatch(of: /(\ +\S.*\ {2,})(\S.*)/), row.1.count <= width / 2 {
-        result += paragraph(String(row.2), after: String(row.1))
+      } else if let row = line.wholeMatch(of: /(?<label>\ +\S.*\ {2,})(?<text>\S.*)/), row.label.count <= width / 2 {
+        result += paragraph(String(row.text), after: String(row.label))
       } else {
         result += line + "\n"
       }

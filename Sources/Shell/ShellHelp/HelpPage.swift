@@ -26,7 +26,7 @@ package struct HelpPage {
       return layout.list(usage) + "\n" + (related(HelpSearch(table: table).answers(for: query)) ?? "")
     }
     let finding = table.program == .etch ? FindingEntry.named(query)?.text(in: layout) : nil
-    // A code such as `quota` is an ordinary word too.
+    // A hyphenated code can only mean the finding. A code such as `quota` is also searched for as an ordinary word.
     if let finding, query.contains("-") { return finding }
     let flags = FlagIndex(table: table, layout: layout, serveFlags: serveFlags)
     if let text = flags.explanation(of: query) ?? flags.explanation(ofVariable: query) { return text }

@@ -23,7 +23,7 @@ struct HelpSearch {
       return query.share(foundIn: SearchText(heading)) == 1
     }
 
-    /// The section of the manual, if it is about the query. A numbered step makes no sense alone.
+    /// The manual section, if its heading matches the query. Numbered steps are excluded, as they need their context.
     func section(about query: SearchText) -> ManualPage? {
       guard hasHeading(about: query), let heading, heading.first?.isNumber == false else { return nil }
       return ManualPage.named(name)?.section(matching: SearchText(heading))
@@ -46,17 +46,17 @@ struct HelpSearch {
   private static let cutoff = 0.15
   /// The relevance of a topic's first recommendation, which is more than any heading gets.
   private static let topicRelevance = 4.0
-  /// The same for a glossary entry that defines the entire query.
+  /// The relevance of the first reference of a glossary entry that defines the entire query.
   private static let definitionRelevance = 6.0
   /// The relevance of each further recommendation, relative to the previous one.
   private static let decay = 0.85
   /// The weight of a document's own text beside a recommendation: enough to choose among the sections of a page.
   private static let tieBreaker = 0.1
-  /// A synonym is rare only because the texts use another word, so it must not outweigh the rest of the query.
+  /// Caps the rarity of a synonym, which is rare only because the texts use another word for the same thing.
   private static let maximumSynonymRarity = 3.0
-  /// Applies if the words occur next to each other.
+  /// Boosts a document in which the words of the query occur next to each other.
   private static let phraseFactor = 1.3
-  /// Applies to pages and commands that mention many subjects without being the place to learn about them.
+  /// Demotes pages and commands that mention many subjects without being the place to learn about them.
   private static let secondaryFactor = 0.6
   private static let secondaryPages: Set = [
     "changes", "benchmarks", "results", GlossaryEntry.pageName, KnownError.pageName, FindingEntry.pageName,
@@ -84,9 +84,12 @@ struct HelpSearch {
     let terms = stems.map { term($0, in: query) }
     let ranked = documents.compactMap { answer(from: $0, terms, query) }.sorted { $0.score > $1.score }
     guard let best = ranked.first else { return [] }
-    // The caller prints the definition itself.
+    // Leave out the glossary if it defines the query, because the caller prints that definition itself.
     var listed: Set<String> = GlossaryEntry.defining(query) == nil ? [] : [GlossaryEntry.pageName]
-    let answers = ranked.filter { $0.score >= best.score * Self.cutoff && listed.insert($0.name).inserted }
+    var answers: [Answer] = []
+    for answer in ranked where answer.score >= best.score * Self.cutoff {
+      if listed.insert(answer.name).inserted { answers.append(answer) }
+    }
     return Array(answers.prefix(Self.answerLimit))
   }
 

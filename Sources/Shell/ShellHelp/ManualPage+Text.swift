@@ -22,7 +22,9 @@ extension ManualPage {
       case .code(_, let code): lines = code.map { $0.isEmpty ? "" : "    " + $0 }
       case .table(let rows): lines = self.lines(of: rows, width: width - 2).map { "  " + $0 }
       }
-      parts.append((parts.isEmpty || wasInList && isInList ? "" : "\n") + lines.joined(separator: "\n") + "\n")
+      let isNextListItem = wasInList && isInList
+      let blankLine = (parts.isEmpty || isNextListItem) ? "" : "\n"
+      parts.append(blankLine + lines.joined(separator: "\n") + "\n")
     }
     return parts.joined()
   }
@@ -30,22 +32,19 @@ extension ManualPage {
   /// The text without its links: `[Scripts](scripts.md)` -> `Scripts (help scripts)`.
   func plain(_ text: String) -> String {
     text.replacing(/\[([^\]]+)\]\(([^)]+)\)/) { link in
-      let file = link.2.hasPrefix("#") ? name : String(link.2.prefix { $0 != "." })
-      guard let page = Self.named(file) else {
-        return "\(link.1) (\(link.2))"
-      }
-      let heading = link.2.drop { $0 != "#" }.dropFirst().replacing("-", with: " ")
-      if heading.isEmpty || page.section(matching: SearchText(heading)) == nil {
-        return "\(link.1) (help \(page.name))"
-      }
-      return "\(link.1) (help \(page.name) \(heading))"
+      let (_, title, target) = link.output
+      let file = target.hasPrefix("#") ? name : String(target.prefix { $0 != "." })
+      guard let page = Self.named(file) else { return "\(title) (\(target))" }
+      let heading = target.drop { $0 != "#" }.dropFirst().replacing("-", with: " ")
+      if heading.isEmpty || page.section(matching: SearchText(heading)) == nil { return "\(title) (help \(page.name))" }
+      return "\(title) (help \(page.name) \(heading))"
     }
   }
 
   /// Columns as wide as their widest cell. The last one takes the rest of the line and is wrapped. Backticks are
   /// removed, because the columns already set commands apart.
   private func lines(of rows: [[String]], width: Int) -> [String] {
-    let cells = rows.map { $0.map { plain($0).replacing("`", with: "") } }
+    let cells = rows.map { row in row.map { plain($0).replacing("`", with: "") } }
     let rows = cells.filter { row in row.contains { !$0.isEmpty } }
     let widths = (0..<(rows[0].count - 1)).map { column in rows.reduce(0) { max($0, $1[column].columnCount) } + 2 }
     let indent = widths.reduce(0, +)
@@ -60,10 +59,11 @@ extension ManualPage {
 
   private static let narrowestColumn = 24
 
-  /// A table that is too wide for columns: each row's first cell, and below it the others after their headings.
+  /// Lays out a table that is too wide for columns: each row's first cell, followed by `heading: cell` lines.
   private static func stacked(_ rows: [[String]], width: Int) -> [String] {
     rows.dropFirst().flatMap { row in
-      let others = zip(rows[0], row).dropFirst().filter { !$1.isEmpty }.map { $0.isEmpty ? $1 : "\($0): \($1)" }
+      let others = zip(rows[0], row).dropFirst().filter { _, cell in !cell.isEmpty }
+        .map { heading, cell in heading.isEmpty ? cell : "\(heading): \(cell)" }
       return wrapped(row[0], at: width) + others.flatMap { wrapped($0, at: width - 4) }.map { "    " + $0 }
     }
   }

@@ -29,7 +29,7 @@ package struct ManualPage: Sendable {
     return sections
   }
 
-  /// In the manual's order.
+  /// All pages, in the manual's order.
   package static let all: [ManualPage] = {
     var pages: [ManualPage] = []
     var file = manualPageFiles()!
@@ -55,8 +55,9 @@ package struct ManualPage: Sendable {
     let matches = HelpDocument.manual.filter { document in
       guard let heading = document.heading else { return false }
       if isDefined, document.name == GlossaryEntry.pageName { return false }
-      // One stem says too little: `logs` is not a request for "Logging".
-      return query.stems.count > 1 ? document.title.stems == query.stems : heading.lowercased() == title.lowercased()
+      if query.stems.count > 1 { return document.title.stems == query.stems }
+      // A single word must match exactly, not by its stem: `logs` is not a request for "Logging".
+      return heading.lowercased() == title.lowercased()
     }
     return matches.count == 1 ? named(matches[0].name)?.section(matching: query) : nil
   }

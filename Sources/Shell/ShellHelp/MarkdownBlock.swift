@@ -3,7 +3,7 @@ enum MarkdownBlock: Equatable, Sendable {
   case heading(level: Int, String)
   /// A paragraph or an item of a list, its lines joined. An item has its marker: `-` or `1.`.
   case paragraph(String, marker: String?)
-  /// The lines between two fences; `language` follows the first.
+  /// A fenced code block, with the language that its opening fence names.
   case code(language: String, [String])
   /// Rows of cells. The first has the headings, which are empty if the table has none.
   case table([[String]])
@@ -54,7 +54,7 @@ enum MarkdownBlock: Equatable, Sendable {
     return !number.isEmpty && line[number.endIndex...].hasPrefix(". ") ? "\(number)." : nil
   }
 
-  /// `| a | b \| c |` -> `a`, `b | c`
+  /// Splits `| a | b \| c |` into `a` and `b | c`. NUL stands in for the escaped pipes during the split.
   private static func cells(in row: Substring) -> [String] {
     row.replacing("\\|", with: "\u{0}").split(separator: "|", omittingEmptySubsequences: false).dropFirst().dropLast()
       .map { $0.replacing("\u{0}", with: "|").trimmingPrefix(" ") }

@@ -8,14 +8,12 @@ struct SearchText: Sendable {
   private static let stopWords: Set<String> = [
     "a", "an", "and", "are", "as", "at", "be", "by", "can", "do", "does", "etcd", "etch", "for", "from", "how", "i",
     "if", "in", "is", "it", "its", "md", "my", "of", "on", "or", "s", "that", "the", "this", "to", "use", "using",
-    "what",
-    "when", "which", "why", "with", "working", "you", "your",
+    "what", "when", "which", "why", "with", "working", "you", "your",
   ]
   /// Longer suffixes come before the shorter ones that they end with.
   private static let suffixes = [
     "ations", "ation", "ating", "ates", "ated", "ate", "ions", "ion", "ings", "ing", "ity", "ies", "ied", "es", "ed",
-    "s", "e",
-    "y",
+    "s", "e", "y",
   ]
   private static let minimumStemLength = 3
 
@@ -39,7 +37,7 @@ struct SearchText: Sendable {
     let length = word.utf8.count
     let suffix = suffixes.first { word.hasSuffix($0) && length - $0.utf8.count >= minimumStemLength }
     var stem = word.dropLast(suffix?.count ?? 0)
-    // `logging` becomes `log`, and `address` agrees with `addresses`.
+    // Drop a doubled final letter, so that `logging` becomes `log`, and `address` matches `addresses`.
     if stem.count > minimumStemLength, stem.last == stem.dropLast().last { stem.removeLast() }
     return String(stem)
   }

@@ -49,7 +49,7 @@ struct ShellManual {
     }
   }
 
-  /// The manual's table, whose examples are tested.
+  /// The exit statuses and their meanings, from the table in the manual's page on scripts.
   private static var statuses: ArraySlice<[String]> {
     let blocks = MarkdownBlock.blocks(in: ManualPage.named("scripts")?.markdown ?? "")
     for case .table(let rows) in blocks where rows[0][0] == "Status" { return rows.dropFirst() }

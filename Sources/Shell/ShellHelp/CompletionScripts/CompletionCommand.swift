@@ -22,7 +22,7 @@ extension Command {
     let script = CompletionScript(rawValue: invocation.words[0].text)!
     let serveFlags = session.program == .etch ? session.localNodes.serveFlags() : []
     let text = script.text(session.table, serveFlags: serveFlags)
-    // A profile sources this, whatever format its variables choose.
+    // Only an explicit -w changes the format. Shell profiles source this output even if ETCDCTL_WRITE_OUT is set.
     if invocation.isGiven(GlobalFlags.format) { invocation.report(page: text) } else { invocation.console.write(text) }
   }
 }

@@ -33,7 +33,7 @@ struct CompletionScriptWriter {
   /// The program's name, also in the names of the script's functions.
   var name: String { table.program.rawValue }
 
-  /// The flags that stand only before the command.
+  /// The flags that are accepted only before the command.
   var programFlags: [Flag] {
     guard table.program == .etch else { return [] }
     return GlobalFlags.program.filter { flag in !GlobalFlags.afterCommand.contains { $0.name == flag.name } }
@@ -43,10 +43,10 @@ struct CompletionScriptWriter {
 
   func offered(_ flags: [Flag]) -> [Flag] { flags.filter { !$0.isIgnored } }
 
-  /// Commands that make sense as one-shots. As etcdctl, only its own.
+  /// The commands that work outside a session. Under the name etcdctl or etcdutl, only that tool's commands.
   var commands: [Command] {
     table.commands.filter { command in
-      command.place != .session && table.listed?.contains(command.name) ?? true
+      command.place != .session && (table.listed?.contains(command.name) ?? true)
     }
   }
 
@@ -69,7 +69,7 @@ struct CompletionScriptWriter {
     return [(Self.serve, "Runs a node as its own process, with etcd's flags"), ("manual", "Prints the manual page")]
   }
 
-  /// The words that can follow a command of one word, if there are only certain ones.
+  /// The values of a single-word command's first argument, or nil if they are not a fixed set.
   func choices(_ command: Command) -> [String]? {
     if command.readsFlags, command.parameters.first?.kind == .command { return topics }
     guard case .choice(let words)? = command.parameters.first?.kind, !command.name.contains(" ") else { return nil }
@@ -98,7 +98,7 @@ struct CompletionScriptWriter {
     }
   }
 
-  /// The flags of commands whose values differ from those of the flag with the same spelling in ``valueFlags``.
+  /// The command flags that take a different kind of value than the flag of the same spelling in ``valueFlags``.
   var commandValueFlags: [(command: Command, flag: Flag)] {
     let usual = valueFlags
     return commands.flatMap { command in

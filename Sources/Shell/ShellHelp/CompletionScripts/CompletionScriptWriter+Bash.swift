@@ -100,7 +100,7 @@ extension CompletionScriptWriter {
       """
   }
 
-  /// Matches `$first,$second`.
+  /// The `case` pattern that matches the script's `$first,$second` for this command.
   private func pattern(of command: Command) -> String {
     command.name.contains(" ") ? command.name.replacing(" ", with: ",") : "\(command.name),*"
   }

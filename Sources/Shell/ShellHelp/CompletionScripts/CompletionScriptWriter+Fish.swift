@@ -50,8 +50,8 @@ extension CompletionScriptWriter {
     for (word, summary, family) in firstWords {
       text += "complete -c \(name) -n '__\(name)_after' -a \(fishQuoted(word)) -d \(fishQuoted(summary))\n"
       for command in family {
-        text +=
-          "complete -c \(name) -n '__\(name)_after \(word)' -a \(fishQuoted(secondWord(command))) -d \(fishQuoted(command.summary))\n"
+        let candidate = "-a \(fishQuoted(secondWord(command))) -d \(fishQuoted(command.summary))"
+        text += "complete -c \(name) -n '__\(name)_after \(word)' \(candidate)\n"
       }
     }
     for (word, summary) in programWords {

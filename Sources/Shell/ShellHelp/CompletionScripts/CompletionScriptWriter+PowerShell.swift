@@ -1,7 +1,7 @@
 import ShellFlags
 
 extension CompletionScriptWriter {
-  /// Where the script returns nothing, PowerShell completes file names.
+  /// The script for PowerShell, which falls back to file names when the script returns nothing.
   var powershell: String {
     var text = """
       # PowerShell completion for \(name), written by `\(name) completion powershell`.

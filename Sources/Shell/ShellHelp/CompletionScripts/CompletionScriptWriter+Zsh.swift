@@ -75,7 +75,7 @@ extension CompletionScriptWriter {
       }
       text += "      ;;\n"
     }
-    // zsh runs the script at the first Tab if it is in fpath, but it can be sourced too.
+    // The last line supports both ways to install the script: autoloaded from fpath at the first Tab, or sourced.
     return text
       + "  esac\n}\n\nif [[ $funcstack[1] == _\(name) ]]; then _\(name) \"$@\"; else compdef _\(name) \(name); fi\n"
   }
@@ -100,6 +100,7 @@ extension CompletionScriptWriter {
       case .choice(let words): ":value:(\(words.joined(separator: " ")))"
       default: ":\(flag.kind.placeholder.lowercased()):()"
       }
+    // For `_arguments`, `=` and `+` allow the value in the same or the next word, and `=-` only in the same word.
     var equals = flag.kind == .bool ? "" : "="
     if flag.valueIfOmitted != nil { equals = "=-" }
     guard let short = flag.shorthand else { return "'*--\(flag.name)\(equals)[\(summary)]\(value)'" }
