@@ -1,7 +1,7 @@
 import Platform
 
 extension UnsafeRawBufferPointer {
-  /// Far faster than the standard library's search, which matters when every value is searched.
+  /// Whether the buffer contains these bytes. Uses `memchr`, which is far faster than the standard library's search.
   package func contains(text: [UInt8]) -> Bool {
     guard let first = text.first else { return true }
     var start = 0

@@ -12,7 +12,7 @@ package struct FieldChange {
   }
 
   package var path: [Step]
-  /// Nil if the field is added, or removed.
+  /// The values before and after the change. `old` is nil for an added field, and `new` for a removed one.
   package var old: Document?
   package var new: Document?
 
@@ -25,7 +25,7 @@ package struct FieldChange {
   /// The members by which Kubernetes and others tell the items of a list apart.
   private static let itemNames = ["name", "type", "id", "key"]
 
-  /// No member may occur twice in a map. The order of members makes no difference.
+  /// Returns the fields that differ, ignoring the order of members. A map must not have the same key twice.
   package static func all(from old: Document?, to new: Document?, at path: [Step] = []) -> [FieldChange] {
     if let old = old?.members, let new = new?.members {
       return all(from: old.map { ($0.key, $0.value) }, to: new.map { ($0.key, $0.value) }) { path + [.member($0)] }
@@ -41,7 +41,9 @@ package struct FieldChange {
     func changes(_ name: [UInt8], to value: Document?) -> [FieldChange] {
       all(from: unmatched.removeValue(forKey: name), to: value, at: path(String(decoding: name, as: UTF8.self)))
     }
-    return new.flatMap { changes($0.name, to: $0.value) } + old.flatMap { changes($0.name, to: nil) }
+    let changedOrAdded = new.flatMap { changes($0.name, to: $0.value) }
+    let removed = old.flatMap { changes($0.name, to: nil) }
+    return changedOrAdded + removed
   }
 
   private static func all(fromItems old: [Document], to new: [Document], at path: [Step]) -> [FieldChange] {
@@ -49,13 +51,13 @@ package struct FieldChange {
       guard let old = named(old, by: member), let new = named(new, by: member) else { continue }
       let oldNames = Set(old.map(\.name))
       let newNames = Set(new.map(\.name))
-      let orders = [old.map(\.name).filter(newNames.contains), new.map(\.name).filter(oldNames.contains)]
-        .map { Document.list($0.map { .text($0) }) }
-      let isReordered = orders[0].identity != orders[1].identity
+      let oldOrder = Document.list(old.map(\.name).filter(newNames.contains).map { .text($0) })
+      let newOrder = Document.list(new.map(\.name).filter(oldNames.contains).map { .text($0) })
+      let isReordered = oldOrder.identity != newOrder.identity
       return all(from: old, to: new) { path + [.item($0)] }
-        + (isReordered ? [FieldChange(path: path, old: orders[0], new: orders[1])] : [])
+        + (isReordered ? [FieldChange(path: path, old: oldOrder, new: newOrder)] : [])
     }
-    // One item more at the start must not look like a change of every other.
+    // Compare by position. Skip the common head and tail, so that an inserted item doesn't change all later ones.
     let head = zip(old, new).prefix { $0.identity == $1.identity }.count
     let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0.identity == $1.identity }.count
     let oldEnd = old.count - tail
@@ -66,7 +68,7 @@ package struct FieldChange {
     }
   }
 
-  /// Nil unless each item has this member, with a value of its own.
+  /// Pairs each item with the value of its `member`. Returns nil unless all items have distinct values for it.
   private static func named(_ items: [Document], by member: String) -> Named? {
     let names = items.compactMap { $0[member]?.bytes }
     return Set(names).count == items.count ? Array(zip(names, items)) : nil
@@ -86,9 +88,9 @@ package struct FieldChange {
 }
 
 extension Document {
-  /// Equal for two documents with the same data. Numbers are compared as spelled, so that no digit is lost.
+  /// A canonical encoding for comparing documents: a type tag, length and content. Numbers keep their spelling.
   package var identity: [UInt8] {
-    func framed(_ mark: UInt8, _ bytes: [UInt8]) -> [UInt8] { [mark] + "\(bytes.count):".utf8 + bytes }
+    func framed(_ typeTag: UInt8, _ bytes: [UInt8]) -> [UInt8] { [typeTag] + "\(bytes.count):".utf8 + bytes }
     switch content {
     case .plain(let word): return framed(meaning == .text ? 0 : 1, Array(word.utf8))
     case .text(let bytes): return framed(0, bytes)

@@ -2,7 +2,7 @@ import Documents
 import Essentials
 import JSONSyntax
 
-/// A value with fields.
+/// A stored value that parses as a Kubernetes object, or as a JSON or YAML map or list.
 package enum StructuredValue {
   case kubernetes(KubernetesObject)
   case json(Document)
@@ -11,7 +11,7 @@ package enum StructuredValue {
   /// Deeper documents would overflow the stack of code that walks them.
   private static let depthMax = 100
 
-  /// Nil for any other value. A single line such as `note: call me` is text, although YAML would read it.
+  /// Returns nil for an unstructured value. One line such as `note: call me` counts as text, although it is valid YAML.
   package init?(_ value: Data) {
     let bytes = Array(value)
     let start = bytes.first { !" \t\r\n".utf8.contains($0) }

@@ -1,7 +1,7 @@
 import Documents
 
 extension KubernetesObject {
-  /// The fields that the API server and controllers change along with those that someone meant to change.
+  /// The fields that the API server and controllers update as a side effect of other changes.
   private static let bookkeeping: [[FieldChange.Step]] = [
     ["metadata", "managedFields"], ["metadata", "generation"], ["metadata", "resourceVersion"],
     ["metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"],
@@ -21,7 +21,7 @@ extension KubernetesObject {
       if let index = Self.bookkeeping.firstIndex(where: { change.path.starts(with: $0) }) {
         counted.insert(index)
       } else if change.path.starts(with: [.member("status"), .member("conditions")]),
-        change.path.last.map(Self.conditionFields.contains) == true
+        let field = change.path.last, Self.conditionFields.contains(field)
       {
         timeCount += 1
       } else {
@@ -31,10 +31,10 @@ extension KubernetesObject {
     return (fields, counted.count + timeCount)
   }
 
-  /// The manager that wrote this version; nil if the object doesn't tell.
+  /// The field manager that wrote this version, inferred from `managedFields`; nil if that is not conclusive.
   ///
-  /// A write renews the time of its manager's entry, except through `scale` or twice in a second. It also takes over
-  /// the fields that it changes. A write that bypasses the API server does neither, and leaves the generation as it is.
+  /// A write usually updates the time in its manager's entry, but not through `scale` or twice in one second. The
+  /// fallback is the owner of the changed fields, unless an unchanged generation suggests a direct write to etcd.
   package func writer(since old: KubernetesObject?, of changes: [FieldChange] = []) -> String? {
     func stamp(_ entry: Document) -> [String?] {
       ["manager", "operation", "subresource", "time"].map { entry[$0]?.string }
@@ -47,7 +47,8 @@ extension KubernetesObject {
     let renewed = managers.filter { !known.contains(stamp($0)) }
     if let manager = onlyManager(of: renewed) { return manager }
     let hasNewGeneration = old?.document["metadata"]?["generation"]?.bytes != document["metadata"]?["generation"]?.bytes
-    let owners = (renewed.isEmpty && hasNewGeneration ? managers : renewed).filter { entry in
+    let candidates = (renewed.isEmpty && hasNewGeneration) ? managers : renewed
+    let owners = candidates.filter { entry in
       changes.contains { $0.new != nil && entry.owns($0.path) }
     }
     return onlyManager(of: owners)
@@ -57,14 +58,14 @@ extension KubernetesObject {
 }
 
 extension Document {
-  /// True if this entry of `managedFields` has the field, or the list whose items it doesn't tell apart.
+  /// True if this `managedFields` entry owns the field, or owns the enclosing list without naming the item.
   fileprivate func owns(_ path: [FieldChange.Step]) -> Bool {
     var fields = self["fieldsV1"]
     for step in path {
       switch step {
       case .member(let name): fields = fields?["f:\(name)"]
       case .item(let name):
-        // `k:{"name":"web"}`
+        // A list item's entry has a name such as `k:{"name":"web"}`.
         guard let item = fields?.members?.first(where: { $0.name.contains(":\"\(name)\"") }) else {
           return fields != nil
         }

@@ -5,7 +5,7 @@ import ProtobufWire
 extension KubernetesObject {
   private typealias Flaw = Document.Flaw
 
-  /// The value to store for an edited text, in the object's encoding. The managed fields stay unless the text has some.
+  /// The value to store for edited YAML, in the object's encoding. If the YAML omits `managedFields`, they are kept.
   ///
   /// Only types are checked. The API server's validation and admission are bypassed.
   ///
@@ -50,15 +50,20 @@ extension KubernetesObject {
     body["kind"] = nil
     let wire = try ProtobufEncoder(originals: decoder.originals ?? [:]).message(
       body.members ?? [], as: edited.messageType)
-    return Self.mark + envelope.fields.flatMap { ($0.number == 2 ? .bytes(wire[...]) : $0.value).field($0.number) }
+    return Self.mark
+      + envelope.fields.flatMap { number, value in
+        let isBody = number == 2
+        return (isBody ? .bytes(wire[...]) : value).field(number)
+      }
   }
 
-  /// Checks the changes of an object in JSON or CBOR: with the schema as far as there is one, otherwise by the old
-  /// types.
+  /// Type-checks the changed fields of a JSON or CBOR object. Fields in the schema make a round trip through protobuf,
+  /// and the others are compared with the types of their old values.
   private func checked(_ edited: Document) throws(Flaw) -> Document {
     let type = edited.messageType
     var result = edited
-    for member in edited.members ?? [] where document[member.name]?.hasSameData(as: member.value) != true {
+    for member in edited.members ?? [] {
+      if let old = document[member.name], old.hasSameData(as: member.value) { continue }
       guard type != KubernetesSchema.unknownKind || member.name == "metadata" else {
         try document[member.name]?.checkTypes(of: member.value, path: member.name)
         continue

@@ -23,7 +23,7 @@ package struct KubernetesObject {
 
   private static let versionField = Array(#"apiVersion":"#.utf8)
 
-  /// A quick test for code that sees every value: the API server writes an object's type first.
+  /// A cheap test of whether a value starts like an object. The API server always writes an object's type first.
   package static func mayBe(_ value: Data) -> Bool {
     value.withUnsafeBytes { bytes in
       let first = bytes.first
@@ -32,7 +32,7 @@ package struct KubernetesObject {
     }
   }
 
-  /// Nil for any other value.
+  /// Decodes a stored value. Returns nil if it is not a Kubernetes object.
   package init?(_ value: Data) {
     guard Self.mayBe(value) || value.withUnsafeBytes({ $0.contains(text: Self.versionField) }) else { return nil }
     if value.starts(with: Self.mark) {
@@ -46,7 +46,7 @@ package struct KubernetesObject {
       encoding = .cbor
       self.document = document
     } else {
-      // A manifest that someone keeps in a key is left as it is: it has no UID, and mostly several lines.
+      // Reject a manifest that a user keeps in a key. Unlike a stored object, it has no UID and usually several lines.
       guard value.starts(with: "{\"".utf8),
         !value.dropLast().contains(UInt8(ascii: "\n")), let document = try? Document(json: Array(value)),
         document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?["uid"] != nil
@@ -56,7 +56,7 @@ package struct KubernetesObject {
     }
   }
 
-  /// The same as `KubernetesObject(value)?.yaml()`, without decoding what that leaves out.
+  /// A faster equivalent of `KubernetesObject(value)?.yaml()`, which skips decoding the managed fields.
   package static func yaml(of value: Data) -> [UInt8]? {
     guard value.withUnsafeBytes({ $0.starts(with: mark) }) else { return Self(value)?.yaml() }
     guard let envelope = envelope(of: value) else { return nil }

@@ -16,7 +16,7 @@ enum KubernetesSchema {
     case message(Int)
   }
 
-  /// What the decoder needs of every field that it passes. It has no references, so a copy is cheap.
+  /// The properties of a field that the decoder's inner loop reads. They contain no references, so copying is cheap.
   struct Layout {
     enum Shape { case single, list, map, inline }
 
@@ -56,7 +56,7 @@ enum KubernetesSchema {
     }
   }
 
-  /// Every stored object begins with its metadata, so this much is known of any kind.
+  /// The message to use for an unknown kind. It decodes only the metadata, with which every stored object begins.
   static let unknownKind = "meta.v1.PartialObjectMetadata"
 
   static func fields(of type: String) -> [Field] { messages[index(of: type)] }
@@ -72,15 +72,15 @@ enum KubernetesSchema {
     return isBuiltIn && !fields(of: type).isEmpty ? type : unknownKind
   }
 
-  /// The fields of each message, in the order of their numbers. The first message stands for all that have no fields.
+  /// The fields of each message, in the order of their numbers. Index 0 is an empty message, used for unknown types.
   static let messages: [[Field]] = lines.reduce(into: [[]]) { messages, line in
     if let field = Field(line) { messages[messages.count - 1].append(field) } else { messages.append([]) }
   }
 
   private static let unusedCopies = Mutex([messages])
 
-  /// Lends a copy of ``messages`` that no other thread uses. Cores that count references to the same names slow each
-  /// other down.
+  /// Calls `body` with a copy of ``messages`` that no other thread uses, to avoid contention on the reference counts of
+  /// the field names.
   static func withOwnMessages<Result>(_ body: ([[Field]]) -> Result) -> Result {
     let own = unusedCopies.withLock { $0.popLast() } ?? messages.map { $0.map(\.withOwnKey) }
     defer { unusedCopies.withLock { $0.append(own) } }

@@ -5,10 +5,10 @@ import ProtobufWire
 /// Reads a protobuf message of Kubernetes into the data that the API server would send as JSON.
 ///
 /// A field that ``KubernetesSchema`` doesn't know, as from a newer release, is named by its number.
-/// ``StoredTraces`` must know every way in which this makes text that isn't stored.
+/// If decoding gains a new way to produce text that is not in the stored bytes, update ``StoredTraces``.
 struct ProtobufDecoder {
-  /// A part of a message whose bytes don't follow from its data: an unknown field, or embedded JSON, which controllers
-  /// compare byte for byte.
+  /// Identifies a part of a message that can't be re-encoded exactly from its decoded value: an unknown field, or
+  /// embedded JSON, which controllers compare byte for byte.
   struct Original: Hashable {
     private let name: String
     private let data: [UInt8]
@@ -21,7 +21,7 @@ struct ProtobufDecoder {
 
   private typealias Bytes = UnsafeProtobufField.Bytes
 
-  /// The bytes of such parts; nil if they aren't collected.
+  /// The stored bytes of each ``Original``, for ``ProtobufEncoder``; nil if they aren't collected.
   private(set) var originals: [Original: [UInt8]]?
   /// Leaves out the object's managed fields. They are often half of its bytes.
   var skipsManagers = false
@@ -36,13 +36,13 @@ struct ProtobufDecoder {
     self.messages = messages
   }
 
-  /// Nil if the bytes aren't a message.
+  /// Decodes the fields of a message. Returns nil if the bytes aren't valid protobuf.
   mutating func message(_ wire: ArraySlice<UInt8>, as type: String) -> [Document.Member]? {
     stored.reserveCapacity(64)
     return wire.withUnsafeBufferPointer { message($0, as: KubernetesSchema.index(of: type)) }
   }
 
-  /// Passes the positions of a message's fields in ``stored``. Nil if the bytes aren't a message.
+  /// Pushes a message's fields onto ``stored``, and calls `body` with their positions. Returns nil for invalid bytes.
   private mutating func withFields<Result>(of wire: Bytes, _ body: (inout Self, Range<Int>) -> Result?) -> Result? {
     let start = stored.count
     defer { stored.removeLast(stored.count - start) }
@@ -85,6 +85,7 @@ struct ProtobufDecoder {
         if layout.isNullIfMissing { members.append(Document.Member(fields[index].key, .null)) }
         continue
       }
+      // Depth 2 is the object's own metadata.
       if skipsManagers, depth == 2, layout.isManagedFields, (start..<end).allSatisfy({ isMessage(stored[$0].value) }) {
         continue
       }
@@ -106,7 +107,7 @@ struct ProtobufDecoder {
   private mutating func addUnknown(_ fields: [UnsafeProtobufField], of type: Int, to members: inout [Document.Member]) {
     for (number, group) in Dictionary(grouping: fields, by: \.number) {
       let values = group.map { ProtobufFields.Value($0.value, keep: ArraySlice.init) }
-      // An inline message has numbers of its own.
+      // An inlined message may have an unknown field with the same number, so make the name unique.
       var name = "\(number)"
       while members.contains(where: { $0.name == name }) { name += "'" }
       let value = Self.guess(values, depth: depth)

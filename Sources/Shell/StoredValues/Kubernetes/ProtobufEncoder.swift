@@ -7,7 +7,7 @@ import ProtobufWire
 struct ProtobufEncoder {
   typealias Flaw = Document.Flaw
 
-  /// From the object before the change.
+  /// The stored bytes of the unknown fields and embedded JSON before the edit. They are reused for unchanged values.
   let originals: [ProtobufDecoder.Original: [UInt8]]
 
   /// - Parameter path: names the message in errors: `spec.template`.
@@ -16,14 +16,14 @@ struct ProtobufEncoder {
     let wire = try take(type, from: &rest, path)
     guard let unknown = rest.first else { return wire }
     let name = Self.path(path, unknown.name)
-    throw Flaw(
-      unknown.name.first?.isNumber == true
-        ? "the type of \(name) is unknown here, so it can only be kept or removed"
-        : "\(name) is not a known field of \(type == KubernetesSchema.unknownKind ? "this kind" : type)",
-      at: unknown.place)
+    if let first = unknown.name.first, first.isNumber {
+      throw Flaw("the type of \(name) is unknown here, so it can only be kept or removed", at: unknown.place)
+    }
+    let owner = type == KubernetesSchema.unknownKind ? "this kind" : type
+    throw Flaw("\(name) is not a known field of \(owner)", at: unknown.place)
   }
 
-  /// Writes the members that belong to a message, and leaves the others.
+  /// Encodes the members that belong to a message type, and removes them from `members`.
   private func take(_ type: String, from members: inout [Document.Member], _ path: String) throws(Flaw) -> [UInt8] {
     var wire: [UInt8] = []
     for field in KubernetesSchema.fields(of: type) {
@@ -35,12 +35,12 @@ struct ProtobufEncoder {
         wire += values.flatMap { $0.field(field.layout.number) }
       }
     }
-    members.removeAll { member in
-      let original = originals[
-        ProtobufDecoder.Original("\(KubernetesSchema.index(of: type)) \(member.name)", member.value)]
-      wire += original ?? []
-      return original != nil
+    var remaining: [Document.Member] = []
+    for member in members {
+      let unknownField = ProtobufDecoder.Original("\(KubernetesSchema.index(of: type)) \(member.name)", member.value)
+      if let original = originals[unknownField] { wire += original } else { remaining.append(member) }
     }
+    members = remaining
     return wire
   }
 
@@ -51,12 +51,12 @@ struct ProtobufEncoder {
     switch field.layout.shape {
     case .single, .inline: return [try value(document, as: field.type, path)]
     case .list:
-      guard let items = document.items else { throw wrong(document, path, "a list") }
+      guard let items = document.items else { throw typeMismatch(document, path, "a list") }
       return try items.enumerated().map { index, item throws(Flaw) in
         try value(item, as: field.type, "\(path)[\(index)]")
       }
     case .map:
-      guard let members = document.members else { throw wrong(document, path, "a map") }
+      guard let members = document.members else { throw typeMismatch(document, path, "a map") }
       return try members.map { member throws(Flaw) in
         let value = try value(member.value, as: field.type, Self.path(path, member.name))
         return Self.fields([1: .bytes(member.key[...]), 2: value])
@@ -69,24 +69,24 @@ struct ProtobufEncoder {
     let text = document.meaning == .null ? nil : document.bytes
     switch type {
     case "string":
-      guard let text else { throw wrong(document, path, "a text; an empty one is \"\"") }
+      guard let text else { throw typeMismatch(document, path, "a text; an empty one is \"\"") }
       return .bytes(text[...])
     case "bytes":
-      guard let text, let bytes = Data(base64Encoded: Data(text.filter { $0 != 0x0a })),
-        bytes.base64EncodedString().utf8.count == text.count(where: { $0 != 0x0a })
-      else { throw wrong(document, path, "Base64") }
+      guard let text, let bytes = Data(base64Encoded: Data(text.filter { $0 != UInt8(ascii: "\n") })),
+        bytes.base64EncodedString().utf8.count == text.count(where: { $0 != UInt8(ascii: "\n") })
+      else { throw typeMismatch(document, path, "Base64") }
       return .bytes(Array(bytes)[...])
     case "bool":
-      guard case .bool(let truth) = document.meaning else { throw wrong(document, path, "true or false") }
+      guard case .bool(let truth) = document.meaning else { throw typeMismatch(document, path, "true or false") }
       return .number(truth ? 1 : 0)
     case "int32", "int64":
       guard case .integer(let number) = document.meaning, type == "int64" || Int32(exactly: number) != nil else {
-        throw wrong(document, path, "a whole number of \(type.suffix(2)) bits, without quotes")
+        throw typeMismatch(document, path, "a whole number of \(type.suffix(2)) bits, without quotes")
       }
       return .number(UInt64(bitPattern: number))
     default:
       if let form = SpecialForm(type) { return try special(document, form, path) }
-      guard let members = document.members else { throw wrong(document, path, "a map") }
+      guard let members = document.members else { throw typeMismatch(document, path, "a map") }
       return .bytes(try message(members, as: type, path: path)[...])
     }
   }
@@ -97,29 +97,31 @@ struct ProtobufEncoder {
       if document.meaning == .null { return .bytes([]) }
       guard let time = document.string.flatMap(KubernetesTime.init), time.text(withMicroseconds: true) != nil,
         time.nanoseconds % (form == .time ? 1_000_000_000 : 1000) == 0
-      else { throw wrong(document, path, "a time such as 2024-05-17T09:30:00\(form == .time ? "" : ".000000")Z") }
+      else {
+        throw typeMismatch(document, path, "a time such as 2024-05-17T09:30:00\(form == .time ? "" : ".000000")Z")
+      }
       return Self.fields([1: .number(UInt64(bitPattern: time.seconds)), 2: .number(UInt64(time.nanoseconds))])
     case .quantity:
       guard let text = document.string,
         text.wholeMatch(of: /[-+]?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?/) != nil
-      else { throw wrong(document, path, "a quantity such as 500m or 2Gi") }
+      else { throw typeMismatch(document, path, "a quantity such as 500m or 2Gi") }
       return Self.fields([1: .bytes(Array(text.utf8)[...])])
     case .intOrString:
       if case .integer = document.meaning {
         return Self.fields([1: .number(0), 2: try value(document, as: "int32", path), 3: .bytes([])])
       }
-      // As a text, a number is neither a name nor a percentage, and the API server would refuse every later change.
+      // Reject a quoted number. It is not a valid name or percentage, so the API server would refuse later updates.
       guard document.meaning == .text, let text = document.string, Int(text) == nil else {
-        throw wrong(document, path, "a whole number without quotes, a name or a percentage")
+        throw typeMismatch(document, path, "a whole number without quotes, a name or a percentage")
       }
       return Self.fields([1: .number(1), 2: .number(0), 3: .bytes(Array(text.utf8)[...])])
     case .strings:
-      guard let items = document.items else { throw wrong(document, path, "a list") }
+      guard let items = document.items else { throw typeMismatch(document, path, "a list") }
       return .bytes(
         try items.map { item throws(Flaw) in try value(item, as: "string", path).field(1) }.flatMap(\.self)[...])
     case .embedded:
       if let original = originals[ProtobufDecoder.Original("", document)] { return .bytes(original[...]) }
-      guard document.members != nil else { throw wrong(document, path, "a map") }
+      guard document.members != nil else { throw typeMismatch(document, path, "a map") }
       return Self.fields([1: .bytes(try document.kubernetesJSON()[...])])
     }
   }
@@ -130,7 +132,7 @@ struct ProtobufEncoder {
 
   static func path(_ parent: String, _ name: String) -> String { parent.isEmpty ? name : "\(parent).\(name)" }
 
-  private func wrong(_ document: Document, _ path: String, _ wanted: String) -> Flaw {
+  private func typeMismatch(_ document: Document, _ path: String, _ wanted: String) -> Flaw {
     Flaw("\(path) takes \(wanted)", at: document.place)
   }
 }

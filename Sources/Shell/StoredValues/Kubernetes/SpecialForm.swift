@@ -1,6 +1,6 @@
 import Platform
 
-/// The messages whose form in JSON doesn't follow from their fields.
+/// The Kubernetes protobuf messages that have a custom JSON representation.
 enum SpecialForm {
   case time, microTime, quantity, intOrString
   /// A list of texts.
@@ -21,7 +21,7 @@ enum SpecialForm {
   }
 }
 
-/// A time since 1970, which JSON has in the form of RFC 3339.
+/// A Unix timestamp, which Kubernetes writes in JSON as RFC 3339.
 struct KubernetesTime {
   /// The years 1000 to 9999, in seconds since 1970.
   private static let fourDigitYears: Range<Int64> = -30_610_224_000..<253_402_300_800
@@ -29,12 +29,12 @@ struct KubernetesTime {
   var seconds: Int64
   var nanoseconds: Int64
 
-  /// Nil if the year has more or fewer than four digits.
+  /// Formats the time as RFC 3339. Returns nil if the year doesn't have four digits.
   func text(withMicroseconds: Bool) -> [UInt8]? {
     guard Self.fourDigitYears.contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else {
       return nil
     }
-    // Foundation's calendar is several times slower, and unlike Go's, is Julian before 1582.
+    // Foundation's calendar is not used: it is several times slower, and differs from Go's for dates before 1582.
     var time = time_t(seconds)
     var parts = tm()
     gmtime_r(&time, &parts)
@@ -59,10 +59,11 @@ struct KubernetesTime {
 
 extension KubernetesTime {
   init?(_ text: String) {
-    guard let parts = text.wholeMatch(of: /([-0-9T:]{19})(?:\.([0-9]{1,9}))?(?:Z|([-+])([01][0-9]):([0-5][0-9]))/),
-      case let numbers = parts.1.split(whereSeparator: { !$0.isNumber }).compactMap({ Int16($0) }).map(Int32.init),
-      numbers.count == 6
-    else { return nil }
+    let format = /([-0-9T:]{19})(?:\.([0-9]{1,9}))?(?:Z|([-+])([01][0-9]):([0-5][0-9]))/
+    guard let match = text.wholeMatch(of: format) else { return nil }
+    let (_, dateAndTime, fraction, offsetSign, offsetHours, offsetMinutes) = match.output
+    let numbers = dateAndTime.split { !$0.isNumber }.compactMap { Int16($0) }.map(Int32.init)
+    guard numbers.count == 6 else { return nil }
     var date = tm()
     date.tm_year = numbers[0] - 1900
     date.tm_mon = numbers[1] - 1
@@ -71,11 +72,11 @@ extension KubernetesTime {
     date.tm_min = numbers[4]
     date.tm_sec = numbers[5]
     let local = KubernetesTime(seconds: Int64(timegm(&date)), nanoseconds: 0)
-    // `timegm` also takes the 30th of February.
-    guard local.text(withMicroseconds: false) == Array("\(parts.1)Z".utf8) else { return nil }
-    let offset = (parts.4.flatMap { Int64($0) } ?? 0) * 3600 + (parts.5.flatMap { Int64($0) } ?? 0) * 60
+    // Check by formatting the date again, because `timegm` accepts invalid dates such as the 30th of February.
+    guard local.text(withMicroseconds: false) == Array("\(dateAndTime)Z".utf8) else { return nil }
+    let offset = (offsetHours.flatMap { Int64($0) } ?? 0) * 3600 + (offsetMinutes.flatMap { Int64($0) } ?? 0) * 60
     self.init(
-      seconds: local.seconds + (parts.3 == "-" ? offset : -offset),
-      nanoseconds: Int64(((parts.2 ?? "") + "000000000").prefix(9)) ?? 0)
+      seconds: local.seconds + (offsetSign == "-" ? offset : -offset),
+      nanoseconds: Int64(((fraction ?? "") + "000000000").prefix(9)) ?? 0)
   }
 }

@@ -1,6 +1,7 @@
 import Essentials
 
-/// Tells from the stored bytes of a ``KubernetesObject`` that its YAML can't contain a text, without decoding them.
+/// A prefilter for searching the YAML of a ``KubernetesObject`` without decoding it. A text can only be in the YAML if
+/// the stored value contains one of a few byte strings, called the text's traces.
 ///
 /// A *word* is a run of ASCII letters, digits and `-._/`. YAML's layout and quotes never split or join words, so each
 /// word with a letter lies within one scalar. It has one of these sources:
@@ -16,7 +17,7 @@ package struct StoredTraces {
 
   private var traces = [Array(#"\u"#.utf8), Array(#"\/"#.utf8)]
 
-  /// Nil if one of the texts could appear without a trace, or if they are so many that decoding is faster.
+  /// Returns nil if one of the texts could appear without a trace, or if there are so many that decoding is faster.
   package init?(ofAny texts: [[UInt8]]) {
     guard texts.count <= 8 else { return nil }
     for text in texts {
@@ -26,7 +27,7 @@ package struct StoredTraces {
     }
   }
 
-  /// If false, neither the value nor its YAML contains any of the texts.
+  /// Whether the value contains a trace. If not, neither the value nor its YAML contains any of the texts.
   package func appear(in value: Data) -> Bool {
     value.withUnsafeBytes { bytes in traces.contains { bytes.contains(text: $0) } }
   }
@@ -43,13 +44,13 @@ package struct StoredTraces {
     return !mayBeNumberOrTime && !vocabulary.withUnsafeBytes { $0.contains(text: Array(word)) }
   }
 
-  /// After its backslash, an escape has one character, and then perhaps hexadecimal digits.
+  /// Drops the start of a word, which could be the rest of a backslash escape: one character and any hex digits.
   private static func withoutEscape(_ word: ArraySlice<UInt8>) -> [UInt8] {
     Array(word.dropFirst().drop(while: "0123456789ABCDEF".utf8.contains))
   }
 
-  /// The whole bytes that a word encodes at each offset in a group of four digits; none if the word isn't Base64.
-  /// The zero bits that fill up the last digit of Base64 never complete a byte.
+  /// Decodes a word as a fragment of Base64, once for each of the four positions at which it could start in a group.
+  /// Each result has only the bytes that the word fully determines. Returns none if the word isn't Base64.
   private static func decodings(of word: ArraySlice<UInt8>) -> [[UInt8]] {
     (0..<4).compactMap { offset in
       let end = offset + word.count
