@@ -10,7 +10,7 @@ extension CommandSpelling {
   /// Words that are skipped before a command, as in `git log` and `consul kv get`.
   package static let ignoredPrefixes: Set = ["$", "sudo", "git", "consul", "kv", "redis-cli"]
 
-  /// For several keys, `get` also prints their names, which `wc` would count.
+  /// Advice for `wc` on several keys. `get … | wc` would be wrong, because it would also count the keys' names.
   private static let countingSeveralKeys =
     "use `du` for the number and size of several keys, or `grep -c '' DIRECTORY` for the lines of each value"
 

@@ -3,9 +3,9 @@ import ShellLanguage
 /// A command from another tool, and its meaning in etch.
 ///
 /// A pattern matches the first words of a command, ignoring case except in flags. `a|b` matches either word, and a
-/// placeholder such as `<key>` matches one argument. The remaining words are appended to the translation. If the pattern
-/// has placeholders, only flags may remain: a second argument would turn `get KEY` into a range. A final `<end>` has the
-/// same effect.
+/// placeholder such as `<key>` matches one argument. The remaining words are appended to the translation. If the
+/// pattern has placeholders, only flags may remain: a second argument would turn `get KEY` into a range. A pattern
+/// without placeholders can end in `<end>` to get the same restriction.
 package struct CommandSpelling: Sendable {
   package enum Meaning: Sendable {
     case command(template: String, pipe: String?)
@@ -25,7 +25,7 @@ package struct CommandSpelling: Sendable {
       template.split(separator: " ").map { arguments[$0] ?? Word($0 == "''" ? "" : String($0)) } + remainder
     }
 
-    /// The arguments are quoted, because the system shell runs the text.
+    /// Fills in the placeholders of a pipe's template, with the arguments quoted for the system shell.
     package func text(for pipe: String) -> String {
       pipe.split(separator: " ").map { part in
         guard let text = arguments[part]?.text else { return String(part) }
@@ -34,7 +34,7 @@ package struct CommandSpelling: Sendable {
     }
   }
 
-  /// No name in a pattern is this long, but a pasted value may be megabytes.
+  /// The number of bytes of a word to compare. No name in a pattern is this long, but a pasted value may be megabytes.
   private static let nameLimit = 32
 
   private let pattern: [[Substring]]
@@ -65,9 +65,9 @@ package struct CommandSpelling: Sendable {
     return Self.withPlaceholders(template + (pipe.map { " | \($0)" } ?? ""))
   }
 
-  /// The spelling for words that etch has rejected. Scripts get as advice what the prompt would run.
+  /// Finds the spelling for a command that etch has rejected, so that the error can suggest the etch equivalent.
   package static func first(matching words: [Word]) -> CommandSpelling? {
-    // A bare path or address is more often a script or a program.
+    // Skip the patterns that start with a placeholder. A bare path is more likely a script or program than a key.
     all.first { !$0.pattern[0][0].hasPrefix("<") && $0.match(words) != nil }
   }
 
@@ -97,8 +97,9 @@ package struct CommandSpelling: Sendable {
       }
     }
     let remainder = Array(words.dropFirst(pattern.count))
-    if !acceptsMoreArguments, remainder.first?.looksLikeFlag == false { return nil }
-    let form = zip(pattern, words).map { $0[0].hasPrefix("<") ? String($0[0]) : $1.shown }.joined(separator: " ")
+    if !acceptsMoreArguments, let next = remainder.first, !next.looksLikeFlag { return nil }
+    let form = zip(pattern, words).map { names, word in names[0].hasPrefix("<") ? String(names[0]) : word.shown }
+      .joined(separator: " ")
     return Match(arguments: arguments, remainder: remainder, form: Self.withPlaceholders(form))
   }
 

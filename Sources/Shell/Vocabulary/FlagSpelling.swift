@@ -1,10 +1,10 @@
-/// Flags from other tools, and their meaning in etch. `-n=` matches the flag with any value, and `-o=wide` with one value.
+/// Flags from other tools, and their meaning in etch. `-n=` matches any value, and `-o=wide` only that value.
 package struct FlagSpelling: Sendable {
   package enum Replacement: Sendable {
     /// The flag asks for etch's default behaviour, or affects only the layout of the output.
     case ignored
     case flags(String)
-    /// The flag's value is the command's first argument, as in `find -name PATTERN`. The text has flags to add.
+    /// The flag's value is the command's first argument, as in `find -name PATTERN`. `adding` has extra etch flags.
     case firstArgument(adding: String = "")
     /// A flag that is probably meant, but that must not be substituted.
     case resembles(String)
@@ -12,11 +12,11 @@ package struct FlagSpelling: Sendable {
     case advice(String)
   }
 
-  /// Stands for the command in flags that are given to the program itself.
+  /// The command name under which the table lists flags that are given to the etch program itself.
   package static let program = "etch"
 
   package let names: [String]
-  /// Empty for all commands.
+  /// The commands to which the spelling applies; empty if it applies to all.
   private let commands: [Substring]
   package let replacement: Replacement
 

@@ -4,9 +4,9 @@ package enum HelpTopics {
 
   /// The commands for a word from the table.
   package static func commands(for word: String) -> [String] {
-    // The word may be megabytes of a file that is not a script.
+    // Limit the length, because running a file that is not a script can produce a word of megabytes.
     let letters = word.prefix(100).lowercased().filter(\.isLetter)
-    return all.first { $0.words.split(separator: " ").contains { $0 == letters } }?.names ?? []
+    return all.first { topic in topic.words.split(separator: " ").contains { $0 == letters } }?.names ?? []
   }
 
   /// For `help WORD` and for correcting an unknown command. The most useful command comes first.

@@ -6,7 +6,7 @@ extension Word {
     let first = String(decoding: bytes.prefix(300), as: UTF8.self).prefix { $0 != "," }
     if ["http://", "https://", "unix://", "unixs://"].contains(where: first.hasPrefix) { return true }
     let numbers = first.split(separator: ".")
-    if first == "localhost" || numbers.count == 4 && numbers.allSatisfy({ UInt8($0) != nil }) { return true }
+    if first == "localhost" || (numbers.count == 4 && numbers.allSatisfy { UInt8($0) != nil }) { return true }
     guard let colon = first.lastIndex(of: ":"), !first.contains(where: "/=".contains) else { return false }
     return UInt16(first[colon...].dropFirst()) != nil
   }
