@@ -17,12 +17,12 @@ extension EtcdNode {
     do throws(EtcdError) {
       (hash, revision) = try stateMachine.passwordHash(of: request.name)
     } catch {
-      stateMachine.credentials.noteRefusal(of: request.name, error)
+      stateMachine.credentials.logFailedLogin(of: request.name, error)
       return then(.failure(error))
     }
     runtime.run(on: .passwords) { [self] in
       guard BCrypt.verify(request.password, matches: hash) else {
-        stateMachine.credentials.noteRefusal(of: request.name, .authFailed)
+        stateMachine.credentials.logFailedLogin(of: request.name, .authFailed)
         return then(.failure(.authFailed))
       }
       var login = InternalAuthenticateRequest()
@@ -36,12 +36,12 @@ extension EtcdNode {
           fill(&response.header)
           return response
         }
-        finish(request, response, checkedAt: revision, then)
+        finishLogin(request, response, checkedAt: revision, then)
       }
     }
   }
 
-  /// ``SimpleTokens`` explains why their login takes two entries.
+  /// Proposes a login. With simple tokens, it is written to the log twice; ``SimpleTokens`` explains why.
   private func propose(_ login: InternalAuthenticateRequest, then: @escaping Completion<ApplyResult>) {
     if duties.withLock({ $0.isReadOnly }) {
       return then(.success(.authenticate(.with { $0.token = stateMachine.issueLocalToken(for: login) })))
@@ -53,7 +53,7 @@ extension EtcdNode {
       after: Proposal(id: nextID(), command: command, caller: .anonymous) { _ in })
   }
 
-  private func finish(
+  private func finishLogin(
     _ request: AuthenticateRequest, _ result: Result<AuthenticateResponse, EtcdError>, checkedAt revision: UInt64,
     _ then: @escaping Completion<AuthenticateResponse>
   ) {
@@ -90,7 +90,7 @@ extension EtcdNode {
 
   public func userAdd(_ request: AuthUserAddRequest, by caller: Caller, then: @escaping Completion<AuthUserAddResponse>)
   {
-    changeHashing(.userAdd(request), by: caller, AuthUserAddResponse(), then)
+    changeAfterHashingPassword(.userAdd(request), by: caller, AuthUserAddResponse(), then)
   }
 
   public func userDelete(
@@ -103,7 +103,7 @@ extension EtcdNode {
     _ request: AuthUserChangePasswordRequest, by caller: Caller,
     then: @escaping Completion<AuthUserChangePasswordResponse>
   ) {
-    changeHashing(.userChangePassword(request), by: caller, AuthUserChangePasswordResponse(), then)
+    changeAfterHashingPassword(.userChangePassword(request), by: caller, AuthUserChangePasswordResponse(), then)
   }
 
   public func userGrantRole(
@@ -192,7 +192,7 @@ extension EtcdNode {
   }
 
   /// Hashes the password of a command, then proposes it.
-  private func changeHashing<Response: ResponseWithHeader>(
+  private func changeAfterHashingPassword<Response: ResponseWithHeader>(
     _ command: LogCommand, by caller: Caller, _ response: Response, _ then: @escaping Completion<Response>
   ) {
     runtime.run(on: .passwords) { [self] in

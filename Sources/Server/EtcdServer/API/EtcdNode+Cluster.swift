@@ -58,7 +58,7 @@ extension EtcdNode {
     do throws(EtcdError) { member.peerUrls = try Self.peerURLs(request.peerUrls) } catch {
       return then(.failure(error))
     }
-    // etcd 3.5 omits this, and then treats a learner as a voter.
+    // etcd 3.5 omits the learner flag from an update, and then treats the learner as a voter.
     member.isLearner = stateMachine.membership[request.id]?.isLearner ?? false
     change(.init(updating: member), by: caller, then: then) { state, _ throws(EtcdError) in
       try state.checkAdministrator(caller)
@@ -69,9 +69,9 @@ extension EtcdNode {
     }
   }
 
-  /// Makes a learner a voter once it has nearly all of the leader's log. Other members ask the leader, because only it
-  /// knows.
-  /// - Parameter token: the caller's, if it has one, for the leader.
+  /// Makes a learner a voter once it has nearly all of the leader's log. Followers forward the request, because only
+  /// the leader knows the learner's progress.
+  /// - Parameter token: the caller's auth token, which is forwarded with the request.
   public func memberPromote(
     _ request: MemberPromoteRequest, token: String? = nil, by caller: Caller,
     then: @escaping Completion<MemberPromoteResponse>
@@ -90,16 +90,16 @@ extension EtcdNode {
         if case .promoted(let members) = $0 { respond(members) } else { nil }
       }
     }
-    let count: Completion<MemberPromoteResponse> = { [metrics] result in
+    let countAndComplete: Completion<MemberPromoteResponse> = { [metrics] result in
       switch result {
       case .success: metrics.promotions.add()
       case .failure(let error): metrics.failedPromotions[error.message].add()
       }
       then(result)
     }
-    // The member may have been added through another one, which can be ahead of this state.
-    whenCurrent(or: count) { [self] in
-      change(.init(promoting: request.id), by: caller, then: count) { state, changeCheck throws(EtcdError) in
+    // If the learner was added through another member, this member may not have applied the addition yet.
+    whenCurrent(or: countAndComplete) { [self] in
+      change(.init(promoting: request.id), by: caller, then: countAndComplete) { state, changeCheck throws(EtcdError) in
         try state.checkAdministrator(caller)
         guard let member = state.membership[request.id] else { throw .memberNotFound }
         guard member.isLearner else { throw .memberNotLearner }
@@ -119,8 +119,8 @@ extension EtcdNode {
     }
   }
 
-  /// Checks a membership change, has the cluster agree on it, and returns the new members. Whether it fits the existing
-  /// members is decided when it is applied, alike on every member: this one may lag behind.
+  /// Checks and proposes a membership change, and responds with the new member list. Conflicts with existing members
+  /// are detected only when the change is applied, because this member's list may be out of date.
   private func change<Response: ResponseWithHeader>(
     _ change: RaftConfChange, by caller: Caller, then: @escaping Completion<Response>,
     check: (ClusterState, MembershipChangeCheck) throws(EtcdError) -> Void,
@@ -133,9 +133,9 @@ extension EtcdNode {
       ) { [links] in links?.connectedTime(of: $0) }
       try check(state, changeCheck)
       if links == nil {
-        // Report an invalid change first.
+        // A standalone node refuses every change. Try it on a copy first, so that an invalid one gets its own error.
         _ = try state.apply(.membership(change), by: caller).reply.get()
-        throw Self.staysAlone
+        throw Self.standaloneNodeError
       }
     } catch {
       return then(.failure(error))
@@ -149,7 +149,7 @@ extension EtcdNode {
     }
   }
 
-  private static let staysAlone = EtcdError(
+  private static let standaloneNodeError = EtcdError(
     .unimplemented, "etcdserver: this node takes no further members",
     plainly: "members cannot be added to a standalone embedded node", cause: "the node doesn't listen on a peer URL",
     remedy: "exit, and start an embedded cluster instead",

@@ -15,8 +15,9 @@ extension EtcdNode {
     do throws(EtcdError) { try request.validate() } catch { return then(.failure(error)) }
     metrics.countRange()
     let then: Completion<FoundKeys> = { [self, begun = now] result in
-      let (took, count) = (now - begun, try? result.get().keyCount)
-      (count == nil ? metrics.failedRangeTime : metrics.rangeTime).observe(took)
+      let took = now - begun
+      let count = try? result.get().keyCount
+      if count == nil { metrics.failedRangeTime.observe(took) } else { metrics.rangeTime.observe(took) }
       metrics.count(request: "Range", result, took: took)
       if took > configuration.warningApplyDuration {
         stateMachine.reportSlow(
@@ -40,7 +41,7 @@ extension EtcdNode {
     propose(.put(request), by: caller, then: then) { if case .put(let response) = $0 { response } else { nil } }
   }
 
-  /// The same without a completion, for scripts that fill a node in memory.
+  /// Applies a put synchronously. This is the fast path for scripts that fill an in-memory node.
   func putInMemory(_ request: PutRequest) throws(EtcdError) -> PutResponse {
     try check(request)
     guard case .put(var response) = try carryOutInMemory(.put(request), by: .root).get() else {
@@ -111,8 +112,8 @@ extension EtcdNode {
     }
   }
 
-  /// Refuses requests whose keys and values alone exceed etcd's limit, before they are encoded. The limit is that of the
-  /// log's entry, which ``Replicator/submit(_:after:)`` checks; it is some 30 bytes larger.
+  /// Refuses a request early if its keys and values alone exceed etcd's limit. The exact check is in
+  /// ``Replicator/submit(_:after:)``, on the encoded log entry, which is about 30 bytes larger.
   private func checkSize(_ byteCount: Int) throws(EtcdError) {
     if byteCount > maxRequestBytes { throw .requestTooLarge(byteCount: byteCount, limit: maxRequestBytes) }
   }

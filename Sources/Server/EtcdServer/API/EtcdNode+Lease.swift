@@ -39,15 +39,16 @@ extension EtcdNode {
     whenLeaseKnown(of: request.id, isRenewal: true, or: then) { [self] in
       var response = LeaseKeepAliveResponse()
       response.id = request.id
-      // The revision before the renewal: a client may conclude that the lease had its keys then.
+      // Read the revision before renewing: clients may assume that the lease's keys existed at that revision.
       fill(&response.header)
       renew(response, then: then)
     }
   }
 
-  /// - Parameter response: complete but for the time to live.
+  /// - Parameter response: the response to send, with every field set except the TTL.
   private func renew(_ response: LeaseKeepAliveResponse, then: @escaping Completion<LeaseKeepAliveResponse>) {
-    let (id, term) = (response.id, term.load(ordering: .relaxed))
+    let id = response.id
+    let term = term.load(ordering: .relaxed)
     let renewal: StateMachine.Renewal
     do throws(EtcdError) {
       renewal = try stateMachine.renewLease(id, retry: Waker { [weak self] in self?.renew(response, then: then) })
@@ -64,18 +65,18 @@ extension EtcdNode {
     case .gone: then(.success(respond(0)))
     case .renewed(let grant):
       metrics.leasesRenewed.add()
-      // In the copy of a backup, the lease may have had no deadline, and so no timer.
+      // A lease that was loaded from a backup has no deadline until its first renewal, so it may need a timer now.
       if replicator == nil, let expiry = stateMachine.expiryToSchedule() { scheduleExpiry(at: expiry) }
       let response = respond(grant.timeToLive)
       if grant.remaining == 0 { return then(.success(response)) }
-      // Otherwise the next leader would continue with the time that the lease had left at its last checkpoint.
+      // Clear the lease's checkpoint, or the next leader would go back to the remaining time that was saved there.
       var checkpoint = LeaseCheckpoint()
       checkpoint.id = id
       var request = LeaseCheckpointRequest()
       request.checkpoints = [checkpoint]
       propose(.leaseCheckpoint(request), by: .root, leadingIn: term) { then($0.map { _ in response }) }
     case .notPrimary:
-      askLeader(.renewLease(id), then: { then($0.whereLeaseIsGone(respond(0))) }) {
+      askLeader(.renewLease(id), then: { then($0.replacingLeaseNotFound(respond(0))) }) {
         if case .leaseRenewed(let timeToLive) = $0 { respond(timeToLive) } else { nil }
       }
     }
@@ -95,7 +96,7 @@ extension EtcdNode {
         gone.id = request.id
         gone.ttl = -1
         fill(&gone.header)
-        return askLeader(.timeToLive(request), then: { [gone] in then($0.whereLeaseIsGone(gone)) }) {
+        return askLeader(.timeToLive(request), then: { [gone] in then($0.replacingLeaseNotFound(gone)) }) {
           if case .timeToLive(let response) = $0 { response } else { nil }
         }
       }
@@ -111,20 +112,23 @@ extension EtcdNode {
     }
   }
 
-  /// Calls back when this member's view of a lease can be trusted, if it leads.
+  /// Calls back once the leader's view of a lease can be trusted. A follower calls back at once.
   ///
-  /// It may not have applied the grant yet: a new leader is still catching up, and another member may be faster. And if
+  /// The leader may not have applied the grant yet, because it is newly elected or another member was faster. And if
   /// its disk or process has hung, a new leader may have revoked the lease.
   private func whenLeaseKnown<Response>(
     of id: Int64, isRenewal: Bool = false, or refused: @escaping Completion<Response>,
     _ then: @escaping @Sendable () -> Void
   ) {
     guard let isKnown = stateMachine.leaderKnowsLease(id) else { return then() }
-    let silence = replicator?.silence ?? .zero
-    if isKnown, silence <= configuration.heartbeatInterval * 3 { return then() }
-    // A long write is no hang. A successor needs one election timeout to be elected, and adds another to every lease.
-    if isKnown, silence < configuration.electionTimeout * 2, stateMachine.isApplyingLongWrite { return then() }
-    // The wait may last as long as a write, which must not cost the client its lease.
+    let timeSinceLastBatch = replicator?.timeSinceLastBatch ?? .zero
+    if isKnown, timeSinceLastBatch <= configuration.heartbeatInterval * 3 { return then() }
+    // Allow more time during a long write. This is safe because a new leader takes one election timeout to be elected,
+    // and then extends every lease by another.
+    if isKnown, timeSinceLastBatch < configuration.electionTimeout * 2, stateMachine.isApplyingLongWrite {
+      return then()
+    }
+    // Confirming leadership can take as long as a write, so keep a lease that is being renewed from expiring.
     guard isRenewal, !stateMachine.commitsAlone, let replicator, stateMachine.holdLease(id) else {
       return whenCurrent(or: refused, then)
     }
@@ -143,7 +147,7 @@ extension EtcdNode {
 
 extension Result where Failure == EtcdError {
   /// Replaces the error by which etcd's leader reports that a lease is gone. It isn't meant for clients.
-  fileprivate func whereLeaseIsGone(_ response: Success) -> Self {
+  fileprivate func replacingLeaseNotFound(_ response: Success) -> Self {
     if case .failure(.leaseNotFound) = self { .success(response) } else { self }
   }
 }

@@ -14,7 +14,9 @@ extension EtcdNode {
 
   public func status(_ request: StatusRequest, by caller: Caller, then: Completion<StatusResponse>) {
     let checkpoint = replicator?.lastCheckpoint
-    let (databaseSize, raftStatus, quota) = (databaseSize, raftStatus, stateMachine.quota)
+    let databaseSize = databaseSize
+    let raftStatus = raftStatus
+    let quota = stateMachine.quota
     answer(then) { () throws(EtcdError) in
       var response = try stateMachine.status(by: caller)
       response.version = EtcdRelease.version
@@ -23,7 +25,7 @@ extension EtcdNode {
       response.raftTerm = raftStatus.term
       response.isLearner = raftStatus.isLearner
       response.dbSize = databaseSize
-      // Added by etcd 3.6; older clients ignore them.
+      // etcd 3.6 added these two fields; older clients ignore them.
       response.storageVersion = NodeConfiguration.clusterVersion
       response.dbSizeQuota = quota.limit ?? 0
       if raftStatus.leader == 0 { response.errors.insert(EtcdError.noLeader.message, at: 0) }
@@ -55,17 +57,18 @@ extension EtcdNode {
   }
 
   public func hashKV(_ request: HashKVRequest, by caller: Caller, then: @escaping Completion<HashKVResponse>) {
-    hashKV(request, by: caller, usesKept: true, then: then)
+    hashKV(request, by: caller, usesCache: true, then: then)
   }
 
-  /// - Parameter usesKept: whether to answer for the revision of a compaction with its ``CompactionHash``.
-  func hashKV(_ request: HashKVRequest, by caller: Caller, usesKept: Bool, then: @escaping Completion<HashKVResponse>) {
+  /// - Parameter usesCache: whether to answer for the revision of a compaction with its ``CompactionHash``.
+  func hashKV(_ request: HashKVRequest, by caller: Caller, usesCache: Bool, then: @escaping Completion<HashKVResponse>)
+  {
     answerInBackground(then) { [self] state throws(EtcdError) in
       let begun = now
       defer { metrics.hashTime.observe(now - begun) }
       try state.checkMaintenance(caller)
       let kept = stateMachine.compactionHashes.last { $0.revision == request.revision }
-      if usesKept, let kept {
+      if usesCache, let kept {
         return .with {
           ($0.hash, $0.compactRevision, $0.hashRevision) = (kept.hash, kept.compactedRevision, kept.revision)
         }
@@ -94,7 +97,7 @@ extension EtcdNode {
       } else {
         logger.info("finished defragment", metadata: ["took": .stringConvertible(now - begun)])
       }
-      then(failure.map { .failure($0) } ?? .success(DefragmentResponse()))
+      if let failure { then(.failure(failure)) } else { then(.success(DefragmentResponse())) }
     }
     stateMachine.whenSwept { [self] in
       guard let replicator, let checkpoint = stateMachine.checkpoint else { return answer(nil) }
@@ -126,7 +129,7 @@ extension EtcdNode {
     }
   }
 
-  /// Refuses every downgrade. The cluster's version would stay, and members of the older release could then serve nothing.
+  /// Refuses every downgrade, because etch never lowers the cluster version, as members of an older release need.
   public func downgrade(_ request: DowngradeRequest, by caller: Caller, then: Completion<DowngradeResponse>) {
     answer(then) { () throws(EtcdError) in
       let state = try stateMachine.snapshot()
@@ -165,7 +168,7 @@ extension EtcdNode {
     }
   }
 
-  /// Reads the next chunk of a snapshot on another thread; it is empty after the last.
+  /// Reads the next chunk of a snapshot on another thread. An empty chunk marks the end.
   public func readChunk(of sender: SnapshotSender, then: @escaping @Sendable (Data) -> Void) {
     runtime.run(on: .reads) { then(sender.nextChunk()) }
   }

@@ -2,17 +2,17 @@ import EtcdAPI
 import EtcdState
 import SwiftProtobuf
 
-/// Answers a unary RPC with a function of the node, for the shell in its process and for clients of its ports alike.
+/// The handler of one unary RPC. Both the in-process shell and network clients call the node through it.
 ///
-/// As in ``RPC``, the types aren't required to be messages here, which would slow down each start.
+/// As in ``RPC``, `Request` and `Response` aren't constrained to `Message`, because that would slow down startup.
 public final class NodeFunction<Request: Sendable, Response: Sendable>: Sendable {
   public typealias Answer = @Sendable (EtcdNode, Request, Caller, @escaping EtcdNode.Completion<Response>) -> Void
   public typealias Validation = @Sendable (EtcdNode, Request) throws(EtcdError) -> Void
 
   public let method: EtcdMethod
   public let answer: Answer
-  /// Throws if a request is invalid for any caller. As in etcd, an invalid token is reported only for a valid request. The
-  /// node's function checks this, too.
+  /// Validates a request before its caller is identified, because etcd reports an invalid request ahead of an invalid
+  /// token. `answer` repeats the validation.
   public let validate: Validation
 
   fileprivate init(

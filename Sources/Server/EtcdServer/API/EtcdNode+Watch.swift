@@ -3,8 +3,8 @@ import EtcdState
 import MVCC
 
 extension EtcdNode {
-  /// Checks a watch in etcd's order: it must not begin before all history, the caller needs permission to read the keys
-  /// now, and the range must not be empty.
+  /// Checks a watch in etcd's order: the start revision must not be negative, the caller needs permission to read the
+  /// keys, and the range must not be empty.
   public func checkWatch(_ request: WatchCreateRequest, by caller: Caller) throws(EtcdError) {
     if request.startRevision < 0 { throw .compacted }
     try stateMachine.checkRead(request, by: caller)
@@ -38,7 +38,7 @@ extension EtcdNode {
 }
 
 extension WatchCreateRequest {
-  /// Without a key, etcd begins with the smallest possible one.
+  /// The watched range. As in etcd, an empty key stands for the smallest key, a single zero byte.
   fileprivate var range: KeyRange { KeyRange(key: key.isEmpty ? [0] : Array(key), rangeEnd: Array(rangeEnd)) }
 }
 

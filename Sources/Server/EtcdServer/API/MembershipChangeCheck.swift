@@ -3,7 +3,7 @@ import EtcdAPI
 /// Refuses membership changes that would cost the cluster its quorum, now or if the new member never starts: etcd's
 /// `--strict-reconfig-check`.
 struct MembershipChangeCheck {
-  /// How long a member must have been connected to count (etcd's HealthInterval).
+  /// How long a member must have been connected to count as healthy (etcd's HealthInterval).
   static let steadyTime = Duration.seconds(5)
 
   var members: [Member]
@@ -13,20 +13,20 @@ struct MembershipChangeCheck {
   var connectedTime: (UInt64) -> Duration?
 
   private var voters: [Member] { members.filter { !$0.isLearner } }
-  /// Members publish their name when they start.
+  /// Counts the members that have ever started. A member has no name until its first start.
   private func startedCount(_ members: [Member]) -> Int { members.count { !$0.name.isEmpty } }
 
-  private var steadyCount: Int {
+  private var healthyVoterCount: Int {
     voters.count { $0.id == memberID || (connectedTime($0.id) ?? .zero) >= Self.steadyTime }
   }
 
-  /// A new voter counts as down until it has started.
+  /// Checks that the cluster keeps its quorum with one more voter, which counts as down until it has started.
   func checkAdding() throws(EtcdError) {
     guard isStrict else { return }
     let quorum = (voters.count + 1) / 2 + 1
     // A cluster of one member can always get a second: that is how a restored cluster grows.
     if voters.count > 1 && startedCount(voters) < quorum { throw notEnoughStarted }
-    if voters.count > 1 && steadyCount < quorum { throw unsteady }
+    if voters.count > 1 && healthyVoterCount < quorum { throw notEnoughHealthy }
   }
 
   func checkRemoving(_ id: UInt64) throws(EtcdError) {
@@ -40,20 +40,21 @@ struct MembershipChangeCheck {
     if startedCount(rest) < quorum { throw notEnoughStarted }
     // A member that is down doesn't count towards the current quorum.
     if id != memberID && connectedTime(id) == nil { return }
-    if steadyCount - 1 < quorum { throw unsteady }
+    if healthyVoterCount - 1 < quorum { throw notEnoughHealthy }
   }
 
   /// - Parameter raftStatus: the status of the leader.
   func checkPromoting(_ id: UInt64, _ raftStatus: RaftStatus) throws(EtcdError) {
     guard let match = raftStatus.progress.first(where: { $0.id == id })?.match else { throw .memberNotFound }
-    // etcd's threshold.
+    // As in etcd, a learner is ready when it has 90% of the leader's log.
     let readyShare = 0.9
     if Double(match) < readyShare * Double(raftStatus.lastIndex) {
       throw .memberLearnerNotReady.explained(
         cause: "the learner has replicated \(match) of \(raftStatus.lastIndex) log entries",
         remedy: "wait until the learner has caught up with the leader")
     }
-    if isStrict && startedCount(voters) + 1 < (voters.count + 1) / 2 + 1 { throw notEnoughStarted }
+    let quorum = (voters.count + 1) / 2 + 1
+    if isStrict && startedCount(voters) + 1 < quorum { throw notEnoughStarted }
   }
 
   private var notEnoughStarted: EtcdError {
@@ -63,10 +64,10 @@ struct MembershipChangeCheck {
       remedy: "first start or remove the members that have not started")
   }
 
-  private var unsteady: EtcdError {
+  private var notEnoughHealthy: EtcdError {
     .unhealthy.explained(
       cause: """
-        only \(steadyCount) of \(voters.count) members have been connected for at least \
+        only \(healthyVoterCount) of \(voters.count) members have been connected for at least \
         \(Self.steadyTime.components.seconds) seconds
         """,
       remedy: "start any members that are down, then wait a few seconds and try again")

@@ -5,7 +5,7 @@ import Synchronization
 
 /// An open watch. Its reader asks for one response after another, and is woken when there may be more.
 ///
-///     poll -> response | nothing: wake(…), then poll again | behind: replay(), then poll again | ended
+/// Call ``poll()`` in a loop. After `.nothing`, wait with ``wake(_:)``; after `.behind`, call ``replay()``.
 ///
 /// A watch that isn't read costs the node next to nothing: see ``WatchTable``.
 public final class NodeWatch: Sendable {
@@ -20,7 +20,7 @@ public final class NodeWatch: Sendable {
     var ready: [Message]
     /// Whether history is being read that isn't in `ready` yet.
     var isReplaying = false
-    /// Too many events to encode on an event loop. The next ``NodeWatch/replay()`` delivers them.
+    /// A delivery that is too big to encode on an event loop. The next ``NodeWatch/replay()`` handles it.
     var large: WatchDelivery?
     var isEnded = false
     /// Whether there were events since the last progress response. They make the next one unnecessary.
@@ -28,7 +28,7 @@ public final class NodeWatch: Sendable {
 
     mutating func takeNext() -> Next? {
       if ready.isEmpty { return isEnded ? .ended : nil }
-      // Most watches are idle, and need no room for messages.
+      // Free the array's storage, because most watches are idle.
       defer { if ready.isEmpty { ready = [] } }
       return .response(ready.removeFirst())
     }
@@ -61,7 +61,7 @@ public final class NodeWatch: Sendable {
       return (serialized(head), encodedEvents)
     }
 
-    /// The events are encoded only once for all watches that get them.
+    /// The encoded events. The batch caches them for all watches that share it.
     fileprivate var encodedEvents: [UInt8]? {
       batch?.encoded { events in
         var response = WatchResponse()
@@ -102,12 +102,12 @@ public final class NodeWatch: Sendable {
       state.withLock { $0.large = .events(batch, revision: revision) }
       return .behind
     case .delivery(let delivery) where !isFragmented:
-      note(delivery, [])
+      record(delivery, queueing: [])
       return .response(message(for: delivery))
     case .delivery(let delivery):
       var messages = self.messages(for: delivery)
       let first = messages.removeFirst()
-      note(delivery, messages)
+      record(delivery, queueing: messages)
       return .response(first)
     }
   }
@@ -117,7 +117,7 @@ public final class NodeWatch: Sendable {
     let large = state.withLock { $0.large }
     let delivery = large ?? node.stateMachine.replayWatch(entry) { state.withLock { $0.isReplaying = true } }
     defer { state.withLock { ($0.isReplaying, $0.large) = (false, nil) } }
-    if let delivery { note(delivery, messages(for: delivery)) }
+    if let delivery { record(delivery, queueing: messages(for: delivery)) }
   }
 
   /// Reads a batch of a long history on another thread, and encodes its events there.
@@ -135,7 +135,7 @@ public final class NodeWatch: Sendable {
     node.stateMachine.whenWatchIsReady(entry, Waker(action: action))
   }
 
-  fileprivate var hasHandedOutAll: Bool { state.withLock { $0.ready.isEmpty && !$0.isReplaying && $0.large == nil } }
+  fileprivate var isDrained: Bool { state.withLock { $0.ready.isEmpty && !$0.isReplaying && $0.large == nil } }
 
   public func cancel() {
     state.withLock {
@@ -168,7 +168,7 @@ public final class NodeWatch: Sendable {
 
   // MARK: Helpers
 
-  private func note(_ delivery: WatchDelivery, _ messages: [Message]) {
+  private func record(_ delivery: WatchDelivery, queueing messages: [Message]) {
     state.withLock { state in
       if !messages.isEmpty { state.ready += messages }
       switch delivery {
@@ -211,8 +211,8 @@ extension EtcdNode {
   /// read, or begins later. A client continues after this revision when its connection breaks.
   public func revisionTold(to watches: some Collection<NodeWatch>) -> Int64? {
     let revision = stateMachine.revision(deliveredTo: watches.map(\.entry))
-    // Check this last: everything that the table has handed out is in the watches by now.
-    return watches.allSatisfy(\.hasHandedOutAll) ? revision : nil
+    // Check the watches after the table, so that events on their way from the table to a watch aren't missed.
+    return watches.allSatisfy(\.isDrained) ? revision : nil
   }
 }
 
@@ -227,5 +227,4 @@ extension Event {
     kv = KeyValue(event.record)
     if let previous = event.previous { prevKv = KeyValue(previous) }
   }
-
 }

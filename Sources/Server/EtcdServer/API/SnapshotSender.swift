@@ -7,9 +7,9 @@ import Synchronization
 
 /// Sends a state like etcd's snapshot: the backend file in chunks, then its SHA-256.
 ///
-///     [256 KiB][256 KiB]…[rest][SHA-256]      each with the bytes of the file that are still to come
+///     [256 KiB][256 KiB]…[rest][SHA-256]      each response also has the number of remaining bytes
 public final class SnapshotSender: Sendable {
-  /// Eight of etcd's chunks, since both sides pay for each. gRPC clients take messages of 4 MiB at least.
+  /// Eight times etcd's chunk size, to reduce the overhead per message. gRPC clients accept at least 4 MiB.
   static let chunkSize = 256 << 10
 
   private struct Progress {
@@ -40,11 +40,11 @@ public final class SnapshotSender: Sendable {
   /// The next response, nil after the last.
   public func next() -> SnapshotResponse? { response(with: nextChunk()) }
 
-  /// The first half of ``next()``; empty after the file. Another thread can do the second half meanwhile, which takes as
-  /// long.
+  /// Reads the next chunk, which is empty at the end of the file. Reading takes about as long as hashing, so it is
+  /// separate from ``response(with:)``, which can run on another thread.
   func nextChunk() -> Data { file.read(Self.chunkSize) { Data($0) } }
 
-  /// The second half of ``next()``, for each chunk in order.
+  /// Adds a chunk to the hash, and wraps it in a response. Chunks must be passed in order.
   public func response(with chunk: Data) -> SnapshotResponse? {
     progress.withLock { progress in
       if progress.isDone { return nil }

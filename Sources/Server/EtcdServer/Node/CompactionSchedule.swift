@@ -1,9 +1,9 @@
 /// Decides when to compact the history automatically, and up to which revision, by etcd's rules
 /// (server/etcdserver/api/v3compactor).
 ///
-///     periodic, 1 h      a revision is noted every 6 minutes; from the first hour on, once an hour, everything before
-///                        the revision of an hour ago goes. Above an hour likewise, below every period.
-///     revision, 1000     every 5 minutes, all but the last 1000 revisions go.
+/// - Periodic: compacts once per period or once per hour, whichever is shorter, up to the revision of one period ago.
+///   The first compaction waits for a whole period. The revision is sampled ten times between compactions.
+/// - Revision: compacts every 5 minutes, and keeps the configured number of revisions.
 ///
 /// Call ``due(at:revision:)`` after each ``interval``.
 struct CompactionSchedule {
@@ -11,7 +11,7 @@ struct CompactionSchedule {
   let interval: Duration
   private let rule: Rule
   /// Earlier revisions, `interval` apart, oldest first.
-  private var noted: [Int64]
+  private var sampledRevisions: [Int64]
   private var lastRevision: Int64 = 0
   private var lastTime: Duration
   private var isFirst = true
@@ -30,17 +30,17 @@ struct CompactionSchedule {
     case .off, .periodic(...Duration.zero), .revision(...0): return nil
     case .periodic(let period):
       rule = .periodic(period)
-      interval = Self.pace(of: period) / 10
+      interval = Self.compactionInterval(of: period) / 10
     case .revision(let count):
       rule = .revision(count)
       interval = .seconds(300)
     }
-    noted = [revision]
+    sampledRevisions = [revision]
     lastTime = now
   }
 
-  /// Compacts every hour if the period is longer.
-  private static func pace(of period: Duration) -> Duration { min(period, .seconds(3600)) }
+  /// The time between two compactions: the period, but at most an hour.
+  private static func compactionInterval(of period: Duration) -> Duration { min(period, .seconds(3600)) }
 
   /// The revision to compact at now, if any.
   mutating func due(at now: Duration, revision: Int64) -> Int64? {
@@ -49,11 +49,11 @@ struct CompactionSchedule {
       let target = revision - count
       return target > 0 && target != lastRevision ? target : nil
     case .periodic(let period):
-      let target = noted[0]
-      noted.append(revision)
-      if noted.count > Int(period / interval) + 1 { noted.removeFirst() }
-      let pace = isFirst ? period : Self.pace(of: period)
-      guard now - lastTime >= pace, target != lastRevision else { return nil }
+      let target = sampledRevisions[0]
+      sampledRevisions.append(revision)
+      if sampledRevisions.count > Int(period / interval) + 1 { sampledRevisions.removeFirst() }
+      let compactionInterval = isFirst ? period : Self.compactionInterval(of: period)
+      guard now - lastTime >= compactionInterval, target != lastRevision else { return nil }
       isFirst = false
       return target
     }

@@ -9,11 +9,11 @@ extension EtcdNode {
 
   private func wait(for schedule: CompactionSchedule) {
     runtime.after(schedule.interval) { [weak self] in
-      self?.follow(schedule)
+      self?.compactIfDue(schedule)
     }
   }
 
-  private func follow(_ schedule: CompactionSchedule) {
+  private func compactIfDue(_ schedule: CompactionSchedule) {
     var schedule = schedule
     if stateMachine.isClosed { return }
     guard let target = schedule.due(at: now, revision: revision) else { return wait(for: schedule) }

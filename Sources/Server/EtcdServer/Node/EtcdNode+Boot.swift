@@ -22,8 +22,8 @@ extension EtcdNode {
     return node
   }
 
-  /// Starts a node in memory with the data of a backup, as the only member of a new cluster. The backup's leases stand
-  /// still until someone renews them, because their holders aren't there.
+  /// Starts a node in memory with the data of a backup, as the only member of a new cluster. The backup's leases are
+  /// paused until their first renewal, because the clients that kept them alive aren't connected.
   package static func boot(
     _ configuration: NodeConfiguration, copying backup: ClusterState, in environment: NodeEnvironment
   ) throws(EtcdError) -> EtcdNode {
@@ -66,11 +66,11 @@ extension EtcdNode {
       in: environment)
   }
 
-  /// Begins to take part in the cluster. An existing directory is unchanged until then, but for `--force-new-cluster`.
+  /// Begins to take part in the cluster. Before this call, only `--force-new-cluster` changes an existing directory.
   public func start() throws(EtcdError) {
     try checkReachability()
     if let failure = try replicator?.start(with: links) { serveReadOnly(because: failure) }
-    // The start commits the end of the log, which may add a member.
+    // Check again: starting commits the last entries of the log, which may add a member.
     try checkReachability()
     beginDuties()
   }
@@ -102,8 +102,9 @@ extension EtcdNode {
     let node = EtcdNode(stateMachine, replicator: nil, identity: identity, environment: environment)
     var version = MembershipClusterVersionSetRequest()
     version.ver = NodeConfiguration.clusterVersion
+    let emptyLeaderEntry: LogCommand? = nil
     let beginning: [LogCommand?] = [
-      .membership(RaftConfChange(adding: configuration.initialMembers[0])), nil,
+      .membership(RaftConfChange(adding: configuration.initialMembers[0])), emptyLeaderEntry,
       configuration.attributes(of: identity.nodeID), .clusterVersion(version),
     ]
     _ = node.applyInMemory(beginning.map { AppliedEntry(command: $0) }[...])
@@ -128,12 +129,12 @@ extension EtcdNode {
     let identity = recovered.identity
     var log = recovered
     var beginning: [RaftEntry] = []
-    // An empty log may also belong to a member that stopped before it received its first entries. It must wait for the
-    // other members instead of beginning a cluster of its own. Its configuration then no longer matches its identity.
+    // An empty log may also belong to a joining member that stopped before it received any entries, and which must not
+    // begin a cluster of its own. Such a member's stored identity differs from the configured one.
     if recovered.isFresh, try configuration.identity == identity {
       beginning = log.beginCluster(of: configuration.initialMembers)
     }
-    if configuration.forcesNewCluster { beginning += try log.leaveOthers() }
+    if configuration.forcesNewCluster { beginning += try log.removeOtherMembers() }
     if !beginning.isEmpty { try storage.append(beginning, hardState: log.hardState) }
 
     let earlier = environment.connect == nil ? [] : log.earlierEntries
@@ -159,7 +160,7 @@ extension EtcdNode {
     try replicator.recover(unconfirmed: unconfirmed) { [weak node] notice in node?.follow(notice) }
     if let connect = environment.connect {
       let links = connect(node, identity)
-      // Only now: the checkpoint alone may be older than the last membership change.
+      // Set the members after replaying the log, because the checkpoint may predate the last membership change.
       links.setMembers(stateMachine.knownMembers)
       node.links = links
     }
@@ -177,7 +178,7 @@ extension EtcdNode {
     if links != nil {
       awaitFirstLeader()
       beginCorruptChecks()
-      if hasRemoved(memberID) { endRemoved() }
+      if hasRemoved(memberID) { stopAfterRemoval() }
     }
   }
 

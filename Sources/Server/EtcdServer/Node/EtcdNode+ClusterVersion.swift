@@ -4,8 +4,8 @@ import EtcdState
 extension EtcdNode {
   /// How often the leader checks whether the cluster version can be raised (etcd's monitorVersionInterval).
   private static let versionInterval = Duration.seconds(5)
-  /// How often, and for how long, the leader of a new cluster asks members that haven't started yet. Their release
-  /// decides which form of entries they can read.
+  /// How often, and for how long, the leader of a new cluster polls members that haven't started yet. It needs their
+  /// versions to choose an entry format that they can read.
   private static let startInterval = Duration.milliseconds(250)
   private static let startTimeout = Duration.seconds(1)
   /// The version of a new cluster until all members have reported theirs.
@@ -23,7 +23,8 @@ extension EtcdNode {
 
   private func askForVersions(awaitingAllUntil deadline: Duration) {
     let membership = stateMachine.membership
-    let (others, current) = (membership.members.map(\.id).filter { $0 != memberID }, membership.clusterVersion)
+    let others = membership.members.map(\.id).filter { $0 != memberID }
+    let current = membership.clusterVersion
     let own = MinorVersion(NodeConfiguration.clusterVersion)!
     guard let links, !others.isEmpty else {
       // A sole member doesn't raise an existing version: etcd 3.4 can then still open a directory that it wrote.
@@ -38,7 +39,7 @@ extension EtcdNode {
       if current.isEmpty && !areAllKnown && now < deadline {
         return askForVersions(after: Self.startInterval, awaitingAllUntil: deadline)
       }
-      // A restarted leader finds the version that was set while members were missing.
+      // The placeholder version may have been stored before a restart, while some members were unreachable.
       let isUndecided = current.isEmpty || MinorVersion(current) == Self.undecidedVersion
       if isUndecided && !known.contains(where: { $0 < .etcd35 }) {
         stateMachine.excludeEtcd34()
@@ -78,7 +79,7 @@ extension EtcdNode {
 
 extension StateMachine {
   /// False once this member knows that none of the others runs etcd 3.4.
-  /// - Parameter command: may set the cluster's version, after every member has reported its own.
+  /// - Parameter command: a command about to be proposed. If it sets the cluster version, the new version is used.
   func mayHaveEtcd34(with command: LogCommand? = nil) -> Bool {
     let (membership, excludesEtcd34) = versionFacts
     if excludesEtcd34 { return false }

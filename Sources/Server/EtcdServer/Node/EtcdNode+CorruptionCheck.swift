@@ -3,7 +3,7 @@ import EtcdState
 
 /// Checks that all members have the same data (server/etcdserver/corrupt.go).
 extension EtcdNode {
-  private typealias Hashes = [(member: UInt64, hash: HashKVResponse)]
+  private typealias Hashes = [(member: UInt64, response: HashKVResponse)]
 
   /// Compares this member's keys with those of the other members before it joins in: etcd's
   /// `--experimental-initial-corrupt-check`.
@@ -21,14 +21,15 @@ extension EtcdNode {
     let others = await withCheckedContinuation { continuation in
       askForHashes(at: own.header.revision) { continuation.resume(returning: $0) }
     }
-    let different = others.filter { $0.hash.compactRevision == own.compactRevision && $0.hash.hash != own.hash }
+    let different = others.filter { $0.response.compactRevision == own.compactRevision && $0.response.hash != own.hash }
     guard different.isEmpty else {
       let names = different.map { StoredMember.key(of: $0.member) }.joined(separator: ", ")
       throw EtcdError(
         .dataLoss, "\(id) found data inconsistency with peers",
         cause: "at revision \(own.header.revision), this member's keys differ from those of \(names)",
-        remedy: "either this member or its peers may be corrupt, so "
-          + SharedAdvice.differingData(at: own.header.revision))
+        remedy: """
+          either this member or its peers may be corrupt, so \(SharedAdvice.differingData(at: own.header.revision))
+          """)
     }
     logger.info("initial corruption checking passed; no corruption", metadata: ["local-member-id": "\(id)"])
   }
@@ -51,8 +52,8 @@ extension EtcdNode {
     guard let own = hashes.last else { return }
     askForHashes(at: own.revision) { [weak self] others in
       guard let self else { return }
-      let comparable = others.filter { $0.hash.compactRevision == own.compactedRevision }
-      if comparable.contains(where: { $0.hash.hash != own.hash }) {
+      let comparable = others.filter { $0.response.compactRevision == own.compactedRevision }
+      if comparable.contains(where: { $0.response.hash != own.hash }) {
         raiseCorruption(own: own.hash, comparable, at: own.revision)
       } else if comparable.count == stateMachine.membership.members.count - 1 {
         duties.withLock { $0.checkedCompaction = own.revision }
@@ -66,8 +67,8 @@ extension EtcdNode {
     hashKV(HashKVRequest(), by: .root) { [weak self] result in
       guard let self, case .success(let own) = result else { return }
       askForHashes(at: own.header.revision) { [weak self] others in
-        // Another member may have applied entries that this one hasn't yet. After a confirmed read, this one has them
-        // too, if it still leads.
+        // A follower may have applied entries before the leader. Catch up first, so that the follower isn't mistaken
+        // for being ahead.
         self?.whenCurrent(or: { (_: Result<HashKVResponse, EtcdError>) in }) { [weak self] in
           self?.compare(own, with: others)
         }
@@ -78,26 +79,27 @@ extension EtcdNode {
   private func compare(_ own: HashKVResponse, with others: Hashes) {
     guard raftStatus.role == .leader else { return }
     let (revision, compacted) = stateMachine.revisions
-    let comparable = others.filter { $0.hash.compactRevision == own.compactRevision }
+    let comparable = others.filter { $0.response.compactRevision == own.compactRevision }
     // No member can be ahead of the leader.
-    let ahead = others.filter { $0.hash.header.revision > revision || $0.hash.compactRevision > compacted }
-    if !ahead.isEmpty || comparable.contains(where: { $0.hash.hash != own.hash }) {
+    let ahead = others.filter { $0.response.header.revision > revision || $0.response.compactRevision > compacted }
+    if !ahead.isEmpty || comparable.contains(where: { $0.response.hash != own.hash }) {
       raiseCorruption(own: own.hash, comparable, ahead: ahead, at: own.header.revision)
     }
   }
 
-  /// Raises the alarm for the members that differ from a majority, which may include the leader. Without a majority it
-  /// names none: an operator will replace the member that it names.
+  /// Raises the alarm for each member whose hash differs from the majority's, which may include the leader. Without a
+  /// majority, the alarm has member ID 0, so that no operator replaces the wrong member.
   private func raiseCorruption(own: UInt32, _ comparable: Hashes, ahead: Hashes = [], at revision: Int64) {
-    for (member, _) in comparable.filter({ $0.hash.hash != own }) + ahead {
+    for (member, _) in comparable.filter({ $0.response.hash != own }) + ahead {
       logger.error(
         "found hash mismatch; raising alarm",
         metadata: ["revision": "\(revision)", "remote-peer-id": "\(StoredMember.key(of: member))"])
     }
-    let all = [(member: memberID, hash: own)] + comparable.map { (member: $0.member, hash: $0.hash.hash) }
+    let all = [(member: memberID, hash: own)] + comparable.map { (member: $0.member, hash: $0.response.hash) }
     let memberCount = stateMachine.knownMembers.count
-    let majority = all.first { one in all.count { $0.hash == one.hash } > memberCount / 2 }
-    let outvoted = majority.map { majority in all.filter { $0.hash != majority.hash }.map(\.member) } ?? []
+    let majority = all.first { candidate in all.count { $0.hash == candidate.hash } > memberCount / 2 }
+    var outvoted: [UInt64] = []
+    if let majority { outvoted = all.filter { $0.hash != majority.hash }.map(\.member) }
     for member in outvoted.isEmpty ? [0] : outvoted {
       propose(.alarm(.with { ($0.action, $0.alarm, $0.memberID) = (.activate, .corrupt, member) }), by: .root) { _ in }
     }
@@ -107,8 +109,8 @@ extension EtcdNode {
   private func askForHashes(at revision: Int64, then: @escaping @Sendable (Hashes) -> Void) {
     let others = stateMachine.membership.members.map(\.id).filter { $0 != memberID }
     guard let links, !others.isEmpty else { return then([]) }
-    let answers = AnswerCollector<(member: UInt64, hash: HashKVResponse)?>(count: others.count) {
-      then($0.compactMap { $0 })
+    let answers = AnswerCollector<Hashes.Element?>(count: others.count) { hashes in
+      then(hashes.compactMap { $0 })
     }
     let deadline = now + configuration.requestTimeout
     for member in others {

@@ -6,7 +6,7 @@ extension EtcdNode {
 
   public var isAuthEnabled: Bool { stateMachine.isAuthEnabled }
 
-  /// "3.5.0"
+  /// The cluster version, such as "3.5.0"; empty until it is decided.
   public var clusterVersion: String { stateMachine.membership.clusterVersion }
 
   /// The response to `/version`, for clients and other members.
@@ -14,8 +14,7 @@ extension EtcdNode {
     "{\"etcdserver\":\"\(server)\",\"etcdcluster\":\"\(cluster.isEmpty ? "not_decided" : cluster)\"}"
   }
 
-  /// The bytes of the backend file: of the existing one, or of the one that a checkpoint would write now, whichever is
-  /// larger.
+  /// The database size in bytes: the larger of the last checkpoint's size and the estimated size of the next.
   var databaseSize: Int64 {
     max(Int64(replicator?.lastCheckpoint.size ?? 0), stateMachine.databaseSize)
   }

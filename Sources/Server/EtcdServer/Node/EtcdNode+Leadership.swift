@@ -9,13 +9,13 @@ struct Duties: Sendable {
   var isDecidingVersion = false
   /// The newest compacted revision whose hash was equal on all members.
   var checkedCompaction: Int64 = 0
-  /// Whether this member knows that it was removed. Every other member reports it.
+  /// Whether this member is shutting down after its removal. Several peers may report the same removal.
   var isLeaving = false
   /// Why the replicator has stopped.
   var failure: EtcdError?
-  /// Set while a server's data directory is not in its place.
+  /// The error for writes while a server's data directory is deleted, moved or replaced.
   var directoryLoss: EtcdError?
-  /// Whether the member started on a full disk. It is then the only member of its cluster.
+  /// Whether the member serves only reads because it started on a full disk. Applies to single-member clusters only.
   var isReadOnly = false
 }
 
@@ -35,17 +35,17 @@ extension EtcdNode {
   /// Reacts to a notice of the replicator.
   func follow(_ notice: Replicator.Notice) {
     switch notice {
-    case .status(let before, let now): follow(from: before, to: now)
+    case .status(let before, let now): updateLeadership(from: before, to: now)
     case .leaseExpiry(let time): scheduleExpiry(at: time)
     case .installedSnapshot: catchUpAgain()
-    case .removed: endRemoved()
-    case .directoryLoss(let loss): note(directoryLoss: loss)
+    case .removed: stopAfterRemoval()
+    case .directoryLoss(let loss): record(directoryLoss: loss)
     case .failed(let error): fail(with: error)
     }
   }
 
   /// Takes over the duties of a leader, or gives them up.
-  private func follow(from before: RaftStatus, to now: RaftStatus) {
+  private func updateLeadership(from before: RaftStatus, to now: RaftStatus) {
     let isPrimary = now.role == .leader
     if before.commitsAlone != now.commitsAlone { stateMachine.commitsAlone = now.commitsAlone }
     if before.term != now.term || before.leader != now.leader || before.role != now.role {
@@ -80,12 +80,12 @@ extension EtcdNode {
   // MARK: Removal from the cluster
 
   /// Stops this member, because its cluster has removed it.
-  func endRemoved() {
-    let isKnown = duties.withLock { duties in
+  func stopAfterRemoval() {
+    let wasAlreadyLeaving = duties.withLock { duties in
       defer { duties.isLeaving = true }
       return duties.isLeaving
     }
-    if isKnown { return }
+    if wasAlreadyLeaving { return }
     let error = EtcdError.memberRemoved.explained(
       cause: "member \(StoredMember.key(of: memberID)) was removed by `member remove` or --force-new-cluster",
       remedy: """
@@ -94,16 +94,15 @@ extension EtcdNode {
         """
     )
     logger.warning("\(error.message)", metadata: ["local-member-id": "\(StoredMember.key(of: memberID))"])
-    // The other members have yet to learn from this one that the removal is committed.
+    // Keep running for a moment: the other members may still need to hear that the removal is committed.
     runtime.after(configuration.electionTimeout) { [ended] in ended(error) }
   }
 
   /// Transfers leadership before this member stops, so that clients don't have to wait for an election.
   func handOver() async {
     let raftStatus = raftStatus
-    let successor = raftStatus.progress.filter { $0.id != memberID && !$0.isLearner && $0.isActive }.max {
-      $0.match < $1.match
-    }
+    let candidates = raftStatus.progress.filter { $0.id != memberID && !$0.isLearner && $0.isActive }
+    let successor = candidates.max { $0.match < $1.match }
     guard raftStatus.role == .leader, let successor else { return }
     await withCheckedContinuation { continuation in
       transfer(to: successor.id, within: configuration.electionTimeout) { _ in continuation.resume() }

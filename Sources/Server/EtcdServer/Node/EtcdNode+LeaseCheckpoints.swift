@@ -1,9 +1,9 @@
 import EtcdAPI
 
-/// A new leader gives every lease its full time again, so a long lease never ends if leaders change more often.
-/// Checkpoints tell it how much was left: etcd's `--experimental-enable-lease-checkpoint`.
+/// Saves the remaining time of leases in the log: etcd's `--experimental-enable-lease-checkpoint`. Without these
+/// checkpoints, each new leader resets every lease to its full TTL, so a long lease might never expire.
 extension EtcdNode {
-  /// As in etcd. It keeps an entry of the log small.
+  /// etcd's batch size, which keeps each log entry small.
   private static let checkpointsPerEntry = 1000
 
   func beginLeaseCheckpoints() {
@@ -12,13 +12,13 @@ extension EtcdNode {
   }
 
   private func checkpointLeases(every interval: Duration) {
-    // Only in this term: the next leader may have renewed the leases.
+    // The checkpoints are valid only in the current term, because a later leader may renew the leases.
     let term = term.load(ordering: .relaxed)
     let all = stateMachine.beginLeaseCheckpoints(every: interval)
     for start in stride(from: 0, to: all.count, by: Self.checkpointsPerEntry) {
-      let some = Array(all[start...].prefix(Self.checkpointsPerEntry))
-      propose(.leaseCheckpoint(.with { $0.checkpoints = some }), by: .root, leadingIn: term) { [stateMachine] _ in
-        stateMachine.finish(some)
+      let batch = Array(all[start...].prefix(Self.checkpointsPerEntry))
+      propose(.leaseCheckpoint(.with { $0.checkpoints = batch }), by: .root, leadingIn: term) { [stateMachine] _ in
+        stateMachine.finish(batch)
       }
     }
   }

@@ -4,7 +4,7 @@ import EtcdAPI
 extension EtcdNode {
   /// Schedules a check for expired leases at a time that ``StateMachine/expiryToSchedule()`` returned.
   func scheduleExpiry(at due: Duration) {
-    // A timer may fire slightly early by this clock. Without a minimum, it would then fire again and again.
+    // A timer may fire slightly early. The minimum delay keeps it from being rescheduled in a busy loop.
     runtime.after(max(.milliseconds(1), due - now)) { [weak self] in self?.revokeExpired(due) }
   }
 
@@ -17,8 +17,8 @@ extension EtcdNode {
     for id in expired {
       var request = LeaseRevokeRequest()
       request.id = id
-      // Only in this term: the next leader may have renewed the lease. If the revocation fails, the queue reports the
-      // lease again.
+      // Revoke only in the current term, because a later leader may renew the lease. If the revocation fails, the
+      // expiry queue returns the lease again.
       propose(.leaseRevoke(request), by: .root, leadingIn: term) { _ in }
     }
   }

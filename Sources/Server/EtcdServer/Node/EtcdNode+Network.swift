@@ -11,7 +11,7 @@ extension EtcdNode: NetworkNode {
   public func reportSnapshot(to member: UInt64, isDelivered: Bool) {
     replicator?.receive([.snapshotSent(to: member, isDelivered: isDelivered)])
   }
-  public func reportRemoved() { endRemoved() }
+  public func reportRemoved() { stopAfterRemoval() }
   public func hasRemoved(_ member: UInt64) -> Bool {
     stateMachine.membership.removed.contains(member)
   }
@@ -34,8 +34,11 @@ extension EtcdNode: NetworkNode {
     case .hashKV(let revision):
       var request = HashKVRequest()
       request.revision = revision
-      // The other checks compare current data, and would pass over a cluster whose last revision is compacted.
-      hashKV(request, by: .root, usesKept: configuration.compactionHashInterval != nil) { then($0.map { .hashKV($0) }) }
+      // Only the compaction hash check wants the hash from before a compaction. The other corruption checks compare
+      // current data, and would skip such an answer.
+      hashKV(request, by: .root, usesCache: configuration.compactionHashInterval != nil) {
+        then($0.map { .hashKV($0) })
+      }
     case .members:
       then(.success(.members(clusterID: clusterID, stateMachine.membership.members)))
     case .versions: then(.success(.versions(server: EtcdRelease.version, cluster: clusterVersion)))

@@ -7,7 +7,7 @@ import EtcdState
 ///        ^                                        |
 ///        +------------- 1 s, failed --------------+
 ///
-///     no leader for 5 s, but once part of the cluster                                  clients can read what there is
+/// A member that has been part of the cluster before also lets clients read after 5 seconds without a leader.
 struct Readiness: Sendable {
   enum Stage: Sendable { case behind, catchingUp, ready }
 
@@ -41,8 +41,8 @@ extension EtcdNode {
     if isOpenToClients { then() }
   }
 
-  /// Catches up with the leader once one is known, and the cluster's version, which decides how this member publishes
-  /// its name. A sole member needn't wait for that.
+  /// Catches up with the leader, then publishes this member's name if necessary. A member with peers first needs the
+  /// cluster version, which determines the format of that log entry.
   func catchUp() {
     guard duties.withLock({ $0.readiness.stage == .behind }) else { return }
     let membership = stateMachine.membership
@@ -75,8 +75,8 @@ extension EtcdNode {
 
   private func catchUpLater() { runtime.after(.seconds(1)) { [weak self] in self?.catchUpAgain() } }
 
-  /// Starts over with the next status that has a leader, unless the member is ready. Call it after installing a
-  /// snapshot: the awaited publication may be part of it, and then no entry completes the wait.
+  /// Makes the next status update restart ``catchUp()``, unless the member is ready. Call it after installing a
+  /// snapshot, which may contain the entry that ``publish()`` is still waiting for.
   func catchUpAgain() {
     duties.withLock { if $0.readiness.stage == .catchingUp { $0.readiness.stage = .behind } }
   }

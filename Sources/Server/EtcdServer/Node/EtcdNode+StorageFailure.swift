@@ -3,7 +3,9 @@ import DiskIO
 import EtcdAPI
 
 extension EtcdNode: StorageFailureSource {
-  public var storageFailures: [StorageFailure] { storageFailure(at: Self.endpoint).map { [$0] } ?? [] }
+  public var storageFailures: [StorageFailure] {
+    if let failure = storageFailure(at: Self.endpoint) { [failure] } else { [] }
+  }
 
   /// Why this node can't store data; nil if it can.
   public func storageFailure(at endpoint: String = EtcdNode.endpoint) -> StorageFailure? {
@@ -15,13 +17,13 @@ extension EtcdNode: StorageFailureSource {
     return directoryLoss.map { StorageFailure(endpoint: endpoint, error: $0, needsRestart: false) }
   }
 
-  /// Writes to a deleted WAL succeed, but are lost when the file is closed.
+  /// The error for writes if the data directory is gone. Writing to a deleted WAL would succeed, but lose the data.
   var directoryLoss: EtcdError? {
-    // A server checks at each tick instead, because a hung disk would block the caller's event loop.
+    // A server uses the result from the last tick, because a hung disk would block the caller's event loop.
     configuration.isEmbedded ? replicator?.storage.findLoss() : duties.withLock { $0.directoryLoss }
   }
 
-  func note(directoryLoss loss: EtcdError?) {
+  func record(directoryLoss loss: EtcdError?) {
     duties.withLock { $0.directoryLoss = loss }
     guard let loss else { return logger.info("the data directory is back; accepting writes again") }
     logger.error(
@@ -33,10 +35,12 @@ extension EtcdNode: StorageFailureSource {
   }
 
   /// The error of a node that has stopped without a database file; nil while it runs.
-  public var closingFailure: EtcdError? { duties.withLock { $0.failure?.is(.lostDatabase) == true ? $0.failure : nil } }
+  public var closingFailure: EtcdError? {
+    if let failure = duties.withLock({ $0.failure }), failure.is(.lostDatabase) { failure } else { nil }
+  }
 
-  /// Called after the last attempt to write the checkpoint.
-  func noteMissingCheckpoint() {
+  /// Sets ``closingFailure`` if the database file is still missing after the last attempt to write it.
+  func recordMissingCheckpoint() {
     guard let storage = replicator?.storage, storage.isCheckpointMissing else { return }
     let reason = storage.lastCheckpoint.failure?.cause.map { ": \($0)" } ?? ""
     let failure = EtcdError.lostDatabase.explained(
@@ -53,14 +57,14 @@ extension EtcdNode: StorageFailureSource {
     duties.withLock { $0.failure = error }
     guard stateMachine.isSoleVoter, let loss = replicator?.storage.findLoss() else { return ended(error) }
     logger.error("the member must restart to accept writes", metadata: ["cause": "\(error.cause ?? error.message)"])
-    note(directoryLoss: loss)
+    record(directoryLoss: loss)
   }
 }
 
 // MARK: Starting on a full disk
 
 extension EtcdNode {
-  /// Enough to repair the WAL and accept some writes.
+  /// The free bytes needed to repair the WAL and accept some writes.
   private static let spaceForRestart = 4 << 20
 
   /// Lets clients read and back up the data of a member that couldn't write to its disk at the start.
@@ -76,7 +80,7 @@ extension EtcdNode {
     if links != nil { endOnceDiskHasSpace() }
   }
 
-  /// Only a new start can open the WAL for writing, and a supervisor restarts a server when it exits.
+  /// Stops the server once the disk has space, so that its supervisor restarts it with a writable WAL.
   private func endOnceDiskHasSpace() {
     runtime.after(.seconds(1)) { [weak self] in
       guard let self, !stateMachine.isClosed else { return }
@@ -90,7 +94,7 @@ extension EtcdNode {
     }
   }
 
-  /// Writes a file, because free blocks say nothing about quotas.
+  /// Tests for space by writing a file, because the number of free blocks ignores disk quotas.
   private func diskHasSpace() -> Bool {
     guard case .folder(let folder) = configuration.durability else { return false }
     let path = (configuration.walFolder ?? "\(folder)/member/wal") + "/space.tmp"

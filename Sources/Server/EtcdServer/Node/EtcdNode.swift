@@ -11,7 +11,7 @@ import Synchronization
 ///       Replicator   makes commands durable and has the cluster agree on them; none in memory
 ///         StateMachine   applies them, and answers reads
 ///
-/// Calls go down. The node hears from the replicator by the notices that it subscribes to at the start.
+/// Each layer calls only the layers below it. The replicator reports back through ``Replicator/Notice``.
 ///
 /// Each RPC has a function that takes the request, the caller and a completion. The completion is called once: on the
 /// calling thread before the function returns, or later on another. As in etcd, a request is carried out even if its
@@ -21,7 +21,7 @@ public final class EtcdNode: Sendable {
   public typealias Completion<Response> = @Sendable (Result<Response, EtcdError>) -> Void
 
   let stateMachine: StateMachine
-  /// Nil in memory.
+  /// Nil for an in-memory node, which has no log.
   let replicator: Replicator?
   let runtime: any NodeRuntime
   let disk: any Disk
@@ -32,13 +32,13 @@ public final class EtcdNode: Sendable {
   let configuration: NodeConfiguration
   let logger: Logger
   private let requestIDs: Atomic<UInt64>
-  /// The writes of a node in memory that are on the commit lane.
+  /// The number of an in-memory node's writes that are queued on ``NodeLane/commit``.
   private let queuedWrites = Atomic(0)
-  /// The term for the headers of responses. It saves them the replicator's lock.
+  /// A copy of the Raft term, so that response headers can be filled without taking the replicator's lock.
   let term: Atomic<UInt64>
   let ended: @Sendable (EtcdError) -> Void
   public let metrics: NodeMetrics
-  /// The copy of the log from before the start cut off its torn end; nil if it was whole.
+  /// The path of the copy made before a torn write was cut off the WAL at startup; nil if the WAL was intact.
   public let brokenLogCopy: String?
 
   init(
@@ -57,7 +57,7 @@ public final class EtcdNode: Sendable {
     disk = environment.disk
     ended = environment.ended
     term = Atomic(stateMachine.position.term)
-    // As in etcd (pkg/idutil), two bytes tell the members apart, and the next five the runs of one member.
+    // As in etcd (pkg/idutil): two bytes of the member ID, five bytes that differ at each start, and a counter byte.
     requestIDs = Atomic(identity.nodeID << 48 | (environment.seed & 0xff_ffff_ffff) << 8)
     registerMetrics()
   }
@@ -94,13 +94,13 @@ public final class EtcdNode: Sendable {
     }
     guard let replicator else { return proposeInMemory(command, by: caller, then: then) }
     if let directoryLoss {
-      // Saving the keys may need a login.
+      // Logins remain allowed, because a client may need one to save a snapshot.
       guard case .authenticate = command else { return then(.failure(directoryLoss)) }
     }
     replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
   }
 
-  /// The caller may be an event loop. So a long write goes to another thread, as do the writes that must wait for it.
+  /// Applies a short write at once. A long write, and any behind it, is queued so that it can't block an event loop.
   private func proposeInMemory(_ command: LogCommand, by caller: Caller, then: @escaping Completion<ApplyResult>) {
     if queuedWrites.load(ordering: .relaxed) == 0, !stateMachine.takesLong(CollectionOfOne(command)) {
       return then(carryOutInMemory(command, by: caller))
@@ -150,7 +150,7 @@ public final class EtcdNode: Sendable {
 
   // MARK: Reading
 
-  /// Answers on the calling thread: only what takes a few microseconds.
+  /// Answers on the calling thread. Use it only for work that takes a few microseconds.
   func answer<Response: ResponseWithHeader>(_ then: Completion<Response>, _ body: () throws(EtcdError) -> Response) {
     do throws(EtcdError) {
       var response = try body()
@@ -222,13 +222,13 @@ public final class EtcdNode: Sendable {
     await close(savesCheckpoint: true)
   }
 
-  /// Stops the node together with all others of its cluster, when none is left to lead. Writes a checkpoint only if it
-  /// is missing, so that the shell exits quickly.
+  /// Stops the node without transferring leadership, because its whole cluster is stopping. Writes a checkpoint only if
+  /// the database file is missing, so that the shell exits quickly.
   public func closeWithOthers() async { await close(savesCheckpoint: false) }
 
   private func close(savesCheckpoint: Bool) async {
     stateMachine.close()
     await replicator?.close(savesCheckpoint: savesCheckpoint)
-    noteMissingCheckpoint()
+    recordMissingCheckpoint()
   }
 }

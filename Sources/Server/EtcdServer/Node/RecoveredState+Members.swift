@@ -13,33 +13,33 @@ extension RecoveredState {
 
   /// Drops all uncommitted entries, and removes all other members.
   /// - Returns: the new entries.
-  mutating func leaveOthers() throws(EtcdError) -> [RaftEntry] {
+  mutating func removeOtherMembers() throws(EtcdError) -> [RaftEntry] {
     entries.removeAll { $0.index > hardState.commit }
-    var known = state
+    var committedState = state
     for entry in entries where entry.type == .entryConfChange {
       guard let change = try? RaftConfChange(serializedBytes: entry.data) else {
         throw EtcdError(.dataLoss, "entry \(entry.index) of the log cannot be read")
       }
-      _ = known.apply(.membership(change), by: .root)
+      _ = committedState.apply(.membership(change), by: .root)
     }
     var changes: [RaftConfChange] = []
-    if known.membership[identity.nodeID]?.isLearner == true {
+    if let ownMember = committedState.membership[identity.nodeID], ownMember.isLearner {
       changes.append(RaftConfChange(promoting: identity.nodeID))
     }
-    for other in known.membership.members where other.id != identity.nodeID {
+    for other in committedState.membership.members where other.id != identity.nodeID {
       changes.append(RaftConfChange(removing: other.id))
     }
     return append(changes, term: max(hardState.term, 1))
   }
 
   private mutating func append(_ changes: [RaftConfChange], term: UInt64) -> [RaftEntry] {
-    let known = entries.count
+    let previousCount = entries.count
     for change in changes {
       entries.append(RaftEntry(change, index: (entries.last?.index ?? position.index) + 1, term: term))
     }
     hardState.term = max(hardState.term, term)
     hardState.commit = entries.last?.index ?? position.index
-    return Array(entries.dropFirst(known))
+    return Array(entries.dropFirst(previousCount))
   }
 }
 
@@ -50,10 +50,11 @@ extension RaftEntry {
     type = .entryConfChange
     self.index = index
     self.term = term
-    // Each member of a new cluster creates these entries by itself. etcd 3.7 writes a type of 0, but no request ID.
-    // Earlier releases write an ID of 0, and read both forms alike.
-    var fields: [ProtobufFields.Value] = [.number(UInt64(change.type.rawValue)), .number(change.nodeID)]
-    if !change.context.isEmpty { fields.append(.bytes(ArraySlice(change.context))) }
-    data = Data(zip(fields, 2...).flatMap { value, number in value.field(number) })
+    // Each member of a new cluster creates these entries itself, so encode them exactly as etcd 3.7 does: with the type
+    // even if it is 0, and without the request ID (field 1). Earlier releases read this form, too.
+    var bytes = ProtobufFields.Value.number(UInt64(change.type.rawValue)).field(2)
+    bytes += ProtobufFields.Value.number(change.nodeID).field(3)
+    if !change.context.isEmpty { bytes += ProtobufFields.Value.bytes(ArraySlice(change.context)).field(4) }
+    data = Data(bytes)
   }
 }

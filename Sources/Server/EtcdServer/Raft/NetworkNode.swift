@@ -7,7 +7,7 @@ public protocol NetworkNode: AnyObject, Sendable {
   func receive(_ snapshot: SnapshotMessage)
   func answer(_ question: PeerQuestion, then: @escaping @Sendable (Result<PeerAnswer, EtcdError>) -> Void)
 
-  /// Whether the cluster has ever removed this member. Its requests are then refused, so that it finds out.
+  /// Whether the cluster has ever removed `member`. Refusing that member's requests tells it of its removal.
   func hasRemoved(_ member: UInt64) -> Bool
 
   /// Messages to a member were lost.

@@ -39,9 +39,9 @@ public struct SnapshotMessage: Sendable {
   public var checkpoint: Checkpoint
   /// Whether the sender also has keys in etcd's v2 store, which the checkpoint lacks.
   var hasV2Keys = false
-  /// True if it came in a file that is as this member would write it. etcd's files are not.
+  /// Whether the received file can be used as this member's checkpoint unchanged. Never true for a file from etcd.
   public internal(set) var isFileExact = false
-  /// That file, if it is in the node's directory and durable. It saves writing the checkpoint again.
+  /// The received file, if it is already synced to the data directory, so that it needn't be written again.
   public var syncedFile: TemporaryFile?
 
   public init(message: RaftMessage, checkpoint: Checkpoint) {

@@ -31,9 +31,9 @@ final class Proposal: Identifiable, Sendable {
   /// after the alarm has been raised.
   func raisingAlarm(in stateMachine: StateMachine) -> Proposal {
     let quota = stateMachine.quota
-    // The ID is free, because this command is never proposed.
-    return Proposal(id: id, command: stateMachine.quotaAlarm(), caller: .root) {
-      [completion] in completion($0.flatMap { _ in .failure(.noSpace(quota)) })
+    // The alarm can reuse the ID, because the refused command is never proposed.
+    return Proposal(id: id, command: stateMachine.quotaAlarm(), caller: .root) { [completion] alarmResult in
+      completion(alarmResult.flatMap { _ in .failure(.noSpace(quota)) })
     }
   }
 }

@@ -8,13 +8,15 @@ public struct RaftStatus: Sendable, Equatable {
   public var term: UInt64
   /// The member that leads in `term`; 0 while none is known.
   public var leader: UInt64
-  /// The index of the last entry that is committed, that is applied here, and that is in the log here.
+  /// The index of the last committed entry.
   public var committed: UInt64
+  /// The index of the last entry that this member has applied.
   public var applied: UInt64
+  /// The index of the last entry in this member's log.
   public var lastIndex: UInt64
   /// Whether this member leads and is the only voter.
   public var commitsAlone: Bool
-  /// How far each member's log is. Empty unless this member leads.
+  /// The replication progress of each member. Empty unless this member leads.
   public var progress: [MemberProgress]
 }
 

@@ -24,7 +24,8 @@ extension Refusal {
   private static func quorumCause(_ stateMachine: StateMachine, _ links: (any PeerLinks)?) -> String {
     let voters = stateMachine.membership.members.filter { !$0.isLearner }
     let lost = voters.filter { $0.id != stateMachine.memberID && links?.connectedTime(of: $0.id) == nil }
-    let (reached, quorum) = (voters.count - lost.count, voters.count / 2 + 1)
+    let reached = voters.count - lost.count
+    let quorum = voters.count / 2 + 1
     if reached >= quorum { return "no leader has been elected yet" }
     let names = lost.map { $0.name.isEmpty ? "\(StoredMember.key(of: $0.id)) (never started)" : $0.name }
     return "\(reached) of \(voters.count) members can be reached and \(quorum) are needed; missing: "

@@ -9,15 +9,18 @@ extension Replicator.Worker {
   private var metrics: NodeMetrics { stateMachine.metrics }
   private var logger: Logger { stateMachine.logger }
 
-  /// - Parameter mayWait: false to postpone the first effect that may wait for the disk, with all after it. An event
-  ///   loop that may wait still postpones a long write.
+  /// - Parameter mayWait: false to stop at the first effect that may wait for the disk, and postpone it. On an event
+  ///   loop, a long write is postponed either way.
   mutating func perform(mayWait: Bool) {
     while failure == nil, let effect = postponed.take() ?? replica.next() {
-      if !mayWait && effect.mayNeedDisk || isTooLongForLoop(effect) { return postponed = effect }
+      if (!mayWait && effect.mayNeedDisk) || isTooLongForLoop(effect) {
+        postponed = effect
+        return
+      }
       do throws(EtcdError) {
         switch effect {
         case .install(let snapshot): try install(snapshot)
-        case .send(let messages): send(readable(messages))
+        case .send(let messages): send(convertingV2Entries(messages))
         case .write(let entries, let hardState, let needsSync): try write(entries, hardState, needsSync: needsSync)
         case .apply(let committed): try apply(committed)
         case .answer(let readers): for reader in readers { reader(nil) }
@@ -46,13 +49,13 @@ extension Replicator.Worker {
       || stateMachine.takesLong(committed.lazy.map { $0.request?.command })
   }
 
-  /// Stops replicating. The other members can elect a leader among themselves, and clients can still read this one's data.
+  /// Stops replicating. The other members can elect a new leader, and clients can still read this member's data.
   private mutating func halt(_ error: EtcdError) {
     failure = error
     if hasStarted { notify(.failed(error)) }
     let (proposals, readers) = replica.abandon()
     metrics.failedProposals.add(proposals.count)
-    // Their entries may have reached the WAL, or another member, before the failure.
+    // The abandoned proposals may have reached the WAL, or another member, before the failure.
     var uncertain = error
     uncertain.cause = [error.cause, "this write may still take effect"].compactMap(\.self).joined(separator: "; ")
     for proposal in proposals { proposal.completion(.failure(uncertain)) }
@@ -63,7 +66,8 @@ extension Replicator.Worker {
   /// - Returns: whether the log could be written until now.
   mutating func end() -> Bool {
     if failure != nil { return false }
-    (failure, postponed) = (.stopped, nil)
+    failure = .stopped
+    postponed = nil
     if let unwritten { try? storage.append([], hardState: unwritten) }
     let (proposals, readers) = replica.abandon()
     for proposal in proposals { proposal.completion(.failure(.stopped)) }
@@ -73,9 +77,9 @@ extension Replicator.Worker {
 
   // MARK: Sending
 
-  /// Converts entries that a release of etcd up to 3.5 wrote for 3.4. They can stay in the log until after an upgrade to
-  /// 3.7, which ends when it gets one.
-  private func readable(_ messages: [RaftMessage]) -> [RaftMessage] {
+  /// Converts v2 requests, which etcd up to 3.5 writes for compatibility with 3.4. They can remain in the log after an
+  /// upgrade, and etcd 3.7 exits when it receives one.
+  private func convertingV2Entries(_ messages: [RaftMessage]) -> [RaftMessage] {
     let areReadable = messages.allSatisfy { message in
       message.entries.allSatisfy { V2Request.convert($0, for: message.to) == nil }
     }
@@ -113,28 +117,30 @@ extension Replicator.Worker {
   ) throws(EtcdError) {
     if let hardState { unwritten = hardState }
     guard needsSync else { return }
-    let (begun, bytesBefore) = (stateMachine.now, storage.logByteCount)
+    let begun = stateMachine.now
+    let bytesBefore = storage.logByteCount
     try storage.append(entries, hardState: unwritten)
-    (unwritten, isIdle) = (nil, false)
+    unwritten = nil
+    isIdle = false
     let took = stateMachine.now - begun
     metrics.logSync.observe(took)
     metrics.logBytes.add(storage.logByteCount - bytesBefore)
-    let usual = Duration.seconds(1)
-    if took > usual {
+    let expected = Duration.seconds(1)
+    if took > expected {
       logger.warning(
         "slow fdatasync",
-        metadata: ["took": .stringConvertible(took), "expected-duration": .stringConvertible(usual)])
+        metadata: ["took": .stringConvertible(took), "expected-duration": .stringConvertible(expected)])
     }
   }
 
-  /// Advances the clock. If no write has come to carry the commit index, it is written alone: after a crash,
-  /// `--force-new-cluster` keeps only the entries that the log knows to be committed.
+  /// Advances Raft's clock. An idle member also writes its pending commit index, because after a crash,
+  /// `--force-new-cluster` keeps only the entries that the log marks as committed.
   mutating func tick() {
     do throws(EtcdError) {
       try checkDirectory()
       if isIdle {
         try writeCommitIndex()
-        // Time may call for a checkpoint, and etcd ignores a finished one until the log has a record of it.
+        // The checkpoint timer may have expired, or a finished checkpoint may still need its record in the log.
         checkpointIfDue()
       }
       isIdle = true
@@ -144,8 +150,8 @@ extension Replicator.Worker {
     }
   }
 
-  /// Other voters must not count on entries and votes that this member will forget. Embedded nodes keep running,
-  /// because a whole cluster of them shares one directory.
+  /// Throws if the data directory is gone and there are other voters, which must not rely on entries and votes that
+  /// this member will lose. Embedded nodes are exempt, because their whole cluster shares one directory.
   private mutating func checkDirectory() throws(EtcdError) {
     if stateMachine.configuration.isEmbedded { return }
     let loss = storage.findLoss()
@@ -210,8 +216,8 @@ extension Replicator.Worker {
         entries.append(entry)
       }
     }
-    // After a restart, an entry that is not known to be committed needs the votes of the members before it. A removed
-    // member no longer gives its vote.
+    // Persist the commit index before a membership change. Otherwise, after a restart, the change would have to be
+    // committed again by the old members, and a removed member no longer votes.
     if entries.contains(where: \.isMembershipChange) { try writeCommitIndex() }
     var rest = entries[...]
     while !rest.isEmpty {
@@ -222,7 +228,7 @@ extension Replicator.Worker {
       rest = rest.dropFirst(run.count)
       let (results, leaseExpiry) = stateMachine.apply(run)
       if let leaseExpiry { notify(.leaseExpiry(at: leaseExpiry)) }
-      if let last = run.last, last.isMembershipChange { followMembers(last, results.last!) }
+      if let last = run.last, last.isMembershipChange { applyMembershipChange(last, results.last!) }
       for (index, result) in zip(run.indices, results) {
         let proposal = committed[index].request ?? run[index].requestID.flatMap { replica.takeForwarded($0) }
         proposal?.completion(result)
@@ -238,7 +244,7 @@ extension Replicator.Worker {
     }
   }
 
-  private mutating func followMembers(_ entry: AppliedEntry, _ result: Result<ApplyResult, EtcdError>) {
+  private mutating func applyMembershipChange(_ entry: AppliedEntry, _ result: Result<ApplyResult, EtcdError>) {
     guard case .membership(let change)? = entry.command else { return }
     let key = StoredMember.key(of: change.nodeID)
     switch result {

@@ -6,15 +6,16 @@ import Synchronization
 
 /// Makes commands durable, has the cluster agree on them, and applies them to the state machine.
 ///
-/// One thread does this, the replication thread. Everything that arrives while it handles a batch forms the next batch, with a single fdatasync:
+/// The replication thread works in batches, each with a single fdatasync. Everything that arrives during one batch
+/// forms the next:
 ///
 ///     callers, peers, clock  ->  inbox  ->  [ a b c ]  Replica: write, send, apply  ->  answers
 ///                                           [ d e ]    waits meanwhile, and is the next batch
 ///
 /// A batch of reads and messages often needs no disk, and waking the thread would cost more than the work. So while the
-/// thread is idle, the event loop that has brought such a batch takes its place, up to the first write or apply.
+/// thread is idle, the calling event loop handles such a batch itself, up to the first write or apply.
 final class Replicator: Sendable {
-  /// Waits until the state is recent enough to be read, or receives the error that prevents it.
+  /// Called with nil once the state is recent enough to be read, or with the error that prevents the read.
   typealias Reader = @Sendable (EtcdError?) -> Void
 
   /// Input from peers, and requests that aren't proposals.
@@ -36,7 +37,7 @@ final class Replicator: Sendable {
     case installedSnapshot
     /// The cluster has removed this member.
     case removed
-    /// The only voter has lost its data directory; nil when that is back.
+    /// The only voter has lost its data directory. The error is nil when the directory is back.
     case directoryLoss(EtcdError?)
     /// The replicator has stopped. Sent before the callers get this error, so that a server's clients see their
     /// connections close, and try another member.
@@ -57,7 +58,7 @@ final class Replicator: Sendable {
 
     var isEmpty: Bool { proposals.isEmpty && readers.isEmpty && events.isEmpty && !isTick }
 
-    /// Proposals are sure to need the disk, and a tick may.
+    /// Whether the batch might be handled without disk I/O. Proposals always need the disk, and a tick may.
     var mayNeedNoDisk: Bool { proposals.isEmpty && !isTick }
 
     mutating func takeBatch() -> Inbox {
@@ -65,17 +66,18 @@ final class Replicator: Sendable {
       return self
     }
 
-    /// Ends the draining if nothing waits.
-    mutating func rests() -> Bool {
+    /// - Returns: true if the inbox is empty.
+    mutating func stopDrainingIfEmpty() -> Bool {
       if isEmpty { isDraining = false }
       return isEmpty
     }
 
     /// Refuses the proposals for terms in which this member no longer leads.
     mutating func refuseProposals(outside raft: Raft) {
-      // During a leadership transfer, they would be held and forwarded to the next leader.
-      let leading = raft.role == .leader && raft.transferee == 0 ? raft.term : nil
-      for index in proposals.indices.reversed() where proposals[index].term.map({ $0 != leading }) ?? false {
+      // A transfer counts as not leading, because the proposals would be forwarded to the next leader.
+      let leadingTerm = raft.role == .leader && raft.transferee == 0 ? raft.term : nil
+      for index in proposals.indices.reversed() {
+        guard let requiredTerm = proposals[index].term, requiredTerm != leadingTerm else { continue }
         entries.remove(at: index)
         proposals.remove(at: index).completion(.failure(.leaderChanged))
       }
@@ -86,7 +88,7 @@ final class Replicator: Sendable {
   /// limit also counts the proposals that etcd would already be writing.
   static let inboxLimit = 20_000
 
-  /// Used by the replication thread.
+  /// The state that the replication thread works on.
   struct Worker: Sendable {
     var replica: Replica<Proposal, Reader>
     let stateMachine: StateMachine
@@ -127,7 +129,7 @@ final class Replicator: Sendable {
 
   var raftStatus: RaftStatus { published.withLock { $0.raftStatus } }
   /// The time since the replication thread last finished a batch. Each tick of the clock starts one.
-  var silence: Duration { runtime.now - published.withLock { $0.time } }
+  var timeSinceLastBatch: Duration { runtime.now - published.withLock { $0.time } }
   var lastCheckpoint: LastCheckpoint { storage.lastCheckpoint }
   func write(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void) {
     storage.write(checkpoint, then: then)
@@ -163,7 +165,8 @@ final class Replicator: Sendable {
       unconfirmed.allSatisfy({ $0.type == .entryNormal }),
       let entries = try? unconfirmed.map({ try AppliedEntry($0, hashingPasswordsWith: stateMachine.credentials.hash) })
     else { throw failure }
-    // They may have been acknowledged. No other member can replace them, so the next election commits them.
+    // Apply the unconfirmed entries, because clients may have been told that they succeeded. No other member can
+    // overwrite them, so the next election will commit them.
     _ = stateMachine.apply(entries[...])
     stateMachine.commitsAlone = true
     return failure
@@ -171,10 +174,10 @@ final class Replicator: Sendable {
 
   // MARK: Inbox
 
-  /// Accepts a proposal. Its completion is called on the replication thread after the command has been applied, or at once
+  /// Accepts a proposal. Its completion is called on the replication thread after the command is applied, or at once
   /// if the proposal is refused.
   ///
-  /// - Parameter first: takes the entry right before the proposal's. It is dropped if the proposal is refused at once.
+  /// - Parameter first: a proposal to append immediately before `proposal`; dropped if `proposal` is refused at once.
   func submit(_ proposal: Proposal, after first: Proposal? = nil) {
     let entry: RaftEntry
     let firstEntry: RaftEntry?
@@ -189,7 +192,7 @@ final class Replicator: Sendable {
     if entry.data.count > limit {
       return proposal.completion(.failure(.requestTooLarge(byteCount: entry.data.count, limit: limit)))
     }
-    let refusal = put { inbox -> EtcdError? in
+    let refusal = updateInbox { inbox -> EtcdError? in
       if inbox.isClosed { return .stopped }
       if inbox.proposals.count >= Self.inboxLimit { return .tooManyRequests }
       if let first, let firstEntry {
@@ -206,7 +209,7 @@ final class Replicator: Sendable {
 
   /// Calls the reader when the state has everything that was acknowledged before this call.
   func read(_ reader: @escaping Reader) {
-    let isClosed = put { inbox in
+    let isClosed = updateInbox { inbox in
       if !inbox.isClosed { inbox.readers.append(reader) }
       return inbox.isClosed
     }
@@ -214,31 +217,33 @@ final class Replicator: Sendable {
   }
 
   func receive(_ events: [Event]) {
-    put { inbox in if !inbox.isClosed { inbox.events += events } }
+    updateInbox { inbox in if !inbox.isClosed { inbox.events += events } }
   }
 
-  func tick() { put { inbox in inbox.isTick = !inbox.isClosed } }
+  func tick() { updateInbox { inbox in inbox.isTick = !inbox.isClosed } }
 
   /// Changes the inbox, and has the replication thread handle it.
   @discardableResult
-  private func put<Result: Sendable>(_ body: (inout Inbox) -> Result) -> Result {
+  private func updateInbox<Result: Sendable>(_ body: (inout Inbox) -> Result) -> Result {
     let (result, mustDrain, mayNeedNoDisk) = inbox.withLock { inbox in
       let result = body(&inbox)
       let mustDrain = !inbox.isDraining && !inbox.isEmpty
       if mustDrain { inbox.isDraining = true }
       return (result, mustDrain, inbox.mayNeedNoDisk)
     }
-    if !mustDrain || mayNeedNoDisk && runtime.runOnCallersLoop({ self.beginWithoutDisk() }) { return result }
+    guard mustDrain else { return result }
+    if mayNeedNoDisk, runtime.runOnCallersLoop({ self.beginWithoutDisk() }) { return result }
     runtime.run(on: .commit) { self.drain() }
     return result
   }
 
   /// Handles one batch as far as it needs no disk, and leaves the rest to the replication thread.
   private func beginWithoutDisk() {
-    let batch = inbox.withLock { $0.mayNeedNoDisk ? $0.takeBatch() : nil }
-    let isDone = batch.map { batch in work(mayWait: false) { take(batch, &$0) } } ?? true
-    guard isDone else { return resume() }
-    if !inbox.withLock({ $0.rests() }) { runtime.run(on: .commit) { self.drain() } }
+    if let batch = inbox.withLock({ $0.mayNeedNoDisk ? $0.takeBatch() : nil }) {
+      let isDone = work(mayWait: false) { worker in handle(batch, &worker) }
+      guard isDone else { return resume() }
+    }
+    if !inbox.withLock({ $0.stopDrainingIfEmpty() }) { runtime.run(on: .commit) { self.drain() } }
   }
 
   /// Has the replication thread continue with the postponed effect, and then with the inbox.
@@ -249,8 +254,8 @@ final class Replicator: Sendable {
   }
 
   private func drain() {
-    while let batch = inbox.withLock({ $0.rests() ? nil : $0.takeBatch() }) {
-      let isDone = work { worker in take(batch, &worker) }
+    while let batch = inbox.withLock({ $0.stopDrainingIfEmpty() ? nil : $0.takeBatch() }) {
+      let isDone = work { worker in handle(batch, &worker) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
       guard isDone else { return resume() }
       // Under load there is always another batch. `isDraining` stays set, so that no other thread begins one.
@@ -260,14 +265,14 @@ final class Replicator: Sendable {
     }
   }
 
-  private func take(_ batch: Inbox, _ worker: inout Worker) {
+  private func handle(_ batch: Inbox, _ worker: inout Worker) {
     var batch = batch
     if let failure = worker.failure {
       for proposal in batch.proposals { proposal.completion(.failure(failure)) }
       for reader in batch.readers { reader(failure) }
       return
     }
-    for event in batch.events { worker.take(event) }
+    for event in batch.events { worker.handle(event) }
     if !batch.proposals.isEmpty {
       batch.refuseProposals(outside: worker.replica.raft)
       let (entries, proposals) = admit(batch.entries, for: batch.proposals)
@@ -283,20 +288,20 @@ final class Replicator: Sendable {
     var gate = stateMachine.proposalGate
     let decisions = proposals.map { gate.decide($0.command, by: $0.caller) }
     if decisions.allSatisfy({ $0 == .admit }) { return (entries, proposals) }
-    var admitted: ([RaftEntry], [Proposal]) = ([], [])
+    var admitted: (entries: [RaftEntry], proposals: [Proposal]) = ([], [])
     for (index, decision) in decisions.enumerated() {
       switch decision {
       case .admit:
-        admitted.0.append(entries[index])
-        admitted.1.append(proposals[index])
+        admitted.entries.append(entries[index])
+        admitted.proposals.append(proposals[index])
       case .refuse(let error): proposals[index].completion(.failure(error))
       case .raiseAlarm:
         let alarm = proposals[index].raisingAlarm(in: stateMachine)
         guard let entry = try? alarm.entry(in: stateMachine) else {
           preconditionFailure("an alarm can be encoded")
         }
-        admitted.0.append(entry)
-        admitted.1.append(alarm)
+        admitted.entries.append(entry)
+        admitted.proposals.append(alarm)
       }
     }
     return admitted
@@ -314,7 +319,7 @@ final class Replicator: Sendable {
       // The status must not show a term or an entry that isn't durable yet.
       if worker.postponed != nil { return nil }
       var now = RaftStatus(worker.replica.raft)
-      // Raft gets no more messages, and would consider itself the leader forever.
+      // After a failure, Raft gets no more messages, and would report itself as the leader forever.
       if worker.failure != nil { (now.role, now.leader, now.progress) = (.follower, 0, []) }
       let before = published.withLock { published in
         defer { published = (now, runtime.now) }
@@ -348,9 +353,9 @@ final class Replicator: Sendable {
     inbox.withLock { $0.isClosed = true }
     let links = await withCheckedContinuation { continuation in
       runtime.run(on: .commit) { [self] in
-        let (links, isWhole) = worker.withLock { ($0.links, $0.end()) }
+        let (links, wasHealthy) = worker.withLock { ($0.links, $0.end()) }
         let needsCheckpoint = savesCheckpoint || storage.isCheckpointMissing
-        let checkpoint = isWhole && needsCheckpoint ? stateMachine.checkpoint : nil
+        let checkpoint = wasHealthy && needsCheckpoint ? stateMachine.checkpoint : nil
         storage.close(with: checkpoint) { continuation.resume(returning: links) }
       }
     }
@@ -359,7 +364,7 @@ final class Replicator: Sendable {
 }
 
 extension Replicator.Worker {
-  fileprivate mutating func take(_ event: Replicator.Event) {
+  fileprivate mutating func handle(_ event: Replicator.Event) {
     switch event {
     case .message(let message): replica.receive(message)
     case .snapshot(let snapshot):

@@ -5,7 +5,7 @@ import EtcdAPI
 /// The form in which members send snapshots (etcd's server/etcdserver/snapshot_merge.go): a message whose snapshot data
 /// is the membership in the form of etcd's v2 store, followed by the backend file.
 extension SnapshotMessage {
-  /// The message with the membership.
+  /// The Raft message that precedes the file, with the membership as its snapshot data.
   public var head: RaftMessage {
     var head = message
     head.snapshot.data = SnapshotMarker(position: checkpoint.position, membership: checkpoint.state.membership).data
@@ -18,7 +18,7 @@ extension SnapshotMessage {
     message.snapshot.data.removeAll()
     let stored = try Checkpoint(file)
     var checkpoint = stored
-    // etcd's file names the last entry that changed the file.
+    // Take the position from the message, because etcd's file only records the last entry that changed it.
     let metadata = head.snapshot.metadata
     checkpoint.position = LogPosition(index: metadata.index, term: metadata.term)
     // The members in the file may be outdated; see ``ClusterLog``.

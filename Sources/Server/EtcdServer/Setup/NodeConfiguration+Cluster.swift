@@ -58,12 +58,13 @@ extension NodeConfiguration {
     return .memberAttributes(attributes)
   }
 
-  /// Whether to publish, if the cluster knows this of the member.
+  /// Whether this member must publish its name and client URLs, given the cluster's current record of it.
   func mustPublish(over member: Member?) -> Bool {
     guard let member else { return true }
     // A joining member has no name yet, and an initial member no client URLs.
     let isNew = member.clientUrls.isEmpty && (member.name.isEmpty || member.name == name)
-    return isNew || publishesAttributes && (member.name != name || member.clientUrls != clientURLs)
+    let isOutdated = member.name != name || member.clientUrls != clientURLs
+    return isNew || (publishesAttributes && isOutdated)
   }
 
   // MARK: Times, in ticks
@@ -79,7 +80,7 @@ extension NodeConfiguration {
   var timeouts: Timeouts {
     Timeouts(
       request: ticks(requestTimeout), leaderless: 2 * ticks(electionTimeout),
-      // etcd's timeout, which doesn't depend on its ticks.
+      // etcd retries a read index request after 500 ms, whatever the heartbeat interval.
       confirmation: max(1, ticks(.milliseconds(500))))
   }
 

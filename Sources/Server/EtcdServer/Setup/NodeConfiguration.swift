@@ -16,7 +16,7 @@ public struct NodeConfiguration: Sendable {
   public var clientURLs = ["http://localhost:2379"]
   public var clusterToken = "etcd-cluster"
   public var bootstrap = ClusterBootstrap.alone
-  /// The largest number of learners: etcd's `--max-learners`. All members need the same.
+  /// The largest number of learners: etcd's `--max-learners`. It must be equal on all members.
   public var maxLearners = 1
   /// Whether to refuse membership changes that would cost the quorum: etcd's `--strict-reconfig-check`.
   public var checksReconfiguration = true
@@ -31,7 +31,7 @@ public struct NodeConfiguration: Sendable {
   public var forcesNewCluster = false
   /// Whether keys in etcd's v2 store may be lost. Otherwise the node refuses a directory or a cluster that has any.
   public var dropsV2Keys = false
-  /// For a copy of a backup, the original cluster's members. Its snapshots list them, so that they can be restored.
+  /// The original cluster's members, if the node was loaded from a backup. The node's snapshots list these members.
   var originalMembers: [Member] = []
 
   // MARK: Timing
@@ -67,8 +67,7 @@ public struct NodeConfiguration: Sendable {
   public var autoCompaction = AutoCompaction.off
   /// The bytes of log entries in one message to another member, as in etcd. A single larger entry is still sent.
   public var entriesPerMessageSize = 1 << 20
-  /// The number of log entries after which a checkpoint is due. If nil, one is due only when the log has outgrown the
-  /// last.
+  /// The number of log entries after which a checkpoint is due; nil for no limit.
   public var snapshotCount: Int?
   public var retention = FileRetention()
 

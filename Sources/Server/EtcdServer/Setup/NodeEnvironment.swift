@@ -1,8 +1,8 @@
 import DiskIO
 import EtcdAPI
 
-/// Everything outside of a node: real in a server process, shared by the nodes of an embedded cluster, simulated in
-/// tests.
+/// A node's external dependencies: clock, threads, disk and network. The nodes of an embedded cluster share them, and
+/// tests simulate them.
 public struct NodeEnvironment: Sendable {
   public var runtime: any NodeRuntime
   public var disk: any Disk

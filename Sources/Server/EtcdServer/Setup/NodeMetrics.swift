@@ -55,13 +55,13 @@ public final class NodeMetrics: Sendable {
   let compactedRecords: Counter
   let lastCompaction: Gauge
   private let applyTimes: MetricFamily<Histogram>
-  /// For frequent commands: successful results need no lookup under a lock.
+  /// The histograms for frequent successful commands, cached to avoid the locked lookup in `applyTimes`.
   private let frequentApplyTimes: [String: Histogram]
   private let requestTimes: MetricFamily<Histogram>
   private let frequentRequestTimes: [String: Histogram]
 
-  private static let sync = [Double].doubling(from: 0.001, count: 14)
-  private static let long = [Double].doubling(from: 0.01, count: 15)
+  private static let syncBuckets = [Double].doubling(from: 0.001, count: 14)
+  private static let hashBuckets = [Double].doubling(from: 0.01, count: 15)
 
   public init() {
     puts = registry.counter("etcd_mvcc_put_total", "The number of put requests applied by this member.")
@@ -79,16 +79,16 @@ public final class NodeMetrics: Sendable {
     watchResponseTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
       "The time to encode and queue a watch response with events, averaged over each batch of responses.",
-      bounds: Self.sync)
+      bounds: Self.syncBuckets)
     watchEventTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
-      "The time to encode and queue a watch response, per event.", bounds: Self.sync)
+      "The time to encode and queue a watch response, per event.", bounds: Self.syncBuckets)
     watchControlTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
-      "The time to encode and queue a response without events.", bounds: Self.sync)
+      "The time to encode and queue a response without events.", bounds: Self.syncBuckets)
     watchProgressTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
-      "The time to prepare the periodic progress notification of a watch.", bounds: Self.sync)
+      "The time to prepare the periodic progress notification of a watch.", bounds: Self.syncBuckets)
 
     leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases created.")
     leasesRevoked = registry.counter(
@@ -104,10 +104,10 @@ public final class NodeMetrics: Sendable {
     leaderChanges = registry.counter(
       "etcd_server_leader_changes_seen_total", "Leader changes seen by this member.")
     logSync = registry.histogram(
-      "etcd_disk_wal_fsync_duration_seconds", "The time to sync the write-ahead log.", bounds: Self.sync)
+      "etcd_disk_wal_fsync_duration_seconds", "The time to sync the write-ahead log.", bounds: Self.syncBuckets)
     logWrite = registry.histogram(
       "etcd_disk_wal_write_duration_seconds", "The latency of WAL writes, excluding fsync.",
-      bounds: Self.sync)
+      bounds: Self.syncBuckets)
     let rangeTimes = registry.histograms(
       "etcd_server_range_duration_seconds",
       "The duration of range requests, including the wait for the leader's confirmation.",
@@ -127,18 +127,18 @@ public final class NodeMetrics: Sendable {
 
     hashTime = registry.histogram(
       "etcd_mvcc_hash_rev_duration_seconds", "The time to hash the keys up to a revision.",
-      bounds: Self.long)
+      bounds: Self.hashBuckets)
     wholeHashTime = registry.histogram(
-      "etcd_mvcc_hash_duration_seconds", "The time to hash the whole database.", bounds: Self.long)
+      "etcd_mvcc_hash_duration_seconds", "The time to hash the whole database.", bounds: Self.hashBuckets)
     openReads = registry.gauge(
       "etcd_mvcc_db_open_read_transactions",
       "The number of open read transactions.")
-    // Alerts use this for the time that the backend blocks writes. Here, only applying commands does, not writing the
-    // file.
+    // Alerts read this metric as the time for which the backend blocks writes. In etch, that is the time to apply
+    // commands, because the file is written in the background.
     commitTime = registry.histogram(
       "etcd_disk_backend_commit_duration_seconds",
       "The time to apply a batch of committed entries to the in-memory store.",
-      bounds: Self.sync)
+      bounds: Self.syncBuckets)
     defragmentations = registry.gauge(
       "etcd_disk_defrag_inflight",
       "Defragmentations in progress. They don't block requests."
@@ -149,11 +149,11 @@ public final class NodeMetrics: Sendable {
     markerSync = registry.histogram(
       "etcd_snap_fsync_duration_seconds",
       "The latency of fsync calls on .snap files.",
-      bounds: Self.sync)
+      bounds: Self.syncBuckets)
     receivedSnapshotSync = registry.histogram(
       "etcd_snap_db_fsync_duration_seconds",
       "The time to write and sync a database snapshot received from the leader.",
-      bounds: Self.sync)
+      bounds: Self.syncBuckets)
     receivedSnapshotTime = registry.histogram(
       "etcd_snap_db_save_total_duration_seconds",
       "The total time to save a snapshot received from the leader.",
@@ -185,7 +185,7 @@ public final class NodeMetrics: Sendable {
     requestTimes = registry.histograms(
       "etcd_server_request_duration_seconds",
       "The latency of writes, range requests and read-only transactions, by request type and outcome.",
-      labels: ["type", "success"], bounds: Self.sync)
+      labels: ["type", "success"], bounds: Self.syncBuckets)
 
     let writes = ["Put", "DeleteRange", "Txn", "Compaction", "LeaseGrant", "LeaseRevoke"]
     frequentApplyTimes = Dictionary(
@@ -243,7 +243,7 @@ public final class NodeMetrics: Sendable {
     if operationCount > 1 { transactions.add() }
   }
 
-  /// - Returns: the number of operations on the store. Reading the previous value is one.
+  /// - Returns: the number of operations on the store. Reading the previous value counts as an operation.
   private func count(_ request: PutRequest) -> Int {
     puts.add()
     putBytes.add(request.key.count + request.value.count)
@@ -262,7 +262,8 @@ public final class NodeMetrics: Sendable {
   private func countOperations(_ request: TxnRequest, _ response: TxnResponse) -> Int {
     let operations = response.succeeded ? request.success : request.failure
     return zip(operations, response.responses).reduce(0) { total, pair in
-      switch (pair.0.request, pair.1.response) {
+      let (operation, result) = pair
+      switch (operation.request, result.response) {
       case (.requestPut(let put), _): return total + count(put)
       case (.requestDeleteRange(let delete), _): return total + count(delete)
       case (.requestTxn(let nested), .responseTxn(let answer)): return total + countOperations(nested, answer)

@@ -12,12 +12,12 @@ public protocol NodeRuntime: AnyObject, Sendable {
   /// Runs work on a lane without waiting for it. Work on a lane runs in order, except on `reads` and `passwords`.
   func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void)
 
-  /// Runs work that waits for nothing on the event loop that calls, once that has read all that has arrived.
-  /// - Returns: false if the caller is no event loop. The work is not run then.
+  /// Schedules non-blocking work on the calling event loop, to run after the loop has read its pending input.
+  /// - Returns: false, without running the work, if the caller isn't on an event loop.
   func runOnCallersLoop(_ work: @escaping @Sendable () -> Void) -> Bool
 
-  /// True while work on the `commit` lane holds up a thread that has other work. It must return after one batch,
-  /// and before a long write.
+  /// Whether the `commit` lane is running on a thread that has other work, such as an event loop. If so, the replicator
+  /// must give up the thread after each batch, and before a long write.
   var commitMustYield: Bool { get }
 }
 

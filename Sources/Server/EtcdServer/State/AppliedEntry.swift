@@ -4,7 +4,7 @@ import SwiftProtobuf
 
 /// An entry of the log as the state machine applies it.
 package struct AppliedEntry: Sendable {
-  /// Nil in memory, where there is no log: the next position.
+  /// Nil on an in-memory node, which has no log. The entry then takes the next index.
   var position: LogPosition?
   /// Nil for an entry that changes nothing, such as a new leader's first.
   package var command: LogCommand?
@@ -14,7 +14,7 @@ package struct AppliedEntry: Sendable {
   /// True if the entry only announces a downgrade of the cluster. It changes no data.
   var announcesDowngrade = false
 
-  /// True if the entry would have ended a member that runs etcd 3.4.
+  /// True if etcd 3.4 would crash on this entry, which shows that no member runs that release.
   var excludesEtcd34 = false
 
   var isMembershipChange: Bool { if case .membership? = command { true } else { false } }
@@ -29,13 +29,15 @@ extension AppliedEntry {
     switch entry.type {
     case .entryNormal:
       if entry.data.isEmpty { return }
-      // Every member must be able to decode what one has accepted. etcd accepts 128 nested transactions, which take two
-      // levels each, and the entry adds one.
+      // Raise the depth limit, so that every request that etcd accepts can be decoded: up to 128 nested transactions,
+      // each of which takes two levels.
       var options = BinaryDecodingOptions()
       options.messageDepthLimit = 1000
-      // Checked first, because a decoder for v3 passes over fields of the wrong type, and would find a put.
+      // Try v2 first, because the v3 decoder skips fields of the wrong type, and would mistake a v2 request for a put.
       if let request = V2Request(entry.data) {
-        (command, caller, requestID) = (try request.command(), .root, request.id)
+        command = try request.command()
+        caller = .root
+        requestID = request.id
       } else if let request = try? InternalRaftRequest(serializedBytes: entry.data, options: options) {
         command = LogCommand.of(request)
         excludesEtcd34 = request.hasClusterVersionSet || request.hasClusterMemberAttrSet
@@ -51,7 +53,8 @@ extension AppliedEntry {
       guard let change = try? RaftConfChange(serializedBytes: entry.data) else {
         throw EtcdError(.dataLoss, "entry \(entry.index) of the log cannot be read")
       }
-      (command, requestID) = (.membership(change), change.id)
+      command = .membership(change)
+      requestID = change.id
     case .entryConfChangeV2, .UNRECOGNIZED:
       throw EtcdError(.dataLoss, "entry \(entry.index) of the log has a type that etcd never writes")
     }

@@ -3,10 +3,10 @@ import Essentials
 import EtcdAPI
 import EtcdState
 
-/// The state's knowledge about the caller.
+/// The result of looking up a caller's token or certificate name.
 enum Identification {
   case known(Caller)
-  /// Verifying a signature takes too long to do it under the lock.
+  /// A JWT that still has to be verified, which is too slow to do under the state machine's lock.
   case unverified(WebTokens, token: String)
 
   func caller() throws(EtcdError) -> Caller {

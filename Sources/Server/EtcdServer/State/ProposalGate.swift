@@ -1,7 +1,7 @@
 import EtcdAPI
 import EtcdState
 
-/// Decides which commands of a batch go into the log. Ask about each in order.
+/// Decides which commands of a batch go into the log. Call ``decide(_:by:)`` for each command in order.
 struct ProposalGate {
   enum Decision: Equatable {
     case admit
@@ -12,31 +12,33 @@ struct ProposalGate {
 
   private let quota: Quota
   private var size: Int64
-  private var isRaised: Bool
-  /// The state in which to check permissions; nil if applying is early enough.
+  private var hasNoSpaceAlarm: Bool
+  /// The state to check permissions against before proposing. Usually nil: they are checked when a command is applied.
   private let permissions: ClusterState?
 
   /// - Parameter size: the bytes of the database before the batch.
   init(_ quota: Quota, size: Int64, _ state: borrowing ClusterState) {
     self.quota = quota
     self.size = size
-    isRaised = state.alarms.contains(.nospace)
-    // Members of etcd up to 3.5 check no permissions after an alarm, and would carry out what this one refuses.
-    permissions = state.access.isEnabled && !state.alarms.alarms.isEmpty ? copy state : nil
+    hasNoSpaceAlarm = state.alarms.contains(.nospace)
+    // After an alarm, etcd up to 3.5 applies commands without checking permissions. A forbidden command must then stay
+    // out of the log, or etcd members would apply it while this member refuses it.
+    let mustCheckPermissions = state.access.isEnabled && !state.alarms.alarms.isEmpty
+    permissions = mustCheckPermissions ? copy state : nil
   }
 
   mutating func decide(_ command: LogCommand, by caller: Caller) -> Decision {
-    // The command may disarm the alarm, which only shows when it is applied. Admit what follows it in the batch.
-    if case .alarm = command { isRaised = false }
+    // An alarm command may disarm NOSPACE, so don't refuse the rest of the batch because of the old alarm.
+    if case .alarm = command { hasNoSpaceAlarm = false }
     let cost = command.cost
-    if cost > 0, isRaised { return .refuse(quota.limit == nil ? EtcdError.noSpace : .noSpace(quota)) }
+    if cost > 0, hasNoSpaceAlarm { return .refuse(quota.limit == nil ? EtcdError.noSpace : .noSpace(quota)) }
     do throws(EtcdError) { try permissions?.checkPermission(for: command, of: caller) } catch { return .refuse(error) }
     guard let limit = quota.limit, cost > 0 else { return .admit }
     if size + cost < limit {
       size += cost
       return .admit
     }
-    isRaised = true
+    hasNoSpaceAlarm = true
     return .raiseAlarm
   }
 }

@@ -50,7 +50,7 @@ extension LogCommand: LoggableRequest {
     case .txn(let request): request.summary
     case .compaction(let request): "compaction:<revision:\(request.revision)>"
     case .leaseRevoke(let request): "lease_revoke:<id:\(String(UInt64(bitPattern: request.id), radix: 16))>"
-    // Requests about users contain passwords and tokens.
+    // Log only the type of other requests, because auth requests contain passwords and tokens.
     default: operation
     }
   }
@@ -58,7 +58,7 @@ extension LogCommand: LoggableRequest {
 
 /// A key or a range, as etcd writes it in its log.
 public func loggedKeys(_ key: Data, _ end: Data = Data()) -> String {
-  // A key can have a megabyte.
+  // Truncate keys, which can be a megabyte long.
   func quoted(_ key: Data) -> String { GoValue.quoted(String(decoding: key.prefix(256), as: UTF8.self)) }
   return "key:\(quoted(key))" + (end.isEmpty ? "" : " range_end:\(quoted(end))")
 }

@@ -15,7 +15,7 @@ extension StateMachine.Core {
   /// The number of keys or records that may be visited under the lock, or on an event loop.
   static let effortLimit = 1000
 
-  /// How many of the first commands may be applied without releasing the lock; 0 if the first alone takes long.
+  /// The number of leading commands that fit within ``effortLimit`` together; 0 if the first alone exceeds it.
   func shortCount(of commands: some Sequence<LogCommand?>) -> Int {
     var (count, effort) = (0, 0)
     for command in commands {
@@ -27,7 +27,7 @@ extension StateMachine.Core {
   }
 
   /// - Parameters:
-  ///   - prepared: the effect of the only entry, if that is known.
+  ///   - prepared: the precomputed result, if `entries` is a single long write.
   ///   - awoken: receives the wakers to call once the lock is released.
   mutating func apply(
     _ entries: ArraySlice<AppliedEntry>, prepared: LongWrite?, in machine: StateMachine,
@@ -38,7 +38,7 @@ extension StateMachine.Core {
     func result(of entry: AppliedEntry) -> Result<ApplyResult, EtcdError> {
       if entry.excludesEtcd34 { excludesEtcd34 = true }
       if let next = entry.position {
-        // A snapshot from etcd can be ahead of the position that it names.
+        // A snapshot from etcd may already contain entries after its stated position, so skip repeated entries.
         guard next.index > position.index else { return outcome(ofRepeated: entry) }
         position = next
       } else {
@@ -47,7 +47,7 @@ extension StateMachine.Core {
       }
       guard let command = entry.command else { return .success(.none) }
       let keyCount = state.store.keyCount
-      let uncompacted = if case .compaction = command { state.store } else { Store?.none }
+      let uncompacted: Store? = if case .compaction = command { state.store } else { nil }
       let result = apply(command, by: entry.caller, prepared: prepared, now: begun, awoken: &awoken)
       if let uncompacted, case .success = result {
         let revision = state.store.compactedRevision
@@ -107,6 +107,7 @@ extension StateMachine.Core {
   private func outcome(ofRepeated entry: AppliedEntry) -> Result<ApplyResult, EtcdError> {
     guard case .membership(let change)? = entry.command else { return .success(.none) }
     let isMember = state.membership[change.nodeID] != nil
-    return isMember == (change.type != .confChangeRemoveNode) ? .success(.none) : .failure(.memberNotFound)
+    let shouldBeMember = change.type != .confChangeRemoveNode
+    return isMember == shouldBeMember ? .success(.none) : .failure(.memberNotFound)
   }
 }

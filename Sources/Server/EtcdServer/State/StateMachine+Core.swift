@@ -3,7 +3,7 @@ import EtcdState
 import MVCC
 
 extension StateMachine {
-  /// Everything behind the lock.
+  /// The mutable state that the state machine's lock protects.
   struct Core: Sendable {
     var state: ClusterState
     var watches = WatchTable()
@@ -16,15 +16,15 @@ extension StateMachine {
     /// Whether this member leads and is the only voter. Its state then has everything that was ever acknowledged.
     var commitsAlone = false
     var isApplyingLongWrite = false
-    /// Wake the watches that wait for something to read.
+    /// The callbacks of the watches that are waiting for events.
     var wakers = WatchSlots<Waker>()
     /// The next time at which to look for expired leases, if one is scheduled.
     var scheduledExpiry: Duration?
     /// True once no member can be running etcd 3.4, even if the cluster has no version yet.
     var excludesEtcd34 = false
-    /// For each lease, the renewals that arrived in time, and wait for this member to confirm that it leads.
+    /// The number of renewals per lease that wait for leadership to be confirmed. Such a lease doesn't expire.
     var holdCounts: [Int64: Int] = [:]
-    /// Called when an expired lease has been revoked, or when this member no longer leads.
+    /// Renewals of expired leases, to retry once the lease is revoked or this member no longer leads.
     var awaitingRevocation: [Int64: [Waker]] = [:]
     /// The leases whose checkpoint is being proposed, each with the renewals that wait for it.
     var awaitingCheckpoint: [Int64: [Waker]] = [:]
@@ -40,7 +40,7 @@ extension StateMachine {
 }
 
 extension StateMachine.Core {
-  /// Sets what isn't part of a checkpoint.
+  /// Applies the settings that checkpoints don't store.
   mutating func configure(_ configuration: NodeConfiguration) {
     state.minimumLeaseTimeToLive = configuration.minimumLeaseTimeToLive
     state.maxLearners = configuration.maxLearners

@@ -14,7 +14,7 @@ extension StateMachine {
 
 extension StateMachine.Core {
   mutating func takeExpiredLeases(due: Duration, now: Duration) -> (expired: [Int64], next: Duration?) {
-    // An earlier check has replaced this one, and has scheduled the next.
+    // This timer is stale: it was superseded by one with an earlier deadline.
     if scheduledExpiry != due { return ([], nil) }
     scheduledExpiry = nil
     if isClosed || !isPrimary { return ([], nil) }
@@ -29,17 +29,18 @@ extension StateMachine.Core {
     return true
   }
 
-  /// The lease gets its full time even if the renewal has failed, because its client couldn't try again earlier.
+  /// Ends a hold, and returns the next expiry check to schedule. The lease gets its full TTL even if the renewal
+  /// failed, because its client couldn't retry while it was waiting.
   mutating func release(_ id: Int64, now: Duration) -> Duration? {
     if let count = holdCounts.removeValue(forKey: id), count > 1 { holdCounts[id] = count - 1 }
     if let grant = state.leases[id], let remaining = expiry.remaining(id, now: now) {
-      // An election may have given it more.
+      // Don't shorten a lease that an election has extended beyond its TTL.
       expiry.set(id, deadline: now + max(remaining, .seconds(grant.timeToLive)))
     }
     return expiryToSchedule()
   }
 
-  /// Negative if the lease has expired; nil if it is unknown.
+  /// The time until a lease expires: negative if it has expired, nil if it is unknown. A held lease has its full TTL.
   private func remainingTime(of id: Int64, now: Duration) -> Duration? {
     if holdCounts[id] == nil { return expiry.remaining(id, now: now) }
     return state.leases[id].map { .seconds($0.timeToLive) }
@@ -60,7 +61,8 @@ extension StateMachine.Core {
 
   /// The time of the next check for expired leases, if this member leads and no earlier one is scheduled.
   mutating func expiryToSchedule() -> Duration? {
-    guard isPrimary, let next = expiry.nextDeadline, scheduledExpiry.map({ next < $0 }) ?? true else { return nil }
+    guard isPrimary, let next = expiry.nextDeadline else { return nil }
+    if let scheduledExpiry, scheduledExpiry <= next { return nil }
     scheduledExpiry = next
     return next
   }
@@ -77,12 +79,12 @@ extension StateMachine.Core {
     if remaining <= .zero {
       // While this alarm is raised, leases can't be revoked.
       if state.alarms.contains(.corrupt) { throw .corrupt }
-      // A client that learns that its lease is gone must not find its keys.
+      // Wait for the revocation, so that the lease's keys are gone when the client learns that it has expired.
       awaitingRevocation[id, default: []].append(retry)
       return .postponed
     }
     if awaitingCheckpoint[id] != nil {
-      // The checkpoint would shorten a renewal that came first.
+      // Wait for the pending checkpoint, which would otherwise undo this renewal.
       awaitingCheckpoint[id]?.append(retry)
       return .postponed
     }

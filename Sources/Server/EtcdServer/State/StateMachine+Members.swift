@@ -2,10 +2,10 @@ import EtcdAPI
 import EtcdState
 
 extension StateMachine {
-  /// The members to connect with, as far as this one knows.
+  /// The members to connect to.
   ///
-  /// A joining member applies the log from its first entry. Until it reaches its own addition, the members that the
-  /// cluster named when it was asked are newer than those of the state.
+  /// A joining member replays the log from the start, so its stored membership is outdated until it reaches its own
+  /// addition. Until then, it uses the member list that it fetched from the cluster when it joined.
   var knownMembers: [Member] {
     let membership = membership
     if case .joining(_, let members) = configuration.bootstrap, membership[memberID] == nil,

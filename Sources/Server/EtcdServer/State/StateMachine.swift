@@ -19,7 +19,7 @@ final class StateMachine: Sendable {
   let metrics: NodeMetrics
   let logger: Logger
   private let core: Mutex<Core>
-  /// Held, before `core`, for every change of ``Core/state``. So a long write's copy can't become outdated.
+  /// Serialises changes of ``Core/state``, so that a long write's copy can't become outdated. Lock it before `core`.
   private let writing = Mutex(())
 
   /// - Parameters:
@@ -42,7 +42,7 @@ final class StateMachine: Sendable {
       isPrimary: isAlone, commitsAlone: isAlone)
     core.configure(configuration)
     if isAlone {
-      // Such a node begins with leases only if it is a copy of a backup.
+      // An in-memory node starts with leases only if it was loaded from a backup. Pause them until they are renewed.
       for (id, grant) in state.leases.grants { core.expiry.pause(id, remaining: .seconds(grant.renewal)) }
     } else {
       core.renewLeases(now: runtime.now, extension: configuration.electionTimeout)
@@ -74,7 +74,7 @@ extension StateMachine {
   /// Decides which commands of the next batch go into the log.
   var proposalGate: ProposalGate { core.withLock { ProposalGate(quota, size: $0.databaseSize, $0.state) } }
 
-  /// The same for a command that comes alone.
+  /// Decides whether to admit a single command that isn't part of a batch.
   func decide(_ command: LogCommand, by caller: Caller) -> ProposalGate.Decision {
     core.withLock { core in
       var gate = ProposalGate(quota, size: core.databaseSize, core.state)
@@ -98,14 +98,14 @@ extension StateMachine {
         let rest = entries.dropFirst(results.count)
         let shortCount = core.withLock { $0.shortCount(of: rest.lazy.map(\.command)) }
         let run = rest.prefix(max(shortCount, 1))
-        let long = shortCount == 0 ? applyToCopy(run[run.startIndex]) : nil
+        let longWrite = shortCount == 0 ? applyToCopy(run[run.startIndex]) : nil
         core.withLock { core in
-          core.apply(run, prepared: long, in: self, results: &results, awoken: &awoken)
+          core.apply(run, prepared: longWrite, in: self, results: &results, awoken: &awoken)
           if let next = core.expiryToSchedule() { leaseExpiry = next }
           if core.beginSweep() { awoken.append(Waker { self.sweep() }) }
         }
         // Frees the replaced state here, outside the lock.
-        withExtendedLifetime(long) {}
+        withExtendedLifetime(longWrite) {}
       }
     }
     for wake in awoken { wake() }
@@ -191,7 +191,7 @@ extension StateMachine {
 // MARK: Short reads
 
 extension StateMachine {
-  /// Only for a single key, or the first few of a range.
+  /// Reads under the lock, so use it only for a single key or the first few keys of a range.
   func find(_ request: RangeRequest, by caller: Caller) throws(EtcdError) -> FoundKeys {
     try read { core throws(EtcdError) in try core.state.find(request, by: caller) }
   }
@@ -227,7 +227,7 @@ extension StateMachine {
     }
   }
 
-  /// The response gets the current revision unless it has its own.
+  /// Runs a read under the lock, and fills in the current revision if the response has none.
   private func read<Response: ResponseWithHeader>(
     _ body: (inout Core) throws(EtcdError) -> Response
   ) throws(EtcdError) -> Response {
@@ -331,17 +331,19 @@ extension StateMachine {
   }
 
   func requestProgress(ofWatch id: WatchTable.ID) {
-    core.withLock { core in
+    let wake = core.withLock { core in
       core.watches.requestProgress(id)
       return core.wakers[id].take()
-    }?()
+    }
+    wake?()
   }
 
   func closeWatch(_ id: WatchTable.ID) {
-    core.withLock { core in
+    let wake = core.withLock { core in
       core.watches.close(id)
       return core.wakers[id].take()
-    }?()
+    }
+    wake?()
   }
 
   /// The current revision, if the table has delivered everything up to it to all of these watches.
@@ -398,7 +400,8 @@ extension StateMachine {
   /// Whether this member knows the lease; nil unless it leads.
   func leaderKnowsLease(_ id: Int64) -> Bool? { core.withLock { $0.isPrimary ? $0.state.leases[id] != nil : nil } }
 
-  /// Nil if the leader has to be asked. The response lacks the keys, which may be millions: they are in the state.
+  /// Returns a lease's TTL, or nil if the leader has to be asked. If keys were requested, also returns the state, so
+  /// that the caller can list them outside the lock.
   func timeToLive(_ request: LeaseTimeToLiveRequest) -> (response: LeaseTimeToLiveResponse, state: ClusterState?)? {
     let now = now
     return core.withLock { core in

@@ -1,7 +1,7 @@
 import EtcdState
 import MVCC
 
-/// The state's news for a watch.
+/// The result of polling the state machine for a watch's next delivery.
 enum WatchPoll {
   case delivery(WatchDelivery)
   case nothing
@@ -18,7 +18,7 @@ extension StateMachine.Core {
     return isClosed ? .closed : .nothing
   }
 
-  /// Counts records, because a single revision can have millions.
+  /// Whether the history is too long to read under the lock. Counts records, because one revision can have millions.
   private func hasLongHistory(since revision: Int64) -> Bool {
     if state.store.revision - revision > Self.effortLimit { return true }
     var count = 0

@@ -26,7 +26,7 @@ package struct BackendConfState: Codable {
     }
   }
 
-  /// Nil if the file has none, as those of etcd 3.4.
+  /// Reads the `confState` key. Returns nil if the file doesn't have it, as with etcd 3.4.
   package init?(in reader: BoltReader) {
     var stored = Data()
     try? reader.forEach(in: Checkpoint.Bucket.meta.rawValue) { key, value in

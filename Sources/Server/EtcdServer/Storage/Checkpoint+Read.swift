@@ -8,7 +8,7 @@ import EtcdState
 import MVCC
 import Synchronization
 
-/// The pairs of a backend file, or those that are left of a damaged one.
+/// Iterates over the key-value pairs of a backend file, which may be intact or salvaged.
 package protocol BucketReader {
   func forEach(
     in bucket: String, _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> Void) throws
@@ -47,10 +47,12 @@ extension Checkpoint {
     }
   }
 
-  /// A large file is read by several threads.
+  /// Reads all records of the `key` bucket. A large file is split among several threads.
   private static func records(_ reader: BoltReader) throws -> ContiguousArray<Record> {
-    let parts = try reader.parts(of: Bucket.key.rawValue, count: min(8, 1 + reader.size / (4 << 20)))
-    guard parts.count > 1 else { return try parts.first.map { try Self.records(in: $0, of: reader) } ?? [] }
+    let bytesPerThread = 4 << 20
+    let parts = try reader.parts(of: Bucket.key.rawValue, count: min(8, 1 + reader.size / bytesPerThread))
+    if parts.isEmpty { return [] }
+    if parts.count == 1 { return try Self.records(in: parts[0], of: reader) }
     let results = Mutex([Result<ContiguousArray<Record>, any Error>](repeating: .success([]), count: parts.count))
     DispatchQueue.concurrentPerform(iterations: parts.count) { index in
       let result = Result { try Self.records(in: parts[index], of: reader) }
@@ -83,7 +85,7 @@ extension Checkpoint {
     return records
   }
 
-  /// - Parameter records: those of the bucket of keys, ascending by revision.
+  /// - Parameter records: the records of the `key` bucket, ascending by revision.
   package init(_ reader: some BucketReader, records: ContiguousArray<Record>) throws {
     var position = LogPosition()
     var compacted: Int64 = -1
@@ -93,6 +95,7 @@ extension Checkpoint {
       case MetaKey.consistentIndex: position.index = try Self.number(value, .meta, key)
       case MetaKey.term: position.term = try Self.number(value, .meta, key)
       case MetaKey.scheduledCompaction, MetaKey.finishedCompaction:
+        // An encoded revision is 8 bytes for the main revision, an underscore, and 8 bytes for the sub-revision.
         guard value.count == 17 else { throw Malformed(.meta, key) }
         let revision = Int64(bitPattern: try Self.number(UnsafeRawBufferPointer(rebasing: value[..<8]), .meta, key))
         compacted = max(compacted, revision)

@@ -30,7 +30,7 @@ public struct Checkpoint: Sendable {
     self.position = position
   }
 
-  /// The bytes of a file without keys, as in etcd: small buckets are stored in the list of buckets.
+  /// The size of a backend file without keys: five pages, as in etcd.
   static let emptySize = 4096 * 5
 
   package enum Bucket: String, CaseIterable {
@@ -66,13 +66,13 @@ public struct Checkpoint: Sendable {
     return try writer.finish()
   }
 
-  /// The buckets of a checkpoint and their pairs, a few pages at a time.
+  /// Feeds a checkpoint's buckets and key-value pairs to an encoder, a few pages at a time.
   struct Pairs: Sendable {
     private static let portionSize = 32 << 10
 
     private let checkpoint: Checkpoint
     private var buckets = Bucket.allCases[...]
-    /// Nil unless the bucket of keys is unfinished.
+    /// Where to continue in the `key` bucket; nil while another bucket is being encoded.
     private var nextRecord: Revision?
 
     init(of checkpoint: Checkpoint) { self.checkpoint = checkpoint }
@@ -86,7 +86,8 @@ public struct Checkpoint: Sendable {
         if bucket == .key { nextRecord = Revision(main: 0, sub: 0) } else { checkpoint.add(bucket, to: &encoder) }
         return
       }
-      var (size, next) = (0, Revision?.none)
+      var size = 0
+      var next: Revision?
       checkpoint.state.store.forEachRecord(from: first) { record in
         if size >= Self.portionSize {
           next = record.revision
@@ -147,7 +148,7 @@ public struct Checkpoint: Sendable {
       (MetaKey.term, bigEndian(position.term)),
       (MetaKey.confState, json(BackendConfState(state.membership.confState))),
     ]
-    // If they differ, the reader of the file has to finish the compaction.
+    // If these two revisions differ, whoever opens the file has to finish the compaction.
     for (key, compaction) in [
       (MetaKey.scheduledCompaction, state.store.compactedRevision),
       (MetaKey.finishedCompaction, state.store.sweptRevision),
@@ -161,8 +162,8 @@ public struct Checkpoint: Sendable {
     bigEndian(UInt64(revision)) + [UInt8(ascii: "_")] + bigEndian(0)
   }
 
-  private func sortedByKey<Value>(_ values: [Value], _ key: (Value) -> String) -> [(String, Value)] {
-    values.map { (key($0), $0) }.sorted { $0.0 < $1.0 }
+  private func sortedByKey<Value>(_ values: [Value], _ key: (Value) -> String) -> [(key: String, value: Value)] {
+    values.map { (key: key($0), value: $0) }.sorted { $0.key < $1.key }
   }
 }
 

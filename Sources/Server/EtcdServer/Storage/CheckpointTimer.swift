@@ -1,8 +1,9 @@
-/// Decides when time alone calls for a checkpoint: people back up the database file, however little is written.
+/// Triggers a checkpoint some time after a change, so that backups of the database file are recent even if few writes
+/// arrive.
 struct CheckpointTimer {
   private static let shortestDelay = Duration.seconds(5)
   private static let longestRetryDelay = Duration.seconds(300)
-  /// Each checkpoint rewrites the whole file. At this rate, they write less than 9 GB a day.
+  /// Limits the average write rate to under 9 GB a day, because each checkpoint rewrites the whole file.
   private static let bytesPerSecond = 100_000
 
   private var waitingSince: Duration?
@@ -23,7 +24,7 @@ struct CheckpointTimer {
 
   private static func delay(after last: LastCheckpoint) -> Duration {
     if last.failure == nil { return .seconds(last.size) / bytesPerSecond }
-    // An attempt may take up all free space until it fails, so attempts get only a hundredth of the time.
+    // A failing attempt may fill the disk while it runs, so wait 100 times as long as the last attempt took.
     return min(last.duration * 100, longestRetryDelay)
   }
 }

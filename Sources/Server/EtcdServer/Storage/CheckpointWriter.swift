@@ -12,10 +12,10 @@ import Synchronization
 /// The log must have a record of each checkpoint. ``takeWritten()`` returns the one to record.
 final class CheckpointWriter: Sendable {
   struct Written {
-    /// Bytes. Nil if a newer checkpoint exists, and this one was dropped.
+    /// The file's size in bytes; nil if the file was dropped because a newer checkpoint exists.
     var size: Int?
     var marker: SnapshotMarker
-    /// The time to write and sync the file, and the time for everything.
+    /// The time to write and sync the database file, without the rename and the `.snap` file.
     var fileTime: Duration
     var totalTime: Duration
   }
@@ -31,8 +31,8 @@ final class CheckpointWriter: Sendable {
   private let jobs: Mutex<Jobs>
 
   private struct Jobs {
-    var underWay = 0
-    /// The newest checkpoint, until it is taken.
+    var runningCount = 0
+    /// The newest finished checkpoint, until ``takeWritten()`` returns it.
     var written: SnapshotMarker?
     /// The last log entry in the newest checkpoint that the log has a record of.
     var recordedIndex: UInt64
@@ -60,7 +60,7 @@ final class CheckpointWriter: Sendable {
 
   var last: LastCheckpoint { outcome.withLock { $0 } }
   var placedIndex: UInt64 { placed.withLock { $0 } }
-  var isWriting: Bool { jobs.withLock { $0.underWay > 0 } }
+  var isWriting: Bool { jobs.withLock { $0.runningCount > 0 } }
   /// The last log entry that is not needed for recovery.
   var recordedIndex: UInt64 { jobs.withLock { $0.recordedIndex } }
   /// The last log entry that is needed neither for recovery nor as history.
@@ -73,10 +73,10 @@ final class CheckpointWriter: Sendable {
   func begin(
     _ checkpoint: Checkpoint, isTimed: Bool = false, then: @escaping @Sendable (EtcdError?) -> Void = { _ in }
   ) {
-    jobs.withLock { $0.underWay += 1 }
+    jobs.withLock { $0.runningCount += 1 }
     runtime.run(on: .checkpoint) { [self] in
       let failure = write(checkpoint, isTimed: isTimed)
-      jobs.withLock { $0.underWay -= 1 }
+      jobs.withLock { $0.runningCount -= 1 }
       then(failure)
     }
   }
@@ -116,10 +116,10 @@ final class CheckpointWriter: Sendable {
     }
   }
 
-  /// Returns the checkpoint that `db` holds if it was just written. The log must get no second record for the
-  /// same entry: after a snapshot from the leader, a restart would ignore the entries between the two.
+  /// Returns the newly written checkpoint, if `db` still holds it. `needsRecord` is false if the log already has a
+  /// snapshot record for that index: after a second one, a restart could ignore the entries between the two records.
   func takeWritten() -> (marker: SnapshotMarker, needsRecord: Bool)? {
-    // The lock of `placed` is held while the disk frees the last checkpoint, for which no write should wait.
+    // Avoid locking `placed` if possible: it stays locked while the disk frees the previous checkpoint's space.
     if jobs.withLock({ $0.written == nil }) { return nil }
     let placed = placedIndex
     return jobs.withLock { jobs in
@@ -131,7 +131,7 @@ final class CheckpointWriter: Sendable {
   }
 
   /// Registers a snapshot from the leader that was written, and that the log has a record of.
-  func noteReceived(_ received: Written) {
+  func recordReceived(_ received: Written) {
     metrics.receivedSnapshotSync.observe(received.fileTime)
     metrics.receivedSnapshotTime.observe(received.totalTime)
     if let size = received.size { outcome.withLock { $0.size = size } }
@@ -151,7 +151,7 @@ final class CheckpointWriter: Sendable {
     let begun = runtime.now
     do {
       let size: Int
-      // The first write after a start removes all temporary files.
+      // The rename may fail, because the first write after a start removes all temporary files.
       if let file = ready?.file, (try? disk.rename(file.path, to: temporary)) != nil {
         size = try file.size()
       } else {

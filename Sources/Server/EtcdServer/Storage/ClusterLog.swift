@@ -18,7 +18,7 @@ struct ClusterLog {
   /// The last snapshot up to `position`. Index 0 is the beginning of the log.
   private(set) var snapshot = LogSnapshot()
   private var entries: [RaftEntry] = []
-  /// The last entries up to `position` that the log has without a gap.
+  /// The latest contiguous range of entry indices, up to `position`.
   private var indices: ClosedRange<UInt64>?
 
   init(upTo position: UInt64) { self.position = position }
@@ -62,10 +62,12 @@ struct ClusterLog {
 
   /// Whether all entries between the snapshot and the position were added.
   var isComplete: Bool {
-    snapshot.index == position || indices.map { $0.contains(snapshot.index + 1) && $0.upperBound == position } ?? false
+    if snapshot.index == position { return true }
+    guard let indices else { return false }
+    return indices.contains(snapshot.index + 1) && indices.upperBound == position
   }
 
-  /// Whether the backend file is still as a restore wrote it. Elected leaders have later terms.
+  /// Whether the backend file is unchanged since a restore. A restore writes term 1; elected leaders have later terms.
   var endsAtRestore: Bool { snapshot.term == 1 && snapshot.index == position }
 
   /// Whether a client has written to the v2 store since the snapshot.
@@ -91,13 +93,14 @@ struct ClusterLog {
   /// What the backend file says about the members.
   struct Backend {
     var membership: Membership
-    /// As Raft counts them; nil if the file is from etcd 3.4.
+    /// The voters in Raft's configuration; nil if the file is from etcd 3.4.
     var voters: [UInt64]?
   }
 
-  /// The members at the position, and the indices of the promotions that etcd refuses, also of those after it.
+  /// Returns the members at `position`, and the indices of all promotions since the snapshot that etcd refuses.
   ///
-  /// Up to 3.5.30, a change of a learner's URLs clears its flag. Raft still counts a learner, but etcd won't promote it.
+  /// Up to etcd 3.5.30, changing a learner's URLs clears its `isLearner` flag. Raft still treats the member as a
+  /// learner, but etcd refuses to promote it.
   func members(
     backend: Backend, v2Store: V2Store?
   ) throws(MembershipConflict) -> (membership: Membership, refusedPromotions: Set<UInt64>) {
@@ -105,16 +108,18 @@ struct ClusterLog {
       throw MembershipConflict(
         "is missing the entries between \(snapshot.index) and \(position), so the cluster's membership is unknown")
     }
-    let (stored, flagged) = (backend.membership, v2Store?.membership)
-    guard let start = snapshot.hasConfState ? try? flagged?.following(snapshot.confState) : flagged else {
+    let stored = backend.membership
+    let v2Members = v2Store?.membership
+    guard let start = snapshot.hasConfState ? try? v2Members?.following(snapshot.confState) : v2Members else {
       return (try stored.following(confState(knowing: stored)), [])
     }
     var state = ClusterState()
     state.membership = start
-    var (found, refused) = (start, Set<UInt64>())
-    // For each learner, the entry by which its flag may have been cleared.
+    var found = start
+    var refused = Set<UInt64>()
+    // For each learner, the index of the first entry that may have cleared its `isLearner` flag.
     var cleared: [UInt64: UInt64] = [:]
-    for id in start.confState.learners where flagged?[id]?.isLearner == false { cleared[id] = snapshot.index }
+    for id in start.confState.learners where v2Members?[id]?.isLearner == false { cleared[id] = snapshot.index }
     for (index, command) in commands {
       guard case .membership(let change) = command else {
         _ = state.apply(command, by: .root)
@@ -128,7 +133,8 @@ struct ClusterLog {
         refused.insert(index)
         continue
       }
-      // The log also has additions that `--max-learners` refused, whose value then is unknown.
+      // The log also has additions that `--max-learners` refused. That setting isn't stored, so lift the default limit
+      // only for members that the backend file knows.
       state.maxLearners = stored.knows(change.nodeID) ? .max : 1
       if case .success = state.apply(command, by: .root).reply, change.type == .confChangeUpdateNode, let learner {
         cleared[learner.id] = cleared[learner.id] ?? index
@@ -138,8 +144,8 @@ struct ClusterLog {
     return (Membership(members: found.members, removed: found.removed, clusterVersion: stored.clusterVersion), refused)
   }
 
-  /// All releases log the same entries, so only the backend file shows whether an update has cleared the flag. In doubt,
-  /// the member is promoted: a voter too few could let a minority commit.
+  /// Whether etcd refuses to promote a learner whose URLs were updated. All releases log the same entries, so only the
+  /// backend file can tell. In doubt, the member is promoted, because missing a voter could let a minority commit.
   private func refusesPromotion(
     of learner: Member, at index: UInt64, updatedAt update: UInt64, _ backend: Backend
   ) -> Bool {
@@ -159,7 +165,7 @@ struct ClusterLog {
     }
     var (voters, learners) = (Set(snapshot.confState.voters), Set(snapshot.confState.learners))
     // The log also has changes that were refused. The backend file shows which.
-    for case (...position, .membership(let change)) in commands {
+    for case (let index, .membership(let change)) in commands where index <= position {
       let id = change.nodeID
       switch (change.type, backend[id] != nil) {
       case (.confChangeAddNode, true): voters.insert(id)
@@ -186,8 +192,12 @@ struct ClusterLog {
 }
 
 extension RaftEntry {
-  /// Recognises most entries without decoding them: a request for keys or leases begins with one of the fields 3 to 15.
-  package var isAboutKeys: Bool { type == .entryNormal && data.first.map { (3...15).contains($0 >> 3) } ?? true }
+  /// Whether the entry is empty or a request for keys, leases or alarms: its first protobuf field is one of 3 to 15.
+  package var isAboutKeys: Bool {
+    guard type == .entryNormal else { return false }
+    guard let tag = data.first else { return true }
+    return (3...15).contains(tag >> 3)
+  }
 
   fileprivate var v2Request: V2Request? { type == .entryNormal ? V2Request(data) : nil }
 
@@ -205,8 +215,8 @@ extension RaftEntry {
     }
   }
 
-  /// Whether the entry calls for a checkpoint, so that etcd doesn't replay it. etcd 3.7 can't start with a request of v2,
-  /// and up to 3.5.30, a change of a learner's URLs clears its flag.
+  /// Whether etcd would replay the entry wrongly, so that a checkpoint must cover it. etcd 3.7 can't start with a v2
+  /// request in its log, and up to 3.5.30, changing a learner's URLs clears its `isLearner` flag.
   ///
   /// Reads of v2 don't count: each health check of a member with `--enable-v2` sends one.
   var misleadsEtcd: Bool {

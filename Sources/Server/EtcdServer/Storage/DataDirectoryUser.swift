@@ -3,8 +3,8 @@ import Platform
 
 /// The process that has a data directory open.
 ///
-/// An embedded node writes its process ID and client URLs into the directory's lock file. They count only while that
-/// process holds the lock.
+/// An embedded node writes its process ID and client URLs into the directory's lock file, one per line. The URLs are
+/// valid only while the process with that ID holds the lock.
 public struct DataDirectoryUser {
   /// Empty if unknown, or if the node accepts no clients.
   public private(set) var clientURLs: [String] = []
@@ -20,8 +20,8 @@ public struct DataDirectoryUser {
     } catch {
       guard case .locked(let processID) = error.reason else { return nil }
       let bytes = (try? PosixDisk().read(path, limit: .small)) ?? []
-      let words = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
-      if let processID, words.first == String(processID) { clientURLs = Array(words.dropFirst()) }
+      let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
+      if let processID, lines.first == String(processID) { clientURLs = Array(lines.dropFirst()) }
     }
   }
 }

@@ -1,6 +1,6 @@
 /// Which files a node keeps although it no longer needs them. They are the history for point-in-time recovery.
 public struct FileRetention: Sendable {
-  /// etcd's `--max-wals`, for which 0 means all. Its default of five would take 320 MB for the smallest store.
+  /// etcd's `--max-wals`; 0 keeps all files. Nil keeps one, because etcd's default of five takes at least 320 MB.
   public var walCount: Int?
   public var keepsEverything = false
 

@@ -6,11 +6,11 @@ import Logging
 import WAL
 
 extension FolderStorage {
-  /// The bytes of entries from which a checkpoint is due. Replaying that many takes about a second.
+  /// A checkpoint is due after this many bytes of log entries, which take about a second to replay.
   public static let checkpointLogSize = 16 << 20
 
-  /// The first record of every log, which etcd expects if there is no checkpoint. Its index and term of 0 are written
-  /// out.
+  /// The first snapshot record of every log, which etcd expects if there is no checkpoint. The bytes are protobuf for
+  /// an explicit index 0 and term 0.
   package static let emptySnapshotRecord = LogRecord(.snapshot, [0x08, 0, 0x10, 0])
 
   /// Opens or creates a data directory, and recovers its content.
@@ -67,7 +67,8 @@ extension FolderStorage {
     let log: Log
     if hasLog {
       let recovered = try readLog(walDirectory, message, on: disk, segmentSize, into: &history, &clusterLog)
-      (log, brokenCopy) = (.recovered(recovered), recovered.brokenCopy)
+      log = .recovered(recovered)
+      brokenCopy = recovered.brokenCopy
     } else {
       try diskCall(message) { () throws(DiskError) in
         try disk.createDirectory(snapshotDirectory(folder))
@@ -93,7 +94,8 @@ extension FolderStorage {
       do throws(MembershipConflict) {
         let (members, refused) = try clusterLog.members(
           backend: ClusterLog.Backend(membership: stored, voters: checkpoint?.voters), v2Store: v2Store)
-        // Only etch leaves a lock, and it may have applied the entries after the backend file.
+        // A lock file shows that etch has run here. It may have applied the promotions after the checkpoint, so those
+        // must stay in effect.
         history.cancel(lock == nil ? refused : refused.filter { $0 <= history.position.index })
         checkpoint?.state.membership = members
         // etcd 3.7 reads the members only from the backend file.
@@ -129,7 +131,7 @@ extension FolderStorage {
 
   static func openingFailure(_ folder: String) -> String { "cannot open the data folder \(folder)" }
 
-  /// Prevents a second process from opening the directory. etcd fails on the log's own lock.
+  /// Prevents a second etch process from opening the directory. etcd is kept out by the lock on the WAL files.
   static func lock(_ folder: String, on disk: any Disk) throws(DiskError) -> any DiskFile {
     try disk.createDirectory(PosixDisk.folder(of: lockPath(folder)))
     let lock = try disk.open(lockPath(folder), .openOrCreate)
@@ -188,7 +190,7 @@ extension FolderStorage {
       }
     }
     try history.finish()
-    // etcd's last snapshot can lie segments before the position of its backend file.
+    // etcd's last snapshot record can be in an earlier segment than those that were just read.
     if !clusterLog.isComplete {
       clusterLog = try ClusterLog(reading: walDirectory, upTo: history.position.index, on: disk, message)
     }
@@ -198,7 +200,7 @@ extension FolderStorage {
   private static func createLog(
     _ walDirectory: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int
   ) throws(EtcdError) -> LogWriter {
-    // A new directory had no lock yet when it was found empty.
+    // Check again, because the first check of a new directory ran before the lock was taken.
     if try holdsLog(walDirectory, message, on: disk) {
       throw EtcdError(
         .failedPrecondition, message, cause: "another process created the data directory at the same time",

@@ -20,9 +20,9 @@ import WAL
 ///
 /// The log is the history for point-in-time recovery, so old segments are only removed when their space is needed.
 ///
-/// etcd may get the directory back after any stop or crash. So a checkpoint replaces what some of its releases would
-/// misread: at the start, outdated members in the backend file, and at any time, an entry that
-/// ``RaftEntry/misleadsEtcd``.
+/// etcd must be able to open the directory after any stop or crash. So a checkpoint is also written if some etcd
+/// release would misread the directory: when the backend file has outdated members at startup, and after any entry for
+/// which ``RaftEntry/misleadsEtcd`` is true.
 public final class FolderStorage: Storage, @unchecked Sendable {
   enum Log {
     /// Nothing in the directory has been changed yet, so the node can still refuse to start without leaving a trace.
@@ -34,7 +34,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   let folder: String
   let disk: GuardedDisk
   private var log: Log
-  /// Nil until the first write if the directory has no such file yet. The log has a lock of its own.
+  /// The lock file. If the directory has none yet, it is created at the first write. The WAL is locked separately.
   private var lock: (any DiskFile)?
   private let logger: Logger
   private let metrics: NodeMetrics
@@ -43,11 +43,11 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var nextIndex: UInt64
   private var timer = CheckpointTimer()
   private var missingCheckpoint = MissingCheckpointDetector()
-  /// The bytes of entries appended since the last checkpoint began, not counting those that keep the log.
+  /// The bytes of entries appended since the last checkpoint that allowed old segments to be removed.
   private var bytesSinceCheckpoint: Int
-  /// A checkpoint is due when the log is larger than the last one and larger than this,
+  /// A checkpoint is due when `bytesSinceCheckpoint` reaches both this size and the size of the last checkpoint.
   private let checkpointLogSize: Int
-  /// or when it has this many entries.
+  /// A checkpoint is also due after this many entries.
   private let checkpointEntryCount: Int?
   private var entriesSinceCheckpoint: Int
   /// The last entry that may have changed the state.
@@ -59,8 +59,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// The last entry that misleads etcd, until a checkpoint with it has begun.
   private var misleadingIndex: UInt64?
   private let retention: FileRetention
-  /// The entries of earlier runs, which are released once this run has appended `byteCount` bytes. A short run never
-  /// has a checkpoint that is due by size, so the length of the last segment counts the bytes across runs.
+  /// Entries up to `index`, from earlier runs, may be removed once this run has appended `byteCount` bytes. Without
+  /// this rule, a series of short runs would never reach `checkpointLogSize`, and the log would grow forever.
   private var inherited: (index: UInt64, byteCount: Int)?
   /// The removals of segments that have not finished yet. The free space doesn't include their files.
   private let pendingRemovalCount = Atomic(0)
@@ -104,10 +104,10 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
     let writer: LogWriter
-    do { writer = try self.writer() } catch { throw isFull ? error.endingTheNode : error }
+    do { writer = try self.writer() } catch { throw isFull ? error.withRestartAdvice : error }
     try? release(from: writer)?.remove()
     guard wasMisleading, let recovered, !checkpoints.isWriting else { return }
-    noteCheckpoint(of: recovered.state, at: recovered.position)
+    resetCheckpointTriggers(of: recovered.state, at: recovered.position)
     checkpoints.write(recovered)
     try? recordCheckpoint()?.remove()
   }
@@ -122,13 +122,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       try diskCall(message) { () throws(DiskError) in
         if lock == nil { lock = try Self.lock(folder, on: disk) }
         try disk.createDirectory(snapshotDirectory)
-        // A snapshot that is arriving removes its own file.
+        // Ignore errors, because a snapshot download may remove its temporary file at the same time.
         for name in try disk.list(snapshotDirectory) where name.hasSuffix(".tmp") && !retention.keepsEverything {
           try? disk.remove("\(snapshotDirectory)/\(name)")
         }
       }
       let writer: LogWriter
-      do throws(LogError) { writer = try recovered.resume() } catch { throw noteFailure(message, error) }
+      do throws(LogError) { writer = try recovered.resume() } catch { throw recordFailure(message, error) }
       if let copy = recovered.brokenCopy {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
@@ -142,7 +142,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     var records: [LogRecord] = []
     records.reserveCapacity(entries.count + 2)
     if let hardState, hardState.term > self.hardState.term {
-      // A crash may leave only the beginning of the batch, and no entry may have a term that is not in the log yet.
+      // Write the new term first. A crash may keep only part of the batch, and no entry may precede its term.
       var begun = hardState
       begun.commit = self.hardState.commit
       records.append(LogRecord(.state, serialized(begun)))
@@ -157,7 +157,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       records.append(LogRecord(.state, serialized(hardState)))
     }
     if records.isEmpty { return }
-    do { try append(records, nextIndex: entries.first?.index ?? nextIndex) } catch { throw error.endingTheNode }
+    do { try append(records, nextIndex: entries.first?.index ?? nextIndex) } catch { throw error.withRestartAdvice }
     entriesSinceCheckpoint += entries.count
     if let last = entries.last { nextIndex = last.index + 1 }
     if let change = entries.last(where: \.mayChangeState) { lastChangeIndex = change.index }
@@ -172,19 +172,20 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         records, nextIndex: nextIndex, mayBeginSegment: { findLoss() == nil },
         written: { metrics.logWrite.observe(runtime.now - begun) })
     } catch {
-      throw noteFailure(
+      throw recordFailure(
         "the node cannot write to its log and takes no more writes",
         plainly: "the node cannot write to its WAL, so it no longer accepts writes", error)
     }
   }
 
-  private func noteFailure(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) -> EtcdError {
+  private func recordFailure(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) -> EtcdError {
     var failure = EtcdError(message, plainly: plainMessage, error)
     guard case .disk(let cause) = error, cause.reason == .full, let remedy = cause.remedy else { return failure }
     isFull = true
     if case .recovered = log {
       failure.plainMessage = "the node cannot accept writes"
-      // Clients get no remedy, and the name of the copy that didn't fit would suggest damage.
+      // Put the advice in the cause, because clients don't receive the remedy. Omit the file's name, because a
+      // `.broken` copy would suggest damage.
       failure.cause = "the disk with the WAL is full, and space must be freed: \(cause.systemText)"
     }
     return failure.explained(
@@ -210,10 +211,10 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       logger.warning(
         "the database file is missing; writing it again", metadata: ["path": "\(Self.checkpointPath(folder))"])
     }
-    let isDue =
-      isMissing || isDueBySize || position.index >= misleadingIndex ?? .max
-      // A new cluster is complete once it has a version.
-      || lacksCheckpoint && !state.membership.clusterVersion.isEmpty
+    let coversMisleadingEntry = position.index >= (misleadingIndex ?? .max)
+    // A new cluster has finished bootstrapping once it has a version.
+    let needsFirstCheckpoint = lacksCheckpoint && !state.membership.clusterVersion.isEmpty
+    let isDue = isMissing || isDueBySize || coversMisleadingEntry || needsFirstCheckpoint
     let hasChanges = checkpoints.placedIndex < min(lastChangeIndex, position.index)
     guard isDue || timer.hasRunOut(hasChanges: hasChanges, after: lastCheckpoint, now: now) else { return }
     timer.reset()
@@ -224,10 +225,10 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       bytesSinceCheckpoint = 0
       checkpoints.allowRelease(upTo: position.index)
     }
-    // The history may take the room for this checkpoint.
+    // Old segments may occupy the space that this checkpoint needs.
     if excessSegmentCount > 0, let released = release(from: writer) { removeInBackground(released) }
     let isTimed = !isDue && failure == nil
-    if !isTimed { noteCheckpoint(of: state, at: position) }
+    if !isTimed { resetCheckpointTriggers(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
   }
 
@@ -247,8 +248,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     return release(from: writer)
   }
 
-  /// Gives up the segments that aren't kept as history. On a nearly full disk, it also gives up the oldest of the others,
-  /// because history is worth less than the next write.
+  /// Releases the segments that aren't kept as history. On a nearly full disk, it also releases the oldest history, so
+  /// that writes can continue.
   private func release(from writer: LogWriter) -> ReleasedSegments? {
     let fittingCount = max(1, writer.segmentCount - excessSegmentCount)
     let surplus = writer.release(upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount)
@@ -268,7 +269,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     }
   }
 
-  private func noteCheckpoint(of state: ClusterState, at position: LogPosition) {
+  private func resetCheckpointTriggers(of state: ClusterState, at position: LogPosition) {
     entriesSinceCheckpoint = 0
     if !state.membership.clusterVersion.isEmpty { lacksCheckpoint = false }
     if position.index >= misleadingIndex ?? .max { misleadingIndex = nil }
@@ -284,7 +285,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   //     …entries 48 49 50 | snapshot 900 | <- db takes its place -> | commit 900 | entries 901 …
   //                         ignored while db is older                 impossible while db is older
   public func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError) {
-    do { try place(checkpoint, from: file) } catch { throw error.endingTheNode }
+    do { try place(checkpoint, from: file) } catch { throw error.withRestartAdvice }
   }
 
   private func place(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError) {
@@ -293,13 +294,14 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       let marker = SnapshotMarker(position: position, membership: checkpoint.state.membership)
       try append([LogRecord(.snapshot, serialized(marker.logRecord))], nextIndex: position.index + 1)
     }
-    checkpoints.noteReceived(written)
+    checkpoints.recordReceived(written)
     nextIndex = position.index + 1
     bytesSinceCheckpoint = 0
     entriesSinceCheckpoint = 0
     hardState.commit = max(hardState.commit, position.index)
     try append([LogRecord(.state, serialized(hardState))], nextIndex: nextIndex)
-    do { try removeMarkers(except: written.marker) } catch { /* Files too many do no harm. */  }
+    // Leftover markers do no harm.
+    try? removeMarkers(except: written.marker)
   }
 
   /// Writes the log's record of a new checkpoint, and removes the markers of older ones.
@@ -336,7 +338,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       switch log {
       case .recovered(let recovered): recovered.close()
       case .open(let writer):
-        let isDue = checkpoints.placedIndex < lastChangeIndex || wasMisleading && lastCheckpoint.failure != nil
+        let isDue = checkpoints.placedIndex < lastChangeIndex || (wasMisleading && lastCheckpoint.failure != nil)
         if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
         try? (recordCheckpoint() ?? release(from: writer))?.remove()
         writer.close()
@@ -349,13 +351,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
 extension EtcdError {
   /// Describes an error that stops all writes until the disk is repaired.
-  fileprivate var endingTheNode: EtcdError {
+  fileprivate var withRestartAdvice: EtcdError {
     explained(remedy: remedy.map { "\($0); then start the node again" } ?? "start the node again")
   }
 }
 
 extension RaftEntry {
-  /// The entry in etcd's encoding, which always includes all four fields.
+  /// The entry in etcd's encoding, which always includes all four fields. The hexadecimal bytes are protobuf tags.
   package var logRecord: LogRecord {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(data.count + 32)

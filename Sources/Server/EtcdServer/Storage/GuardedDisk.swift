@@ -3,15 +3,15 @@ import EtcdAPI
 import Synchronization
 import WAL
 
-/// Lets a node change only the data directory that it opened, and not one that has taken over its path.
+/// A disk that refuses changes once the node's data directory has been deleted, moved or replaced ("displaced").
 ///
-/// The WAL is recognised by its last file, because a restore may refill the existing directories.
+/// It tracks the WAL's last file instead of the WAL directory, because a restore may refill the existing directories.
 final class GuardedDisk: Disk {
   private let disk: any Disk
   private let snapshotPath: String
   private let checkpointPath: String
   private let checkpoint: Mutex<PinnedFile?>
-  /// Each is nil until it exists.
+  /// The last WAL file and the snapshot directory. Each is nil until it exists.
   private let pins = Mutex<(tail: PinnedFile?, snapshots: PinnedFile?)>((nil, nil))
 
   init(_ disk: any Disk, folder: String) {
@@ -33,25 +33,26 @@ final class GuardedDisk: Disk {
 
   /// True if the database file has been deleted or moved, but the directories are in their places.
   var isCheckpointMissing: Bool {
-    checkpoint.withLock { $0 }?.isDisplaced == true && displaced == nil && (try? exists(checkpointPath)) == false
+    guard let file = checkpoint.withLock({ $0 }), file.isDisplaced else { return false }
+    return displaced == nil && (try? exists(checkpointPath)) == false
   }
 
-  /// If the WAL is gone, only a checkpoint can save its writes. But one must neither end up beside another WAL,
-  /// nor replace the checkpoint of a restore that is under way.
+  /// Whether a checkpoint may be written. If the WAL is gone, only a checkpoint can save the data, but it must neither
+  /// end up beside another node's WAL, nor replace the database of a restore in progress.
   var allowsCheckpoints: Bool {
     let (tail, snapshots) = pins.withLock { $0 }
-    var isOwnOrMissing: Bool {
+    var isCheckpointOwnOrMissing: Bool {
       checkpoint.withLock { $0 }?.isDisplaced == false || (try? exists(checkpointPath)) == false
     }
-    if snapshots?.isDisplaced == true {
+    if let snapshots, snapshots.isDisplaced {
       // The node's own WAL may be of no use without a checkpoint in the recreated directory.
-      return tail?.isDisplaced == false && (try? exists(snapshotPath)) == true && isOwnOrMissing
+      return tail?.isDisplaced == false && (try? exists(snapshotPath)) == true && isCheckpointOwnOrMissing
     }
     guard let tail, tail.isDisplaced else { return true }
-    return isOwnOrMissing && (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
+    return isCheckpointOwnOrMissing && (try? LogWriter.exists(Self.folder(of: tail.path), on: disk)) == false
   }
 
-  /// Nil if the space is unlimited or unknown.
+  /// The free space on the WAL's file system; nil if it is unlimited or unknown.
   var freeBytesBesideWAL: Double? { pins.withLock { $0.tail }?.freeBytes }
 
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
@@ -100,8 +101,9 @@ final class GuardedDisk: Disk {
 
   private var displaced: PinnedFile? {
     let (tail, snapshots) = pins.withLock { $0 }
-    if tail?.isDisplaced == true { return tail }
-    return snapshots?.isDisplaced == true ? snapshots : nil
+    if let tail, tail.isDisplaced { return tail }
+    if let snapshots, snapshots.isDisplaced { return snapshots }
+    return nil
   }
 
   private func check(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {

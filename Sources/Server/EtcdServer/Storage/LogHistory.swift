@@ -48,10 +48,11 @@ package struct LogHistory {
       guard let snapshot = try? LogSnapshot(serializedBytes: Array(record.payload)) else {
         throw InvalidRecord("not a snapshot's place")
       }
-      // A log begins with an empty one, and a single flipped bit turns a checksum record into one.
+      // Ignore empty snapshot records: every log begins with one, and a checksum record with a flipped bit looks like
+      // one.
       if snapshot.index == 0 { break }
       if snapshot.index >= self.snapshot.index { self.snapshot = snapshot }
-      // A member receives a snapshot only if its log doesn't have that entry. The rest of its log is then invalid, too.
+      // A snapshot that doesn't match the log came from the leader, and invalidates all entries read so far.
       if snapshot.index == position.index, snapshot.term != termAtPosition {
         forgetEntries()
         earlierEntries = []
@@ -71,11 +72,13 @@ package struct LogHistory {
     }
     if earlierEntries.last?.index != position.index { earlierEntries = [] }
     var earlierBytes = 0
-    let kept = earlierEntries.suffix(LogRetention.entryCount).reversed().prefix { entry in
+    var keptCount = 0
+    for entry in earlierEntries.suffix(LogRetention.entryCount).reversed() {
       earlierBytes += entry.data.count
-      return earlierBytes <= LogRetention.byteCount
+      if earlierBytes > LogRetention.byteCount { break }
+      keptCount += 1
     }
-    earlierEntries.removeFirst(earlierEntries.count - kept.count)
+    earlierEntries.removeFirst(earlierEntries.count - keptCount)
     // A checkpoint contains only committed entries, even if the log doesn't say so yet.
     hardState.commit = max(hardState.commit, position.index)
     guard hardState.commit <= max(end, position.index) else {
@@ -116,7 +119,7 @@ package struct LogHistory {
     guard entry.index > position.index else {
       // The entry replaced everything that followed in the log at that time.
       forgetEntries()
-      return keep(entry)
+      return appendEarlierEntry(entry)
     }
     // The index can be any number in a damaged log.
     let distance = entry.index - position.index - 1
@@ -134,13 +137,13 @@ package struct LogHistory {
     byteCount += size
   }
 
-  private mutating func keep(_ entry: RaftEntry) {
+  private mutating func appendEarlierEntry(_ entry: RaftEntry) {
     if let first = earlierEntries.first, let last = earlierEntries.last {
-      let isNext = entry.index > first.index && entry.index <= last.index + 1
-      earlierEntries.removeLast(isNext ? Int(last.index + 1 - entry.index) : earlierEntries.count)
+      let isContiguous = entry.index > first.index && entry.index <= last.index + 1
+      earlierEntries.removeLast(isContiguous ? Int(last.index + 1 - entry.index) : earlierEntries.count)
     }
     earlierEntries.append(entry)
-    // Not for each entry: that would move all others each time.
+    // Trim in batches, because each removal from the front moves all remaining entries.
     if earlierEntries.count > 2 * LogRetention.entryCount { earlierEntries.removeFirst(LogRetention.entryCount) }
   }
 

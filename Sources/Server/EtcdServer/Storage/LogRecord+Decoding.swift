@@ -1,7 +1,8 @@
 import EtcdAPI
 import WAL
 
-/// The checksum doesn't cover a record's kind, so each property is nil unless the payload has exactly that form.
+/// Strict decoders, which return nil if the payload has unknown fields. This detects a record whose kind is corrupt,
+/// which the WAL's checksum doesn't cover.
 extension LogRecord {
   package var decodedMetadata: LogMetadata? {
     guard let metadata = try? LogMetadata(serializedBytes: Array(payload)), metadata.unknownFields.data.isEmpty

@@ -1,17 +1,17 @@
 import EtcdAPI
 import EtcdState
 
-/// The sources of a cluster's members contradict each other. A guess could let a minority commit.
+/// The stored records of a cluster's membership contradict each other. Guessing could let a minority commit.
 package struct MembershipConflict: Error {
-  /// The end of a sentence about the log or the snapshot.
+  /// The problem, as a phrase whose subject is the WAL or the snapshot, such as "lists member 8e9e, but…".
   package var what: String
 
   init(_ what: String) { self.what = what }
 }
 
 extension Membership {
-  /// The members as Raft counts them. Its configuration decides who belongs to the cluster and who votes; only names
-  /// and URLs are taken from here.
+  /// Returns this membership corrected by Raft's configuration, which decides who is a member and who votes. The
+  /// members keep their names and URLs.
   package func following(_ confState: RaftConfState) throws(MembershipConflict) -> Membership {
     var counted: [Member] = []
     for id in confState.voters + confState.learners {

@@ -1,16 +1,16 @@
-/// Notices that the database file is gone, without a look at the disk for each write.
+/// Detects that the database file is gone, checking the disk at most once per second.
 ///
-/// The file must be missing twice in a row. Someone who deletes the whole directory must not find a new file in it.
+/// The file must be missing twice in a row, so that it isn't recreated while someone is deleting the whole directory.
 struct MissingCheckpointDetector {
   private static let interval = Duration.seconds(1)
 
-  private var nextLook = Duration.zero
+  private var nextCheck = Duration.zero
   private var wasMissing = false
 
   /// - Parameter isMissing: looks at the disk.
   mutating func detects(now: Duration, isMissing: () -> Bool) -> Bool {
-    guard now >= nextLook else { return false }
-    nextLook = now + Self.interval
+    guard now >= nextCheck else { return false }
+    nextCheck = now + Self.interval
     let wasMissingBefore = wasMissing
     wasMissing = isMissing()
     return wasMissingBefore && wasMissing

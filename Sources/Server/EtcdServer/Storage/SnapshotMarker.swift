@@ -8,8 +8,8 @@ import WAL
 
 /// The small file `member/snap/TERM-INDEX.snap`, in which etcd up to 3.6 finds the beginning of the log.
 ///
-/// etcd reads the members from the newest of these files that the log has a record of, and so does ``ClusterLog``. They
-/// have the form of its v2 store (server/etcdserver/api/snap, api/v2store).
+/// etcd and ``ClusterLog`` read the members from the newest such file that has a snapshot record in the WAL. The
+/// members are stored in the format of etcd's v2 store (server/etcdserver/api/snap, api/v2store).
 package struct SnapshotMarker {
   static let suffix = ".snap"
 

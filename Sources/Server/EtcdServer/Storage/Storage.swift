@@ -10,7 +10,7 @@ import EtcdState
 ///
 /// Called by the replication thread, one call at a time.
 public protocol Storage: AnyObject, Sendable {
-  /// Makes what was recovered durable. Until this call or the first append, the storage changes nothing, even when it is
+  /// Makes the recovered data durable. Before this call or the first append, nothing is written, even if the storage is
   /// closed.
   /// - Parameter recovered: the state with the committed entries. It is written now if etcd could misread the
   ///   directory.
@@ -23,8 +23,8 @@ public protocol Storage: AnyObject, Sendable {
   /// later call throws the same error: the node can still answer reads, but must be restarted to write.
   func append(_ entries: [RaftEntry], hardState: RaftHardState?) throws(EtcdError)
 
-  /// Starts a checkpoint in the background if the log has outgrown the last one or the state has long been unsaved, and
-  /// completes one that has been written. Must also be called regularly while nothing is written.
+  /// Starts a checkpoint in the background if the log has grown enough or changes have been unsaved for too long, and
+  /// records a finished checkpoint in the log. Must also be called regularly while the node is idle.
   /// - Parameters:
   ///   - state: the state with every entry up to `position` applied, and none after it.
   ///   - position: the last entry applied; it has been appended.
@@ -36,7 +36,7 @@ public protocol Storage: AnyObject, Sendable {
 
   /// Replaces the last checkpoint by a received one, and restarts the log after it. It is durable when the call
   /// returns.
-  /// - Parameter file: has this checkpoint, and is synced; nil if it must be written.
+  /// - Parameter file: a synced file that already contains the checkpoint; nil if the checkpoint must be written.
   func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError)
 
   /// Whether the log could not be repaired or written because the disk is full.
@@ -58,15 +58,15 @@ public protocol Storage: AnyObject, Sendable {
 
   /// Closes the directory after any unfinished checkpoint.
   /// - Parameters:
-  ///   - checkpoint: the final state. It is written if the last checkpoint is older or missing, so that a copy of the backend file
-  ///     is complete.
+  ///   - checkpoint: the final state. It is written if the last checkpoint is older or missing, so that a copy of the
+  ///     backend file is complete.
   ///   - then: called when the directory is closed.
   func close(with checkpoint: Checkpoint?, then: @escaping @Sendable () -> Void)
 }
 
 /// The existing checkpoint, and whether a newer one failed.
 public struct LastCheckpoint: Sendable {
-  /// The bytes of the file's pages, which `endpoint status` reports as the database's size. 0 before the first checkpoint.
+  /// The file's size in bytes, which `endpoint status` reports as the database size. 0 before the first checkpoint.
   public var size: Int
   /// The error of the latest checkpoint, if it failed. The log keeps everything until one succeeds.
   public var failure: EtcdError?

@@ -1,7 +1,7 @@
 import BoltFile
 import Synchronization
 
-/// The backend file of a checkpoint, made as it is read. Sending it needs no space on the disk, and no time to write there.
+/// Generates a checkpoint's backend file while it is being read, so that it can be sent without being written to disk.
 public final class StreamedCheckpoint: Sendable {
   private struct Progress {
     var pairs: Checkpoint.Pairs
@@ -11,7 +11,7 @@ public final class StreamedCheckpoint: Sendable {
   public let size: Int
   private let progress: Mutex<Progress>
 
-  /// Goes through all records once, to find out the head of the file.
+  /// Makes a measuring pass over all records, because the file's size and its leading meta pages depend on them.
   public init(_ checkpoint: Checkpoint) {
     var progress = Progress(pairs: Checkpoint.Pairs(of: checkpoint))
     var measuring = Progress(pairs: progress.pairs, encoder: BoltEncoder(onlyMeasures: true))

@@ -8,7 +8,7 @@ extension V2Content {
     var log = try ClusterLog(reading: walDirectory, upTo: .max, on: disk, message)
     let store = try diskCall(message) { () throws(DiskError) in try log.readV2Store(in: folder, on: disk) }
     guard let store else {
-      // Without the snapshot's file, any write that the log still has counts.
+      // The `.snap` file is missing or damaged, so search the whole log for v2 writes instead.
       self.init(nil, try ClusterLog(reading: walDirectory, upTo: 0, on: disk, message))
       return
     }
@@ -17,7 +17,7 @@ extension V2Content {
 
   init(_ store: V2Store?, _ log: ClusterLog) {
     self = []
-    if store?.hasClientContent == true { insert(.snapshot) }
+    if let store, store.hasClientContent { insert(.snapshot) }
     if log.hasV2Writes { insert(.log) }
   }
 }

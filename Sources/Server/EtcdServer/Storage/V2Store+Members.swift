@@ -30,20 +30,23 @@ extension V2Store {
     self.init(root: .folder("/", [.folder("/0", cluster), .folder("/1", [])]))
   }
 
-  /// Nil if a member can't be read.
+  /// The members in the store; nil if any of them can't be decoded.
   var membership: Membership? {
     let cluster = root.children?["0"]?.children ?? [:]
     var members: [Member] = []
     for (key, node) in cluster["members"]?.children ?? [:] {
       guard let id = UInt64(key, radix: 16) else { return nil }
-      // A member that publishes its name just after its removal leaves only that.
+      // Skip the leftover of a member that published its name just after its removal: it has only `attributes`.
       guard let file = node.children?["raftAttributes"] else { continue }
       guard let raft = file.decoded(as: RaftAttributes.self) else { return nil }
       let published = node.children?["attributes"]?.decoded(as: Attributes.self)
       members.append(
         .with {
-          ($0.id, $0.peerUrls, $0.isLearner) = (id, raft.peerURLs ?? [], raft.isLearner ?? false)
-          ($0.name, $0.clientUrls) = (published?.name ?? "", published?.clientURLs ?? [])
+          $0.id = id
+          $0.peerUrls = raft.peerURLs ?? []
+          $0.isLearner = raft.isLearner ?? false
+          $0.name = published?.name ?? ""
+          $0.clientUrls = published?.clientURLs ?? []
         })
     }
     let removed = (cluster["removed_members"]?.children ?? [:]).keys.compactMap { UInt64($0, radix: 16) }

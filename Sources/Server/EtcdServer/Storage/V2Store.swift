@@ -28,7 +28,10 @@ struct V2Store: Codable {
     }
 
     static func folder(_ path: String, _ children: [Node]) -> Node {
-      let named = children.map { (String($0.path[$0.path.index(after: $0.path.lastIndex(of: "/")!)...]), $0) }
+      let named = children.map { child in
+        let lastSlash = child.path.lastIndex(of: "/")!
+        return (String(child.path[lastSlash...].dropFirst()), child)
+      }
       return Node(path: path, children: Dictionary(uniqueKeysWithValues: named))
     }
 
@@ -39,7 +42,7 @@ struct V2Store: Codable {
     fileprivate var hasChildren: Bool { children?.isEmpty == false }
   }
 
-  /// True if it has anything but the members. Users and roles leave their empty directories behind.
+  /// Whether the store has keys, users or roles. The empty directories that deleted users and roles leave don't count.
   var hasClientContent: Bool {
     (root.children ?? [:]).contains { name, node in
       switch name {

@@ -74,7 +74,7 @@ package struct Credentials: Sendable {
   }
 
   /// Logs a failed login for the operator.
-  func noteRefusal(of user: String, _ error: EtcdError) {
+  func logFailedLogin(of user: String, _ error: EtcdError) {
     if error == .authNotEnabled { return }
     logger.warning(
       "invalid authentication was requested", metadata: ["user": "\(user)", "error": "\(error.message)"])

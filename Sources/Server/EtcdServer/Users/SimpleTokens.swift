@@ -7,25 +7,25 @@ import EtcdState
 /// Every member derives the token from the login's entry, but releases disagree on the index. A login at etch is
 /// therefore written twice in a row, which gives one token that all of them accept:
 ///
-///     entries with the same letters                   12    13
-///     etcd 3.4 to 3.5.2, etch 0.2.0: the entry's     .12   .13
-///     etcd since 3.5.3: the one before it            .11   .12
+///     index of the login's entry                            12    13
+///     suffix in etcd 3.4 to 3.5.2, etch 0.2.0 (index)      .12   .13
+///     suffix in etcd since 3.5.3 (index - 1)               .11   .12
 ///
-/// etch accepts both forms of the last entry, and issues the second.
+/// In this example, etch issues `.12`, and accepts both `.12` and `.13`.
 ///
 /// A token expires when it hasn't been used for a while. It also becomes invalid when its user is deleted or changes
 /// the password, and when authentication is disabled.
 struct SimpleTokens: Sendable {
   private struct Holder: Sendable {
     var user: String
-    /// Of the login's last entry.
+    /// The index of the login's last entry.
     var index: UInt64
     var deadline: Duration
   }
 
   /// How long an unused token remains valid.
   private let lifetime: Duration
-  /// Keyed by the letters.
+  /// The logins, keyed by the token's random prefix.
   private var holders: [String: Holder] = [:]
   /// The number of tokens at which expired ones are removed.
   private var purgeCount = 64
@@ -81,7 +81,8 @@ struct SimpleTokens: Sendable {
   }
 
   private func holder(_ prefix: String, _ index: UInt64) -> Holder? {
-    holders[prefix].flatMap { index == $0.index || index == $0.index - 1 ? $0 : nil }
+    guard let holder = holders[prefix], index == holder.index || index == holder.index - 1 else { return nil }
+    return holder
   }
 
   private mutating func forget(_ user: String) {

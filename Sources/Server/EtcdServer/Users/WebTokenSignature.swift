@@ -35,7 +35,7 @@ struct WebTokenSignature: Sendable {
 
   /// - Parameters:
   ///   - privateKey: in PEM, or any bytes for HS256, HS384 and HS512.
-  ///   - publicKey: in PEM, or a certificate. Optional with a private key, but then it must belong to that.
+  ///   - publicKey: in PEM, or a certificate. If both keys are given, they must match.
   init(_ method: Method, privateKey: Data?, publicKey: Data?) throws(EtcdError) {
     self.method = method
     func refuse(_ cause: String, _ remedy: String) -> EtcdError {
@@ -48,7 +48,7 @@ struct WebTokenSignature: Sendable {
     func keys<Private, Public>(
       _ makePrivate: (String) throws -> Private, _ makePublic: (String) throws -> Public,
       _ derive: (Private) -> Public, _ bytes: (Public) -> Data
-    ) throws(EtcdError) -> (Private?, Public) {
+    ) throws(EtcdError) -> (privateKey: Private?, publicKey: Public) {
       do {
         let ownKey = try privateText.map(makePrivate)
         let given = try publicText.map(makePublic)
@@ -83,22 +83,22 @@ struct WebTokenSignature: Sendable {
       let pair = try keys(
         { try _RSA.Signing.PrivateKey(pemRepresentation: $0) }, { try _RSA.Signing.PublicKey(pemRepresentation: $0) },
         { $0.publicKey }, { $0.derRepresentation })
-      key = .rsa(pair.0, pair.1)
+      key = .rsa(pair.privateKey, pair.publicKey)
     case .es256:
       let pair = try keys(
         { try P256.Signing.PrivateKey(pemRepresentation: $0) }, { try P256.Signing.PublicKey(pemRepresentation: $0) },
         { $0.publicKey }, { $0.derRepresentation })
-      key = .p256(pair.0, pair.1)
+      key = .p256(pair.privateKey, pair.publicKey)
     case .es384:
       let pair = try keys(
         { try P384.Signing.PrivateKey(pemRepresentation: $0) }, { try P384.Signing.PublicKey(pemRepresentation: $0) },
         { $0.publicKey }, { $0.derRepresentation })
-      key = .p384(pair.0, pair.1)
+      key = .p384(pair.privateKey, pair.publicKey)
     case .es512:
       let pair = try keys(
         { try P521.Signing.PrivateKey(pemRepresentation: $0) }, { try P521.Signing.PublicKey(pemRepresentation: $0) },
         { $0.publicKey }, { $0.derRepresentation })
-      key = .p521(pair.0, pair.1)
+      key = .p521(pair.privateKey, pair.publicKey)
     }
   }
 
@@ -164,10 +164,10 @@ struct WebTokenSignature: Sendable {
   private static func publicKey(in text: String) -> String {
     guard let document = try? PEMDocument.parseMultiple(pemString: text).first, document.discriminator == "CERTIFICATE",
       case .constructed(let certificate)? = try? DER.parse(document.derBytes).content,
-      case .constructed(let fields)? = certificate.first(where: { _ in true })?.content
+      case .constructed(let fields)? = Array(certificate).first?.content
     else { return text }
-    // After the serial number, the algorithm, the issuer, the validity and the subject. Optional fields have other
-    // tags.
+    // The key follows five fields: serial number, algorithm, issuer, validity and subject. The filter drops optional
+    // fields, whose tags aren't universal.
     guard let key = fields.filter({ $0.identifier.tagClass == .universal }).dropFirst(5).first else { return text }
     return PEMDocument(type: "PUBLIC KEY", derBytes: Array(key.encodedBytes)).pemString
   }

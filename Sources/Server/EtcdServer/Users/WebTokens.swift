@@ -54,7 +54,7 @@ struct WebTokens: Sendable {
     var username: String
     /// etcd's auth revision when the token was issued.
     var revision: UInt64
-    /// The times from and until which the token is valid, in seconds since 1970.
+    /// The expiry time and the "not before" time, in seconds since 1970.
     var exp: Double?
     var nbf: Double?
   }
@@ -82,7 +82,7 @@ struct WebTokens: Sendable {
   /// Returns the content of a token if it was issued here and is valid now.
   /// - Parameter now: seconds since 1970.
   func verify(_ token: String, now: Double) -> Claims? {
-    // Any client can send a token of nothing but periods.
+    // Limit the splits, because any client can send a huge token that consists only of periods.
     let parts = token.split(separator: ".", maxSplits: 3, omittingEmptySubsequences: false)
     let decoder = JSONDecoder()
     guard parts.count == 3, let headerBytes = Data(base64URL: parts[0]), let claimBytes = Data(base64URL: parts[1]),
