@@ -26,7 +26,7 @@ public final class AdmissionRouter: CallRouter {
 
   public func open(_ call: ServerCall) -> (any CallReceiver)? {
     let raftStatus = node.raftStatus
-    if raftStatus.isLearner, Self.others.contains(call.path) {
+    if raftStatus.isLearner, Self.pathsRefusedByLearner.contains(call.path) {
       call.finish(GRPCStatus(.notSupportedForLearner))
       return nil
     }
@@ -38,7 +38,8 @@ public final class AdmissionRouter: CallRouter {
     guard let receiver = calls.open(call) else { return nil }
     if let token = call.token { awaitLogin(of: token, for: call) }
     if demandsLeader, Self.streams.contains(call.path) { watchLeader(for: call) }
-    return raftStatus.isLearner && call.path == RPCs.range.path ? LearnersRange(call, receiver) : receiver
+    let isRangeAtLearner = raftStatus.isLearner && call.path == RPCs.range.path
+    return isRangeAtLearner ? LearnersRange(call, receiver) : receiver
   }
 
   /// Holds the client's messages until this member can identify the client.
@@ -48,29 +49,28 @@ public final class AdmissionRouter: CallRouter {
     node.awaitLogin(of: token) { bound.run { $0.isReceiving = true } }
   }
 
-  /// The methods that a learner doesn't serve.
-  private static let others = Set(RPCs.all.map(\.path)).subtracting([
+  private static let pathsRefusedByLearner = Set(RPCs.all.map(\.path)).subtracting([
     RPCs.status.path, RPCs.range.path, RPCs.snapshot.path,
   ])
   private static let streams = Set(RPCs.all.filter { $0.streaming != .unary }.map(\.path))
 
   /// Checks at every election timeout if a leader is known, and ends the stream after three failures in a row. A new
   /// connection costs a client more than waiting for an election.
-  private func watchLeader(for call: ServerCall, after leaderlessLooks: Int = 0) {
+  private func watchLeader(for call: ServerCall, after earlierFailures: Int = 0) {
     let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
     call.eventLoop.scheduleTask(in: TimeAmount(node.electionTimeout)) { [self] in
       if bound.value.hasEnded { return }
-      let looks = node.raftStatus.leader == 0 ? leaderlessLooks + 1 : 0
-      if looks == 3 {
+      let failures = node.raftStatus.leader == 0 ? earlierFailures + 1 : 0
+      if failures == 3 {
         bound.value.abort(GRPCStatus(.noLeader))
       } else {
-        watchLeader(for: bound.value, after: looks)
+        watchLeader(for: bound.value, after: failures)
       }
     }
   }
 }
 
-/// A learner lags behind, so it only answers reads that accept stale data.
+/// A Range call at a learner, which lags behind and so answers only serializable reads.
 private final class LearnersRange: CallReceiver {
   private let call: ServerCall
   private let receiver: any CallReceiver

@@ -15,8 +15,8 @@ public struct ClientListener: Sendable {
   ///   - http: answers requests that are not gRPC.
   ///   - sharesPort: whether other processes may listen on the same port.
   ///   - isReading: whether connections are accepted at once. Otherwise they wait for ``setReading(_:)``.
-  ///   - openConnections: lists the connections, also those of other ports.
-  ///   - kind: the share of the file descriptors that the connections use.
+  ///   - openConnections: the registry of connections, which several ports may share.
+  ///   - kind: selects the file descriptor budget that the connections count against.
   ///   - report: called for connections that ended with an error.
   ///   - whenFull: called when new connections have to wait.
   public static func bind(

@@ -34,7 +34,9 @@ public final class MetricsRouter: CallRouter {
       ("/grpc.health.v1.Health/Check", EtcdMethod.Streaming.unary), ("/grpc.health.v1.Health/Watch", .server),
     ]
     methods = Dictionary(
-      uniqueKeysWithValues: (known + health).map { ($0, MethodMetrics(path: $0, $1, families)) })
+      uniqueKeysWithValues: (known + health).map { path, streaming in
+        (path, MethodMetrics(path: path, streaming, families))
+      })
   }
 
   public func open(_ call: ServerCall) -> (any CallReceiver)? {
@@ -148,10 +150,11 @@ private final class TimedCall: CallObserver {
 }
 
 extension String {
-  /// Whether the text has the form "3.5". Clients can send anything, and each version creates a metric.
+  /// Whether the text has the form "3.5". This check keeps clients from creating unlimited metric labels.
   fileprivate var isVersion: Bool {
     let parts = split(separator: ".", omittingEmptySubsequences: false)
-    return parts.count == 2 && parts.allSatisfy { (1...2).contains($0.count) && $0.utf8.allSatisfy(\.isDigit) }
+    guard parts.count == 2 else { return false }
+    return parts.allSatisfy { (1...2).contains($0.count) && $0.utf8.allSatisfy(\.isDigit) }
   }
 }
 

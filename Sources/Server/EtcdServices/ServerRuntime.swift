@@ -5,27 +5,27 @@ import NIOPosix
 import Platform
 import Synchronization
 
-/// The clock and the threads of a server. While there is only one connection, its event loop commits the client's writes
-/// by itself, which saves each write two changes of threads:
+/// The clock and the threads of a server. While there is only one client connection, writes are committed directly on
+/// its event loop, which saves two thread switches per write:
 ///
 ///     one connection        event loop      read | write, sync, apply | answer
 ///     several               event loops     read | read | read          answer | …
 ///                           commit thread         write, sync, apply
 ///
 /// An event loop that waits for the disk can't accept connections, so the commit thread takes over if the disk is slow.
-/// It also applies every long write.
+/// The commit thread also applies every long write.
 public final class ServerRuntime: NodeRuntime {
   private let threads: any NodeRuntime
   private let connections: OpenConnections
-  /// The disk counts as slow until then.
+  /// The time until which the disk counts as slow.
   private let slowUntil = Mutex(Duration.zero)
   private let isCommittingOnLoop = Atomic(false)
 
   private static let slowCommit = Duration.milliseconds(10)
   private static let slowPeriod = Duration.seconds(10)
 
-  /// Not a dispatch queue, which moves from thread to thread. malloc has a heap for each of them, and each heap would in
-  /// turn grow to the size of the history between two compactions.
+  /// A dedicated thread, because a dispatch queue moves between threads. malloc keeps a heap per thread, and each of
+  /// those heaps would grow to the size of the uncompacted history.
   private static let commitThread = try? ThreadPool()
 
   public init(_ connections: OpenConnections, on threads: any NodeRuntime = SystemRuntime()) {
@@ -47,11 +47,11 @@ public final class ServerRuntime: NodeRuntime {
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
     guard lane == .commit, let commitThread = Self.commitThread else { return threads.run(on: lane, work) }
-    // Entries from etcd may be nested too deeply for a small stack.
+    // Committing on the event loop needs a large stack, because entries from etcd may be deeply nested.
     guard ThreadStack.isDefaultLarge, !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop,
       now >= slowUntil.withLock({ $0 })
     else { return commitThread.submit(work) }
-    // Runs once everything that the loop has read is in the batch.
+    // Defer the work, so that all requests that the loop has just read join the same batch.
     loop.execute { [self] in
       let begun = now
       isCommittingOnLoop.store(true, ordering: .relaxed)

@@ -8,7 +8,7 @@ import SwiftProtobuf
 /// A call that makes several requests to the node and waits between them: locks and elections. Such calls are few and
 /// long, so each has a task. The task is cancelled when the call ends early.
 final class AsyncCall<Request: Message & Sendable, Response: Message & Sendable>: OneRequestCall {
-  /// Answers a request with its last response; nil if all have been sent.
+  /// Handles a request. Returns the final response, or nil if all responses were sent through ``AsyncReplies``.
   typealias Body = @Sendable (Request, LockRecipe, AsyncReplies<Response>) async throws(EtcdError) -> Response?
 
   private let router: ServiceRouter
@@ -29,7 +29,7 @@ final class AsyncCall<Request: Message & Sendable, Response: Message & Sendable>
     do throws(EtcdError) {
       let request = try Request(message)
       let caller: Caller
-      // etcd serves these calls through its own client, which drops the codes of errors.
+      // Errors get the code `unknown`, as in etcd, whose internal client drops the original code.
       do throws(EtcdError) { caller = try router.caller(of: call) } catch {
         return call.finish(GRPCStatus(.unknown, error.message))
       }
@@ -58,7 +58,7 @@ final class AsyncCall<Request: Message & Sendable, Response: Message & Sendable>
 
   func writable() { replies.resume() }
 
-  /// Waiting for a lock can take any time.
+  /// Aborts the call, because waiting for a lock could delay the shutdown indefinitely.
   func serverStops() { call.abort(GRPCStatus(.stopped)) }
 }
 
@@ -91,19 +91,19 @@ final class AsyncReplies<Response: Message & Sendable>: Sendable {
 }
 
 extension ServiceRouter {
-  private static func sequence<Request: Message & Sendable, Response: Message & Sendable>(
+  private static func unaryMethod<Request: Message & Sendable, Response: Message & Sendable>(
     _ function: @escaping @Sendable (LockRecipe) -> (Request) async throws(EtcdError) -> Response
   ) -> Method {
     { AsyncCall($0, $1) { request, recipe, _ async throws(EtcdError) in try await function(recipe)(request) } }
   }
 
   static let lockMethods: [String: Method] = [
-    RPCs.lock.path: sequence(LockRecipe.lock),
-    RPCs.unlock.path: sequence(LockRecipe.unlock),
-    RPCs.campaign.path: sequence(LockRecipe.campaign),
-    RPCs.proclaim.path: sequence(LockRecipe.proclaim),
-    RPCs.leader.path: sequence(LockRecipe.leader),
-    RPCs.resign.path: sequence(LockRecipe.resign),
+    RPCs.lock.path: unaryMethod(LockRecipe.lock),
+    RPCs.unlock.path: unaryMethod(LockRecipe.unlock),
+    RPCs.campaign.path: unaryMethod(LockRecipe.campaign),
+    RPCs.proclaim.path: unaryMethod(LockRecipe.proclaim),
+    RPCs.leader.path: unaryMethod(LockRecipe.leader),
+    RPCs.resign.path: unaryMethod(LockRecipe.resign),
     RPCs.observe.path: {
       AsyncCall($0, $1) {
         (request: LeaderRequest, recipe, replies: AsyncReplies<LeaderResponse>) async throws(EtcdError) in

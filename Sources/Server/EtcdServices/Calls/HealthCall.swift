@@ -2,8 +2,8 @@ import EtcdAPI
 import GRPCWire
 import NIOCore
 
-/// gRPC's health protocol (grpc/health/v1/health.proto). A node that answers is serving. etcd has a single service name
-/// here, the empty one.
+/// gRPC's health protocol (grpc/health/v1/health.proto). The status is always SERVING. As in etcd, the only known
+/// service name is the empty string.
 ///
 ///     HealthCheckRequest { string service = 1 }     HealthCheckResponse { ServingStatus status = 1 }
 final class HealthCall: OneRequestCall {

@@ -7,7 +7,7 @@ import NIOCore
 final class KeepAliveCall: CallReceiver {
   private let router: ServiceRouter
   private let call: ServerCall
-  /// Renewals without a response. The client may have sent everything and still wait for them.
+  /// The number of unanswered renewals. The call stays open for them after the client has closed its side.
   private var pendingCount = 0
   private var hasReceivedEnd = false
 

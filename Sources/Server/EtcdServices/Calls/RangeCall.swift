@@ -22,7 +22,7 @@ final class RangeCall: OneRequestCall {
       try request.validate()
       let waiting = WaitingCall(call, router.slowCalls)
       router.node.find(request, by: try router.caller(of: call)) { result in
-        waiting.noteAnswer(to: request)
+        waiting.logIfSlow(request: request)
         waiting.finish(encoded: result.map(\.encodedResponse))
       }
     } catch {

@@ -9,12 +9,12 @@ import NIOCore
 ///
 ///     { kvs: 10 keys } { kvs: 20 keys } …  { kvs: the rest, header, count, more }
 ///
-/// Each part is read when the client has received the previous ones. Only a range that is sorted by another field than the
-/// key is read at once.
+/// Each part is read when the client has received the previous ones. The exception is a range that isn't sorted by key,
+/// which is read all at once.
 final class RangeStreamCall: OneRequestCall {
   /// The number of keys in the first part. Later ones depend on the size of those before.
   private static let firstLimit: Int64 = 10
-  /// The bytes that a part should have: those of the largest request.
+  /// The target size of a part in bytes: etcd's default `--max-request-bytes`.
   private static let partSize = 1_572_864
 
   private let router: ServiceRouter
@@ -54,13 +54,16 @@ final class RangeStreamCall: OneRequestCall {
     }
   }
 
-  func ended(_ status: GRPCStatus) { (rest, sorted) = (nil, nil) }
+  func ended(_ status: GRPCStatus) {
+    rest = nil
+    sorted = nil
+  }
 
-  func writable() { sorted == nil ? readNext() : sendSorted() }
+  func writable() { if sorted == nil { readNext() } else { sendSorted() } }
 
   private static func check(_ request: RangeRequest) throws(EtcdError) {
-    // As in etcd, any target is accepted without an order, although it then means the ascending one.
-    if request.sortOrder == .descend || request.sortOrder == .ascend && request.sortTarget != .key {
+    // As in etcd, any sort target is accepted if no order is given, although the result is then sorted ascending.
+    if request.sortOrder == .descend || (request.sortOrder == .ascend && request.sortTarget != .key) {
       throw .streamWithOrder
     }
     if request.minModRevision != 0 || request.maxModRevision != 0 || request.minCreateRevision != 0
@@ -88,11 +91,14 @@ final class RangeStreamCall: OneRequestCall {
   private func sendSorted() {
     while call.isWritable, !call.hasEnded, let (unsent, end) = sorted {
       var size = 0
-      let kvs = unsent.prefix { kv in
-        // The numbers of a key take up to 48 bytes.
-        defer { size += kv.key.count + kv.value.count + 48 }
-        return size < Self.partSize
+      var count = 0
+      for kv in unsent {
+        if size >= Self.partSize { break }
+        // A key's revisions, version and lease take up to 48 bytes.
+        size += kv.key.count + kv.value.count + 48
+        count += 1
       }
+      let kvs = unsent.prefix(count)
       let isLast = kvs.count == unsent.count
       sorted = isLast ? nil : (unsent.dropFirst(kvs.count), end)
       var response = RangeStreamResponse()
@@ -145,6 +151,7 @@ final class RangeStreamCall: OneRequestCall {
         return call.finish()
       }
       sent += count
+      // Continue with the smallest key after the last one sent.
       request.key = found.kvs.last!.key + [0]
       request.limit = min(Self.limit(after: request.limit, size: message.readableBytes), remaining)
       rest = request
@@ -155,7 +162,7 @@ final class RangeStreamCall: OneRequestCall {
     }
   }
 
-  /// Adjusts the number of keys so that a part has about ``partSize``. Halves or doubles it only when the size is off by
+  /// Adjusts the number of keys so that a part has about ``partSize``. Halves or doubles it only if the size is off by
   /// more than a factor of two.
   private static func limit(after limit: Int64, size: Int) -> Int64 {
     if size < partSize / 2 { return limit * 2 }

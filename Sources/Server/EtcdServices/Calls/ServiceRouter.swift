@@ -6,9 +6,8 @@ import NIOCore
 
 /// Routes calls of etcd's gRPC services to a node, by their paths.
 ///
-///     event loop   bytes -> request -> node.put(…, then: )          responses to reads come at once
-///     elsewhere                              then(response)         those to writes from the committing thread
-///     event loop   bytes <- response <-------'
+/// Requests are decoded on the call's event loop. The node may complete them on another thread, from which the response
+/// returns to the event loop.
 public final class ServiceRouter: CallRouter {
   let node: EtcdNode
   let slowCalls: SlowCallLog?
@@ -36,7 +35,8 @@ public final class ServiceRouter: CallRouter {
     return try node.caller(token: call.token, commonName: commonName)
   }
 
-  private static let services = Set(methods.keys.map { String($0.dropFirst().prefix { $0 != "/" }) })
+  /// The service names, taken from paths of the form `/SERVICE/METHOD`.
+  private static let services = Set(methods.keys.map { path in String(path.dropFirst().prefix { $0 != "/" }) })
 }
 
 extension ServerCall {

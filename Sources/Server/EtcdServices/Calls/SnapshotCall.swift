@@ -11,7 +11,7 @@ final class SnapshotCall: OneRequestCall {
   private var sender: SnapshotSender?
   var hasRequest = false
   private var isReading = false
-  /// Waits until the client has received the previous chunks.
+  /// A chunk that has been read, and waits for the call to become writable. An empty chunk marks the end of the file.
   private var ready: Data?
 
   init(_ router: ServiceRouter, _ call: ServerCall) {
@@ -48,23 +48,25 @@ final class SnapshotCall: OneRequestCall {
 
   private func sendNext() {
     guard let sender, !call.hasEnded else { return }
-    let due = call.isWritable ? ready.take() : nil
-    if ready == nil, !isReading, due?.isEmpty != true {
+    let chunkToSend = call.isWritable ? ready.take() : nil
+    let isAtEnd = chunkToSend?.isEmpty ?? false
+    if ready == nil, !isReading, !isAtEnd {
       isReading = true
       let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
       router.node.readChunk(of: sender) { chunk in bound.run { $0.take(chunk) } }
     }
-    guard let due, let response = sender.response(with: due) else { return }
+    guard let chunkToSend, let response = sender.response(with: chunkToSend) else { return }
     call.send(response)
-    if due.isEmpty {
+    if chunkToSend.isEmpty {
       self.sender = nil
       call.finish()
     }
   }
 
   private func take(_ chunk: Data) {
-    (ready, isReading) = (chunk, false)
-    // The next chunk is always ready sooner, so the loop would never get to its other calls.
+    ready = chunk
+    isReading = false
+    // Let the event loop serve its other calls first. Chunks are read faster than they are sent, and would starve them.
     call.eventLoop.pause(then: sendNext)
   }
 }

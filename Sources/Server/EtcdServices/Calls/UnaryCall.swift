@@ -26,15 +26,18 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
         // A client that logs in needs no valid token.
         caller = function.method.path == RPCs.authenticate.path ? .anonymous : try router.caller(of: call)
       } catch {
+        // As in etcd, an invalid request is reported ahead of an invalid token.
         try function.validate(router.node, request)
         throw error
       }
       let waiting = WaitingCall(call, router.slowCalls)
       let reads = function.method.effect == .reads
       function.answer(router.node, request, caller) { result in
-        waiting.noteAnswer(to: request)
+        waiting.logIfSlow(request: request)
         if waiting.bound.eventLoop.inEventLoop { return waiting.bound.value.finish(result) }
-        guard reads || waiting.hasTakenLong else { return waiting.bound.run { $0.finish(result) } }
+        // Encode a response that may be large on this thread, so that it doesn't block the event loop.
+        let mayBeLarge = reads || waiting.hasTakenLong
+        guard mayBeLarge else { return waiting.bound.run { $0.finish(result) } }
         waiting.finish(encoded: result.map { $0.withEncodedBytes { Array($0) } })
       }
     } catch {
@@ -72,15 +75,14 @@ extension GRPCStatus {
   /// The error for the client. gRPC has no fields for cause and remedy, so the cause is appended, unless the text is
   /// etcd's own.
   init(_ error: EtcdError) {
-    let isEtcds = ["etcdserver: ", "auth: ", "mvcc: "].contains(where: error.message.hasPrefix)
-    self.init(
-      Code(rawValue: error.code.rawValue)!,
-      isEtcds ? error.message : error.cause.map { "\(error.message): \($0)" } ?? error.message)
+    let isEtcdMessage = ["etcdserver: ", "auth: ", "mvcc: "].contains(where: error.message.hasPrefix)
+    let message = if let cause = error.cause, !isEtcdMessage { "\(error.message): \(cause)" } else { error.message }
+    self.init(Code(rawValue: error.code.rawValue)!, message)
   }
 }
 
 extension NIOLoopBound {
-  /// Runs at once on the event loop, otherwise as soon as the event loop can.
+  /// Runs `body` on the event loop: immediately if the caller is already on it.
   func run(_ body: @escaping @Sendable (Value) -> Void) {
     if eventLoop.inEventLoop { body(value) } else { eventLoop.execute { body(value) } }
   }

@@ -13,17 +13,17 @@ struct WaitingCall: Sendable {
     self.slowCalls = slowCalls
   }
 
-  /// Whether the response may be large. Encoding one takes no longer than building it.
   var hasTakenLong: Bool { .now() - begun > .milliseconds(50) }
 
-  /// Logs the call if it has taken long.
-  func noteAnswer(to request: some Sendable) {
-    guard let slowCalls, case let took = Duration(.now() - begun), took > slowCalls.limit else { return }
+  func logIfSlow(request: some Sendable) {
+    guard let slowCalls else { return }
+    let took = Duration(.now() - begun)
+    guard took > slowCalls.limit else { return }
     bound.run { slowCalls.report(request, of: $0, took: took) }
   }
 
-  /// Takes a response that was encoded where it was read, because a large one would hold up all connections of the event
-  /// loop.
+  /// Ends the call with a response that is already encoded. Encoding a large response on the event loop would delay all
+  /// of the loop's connections.
   func finish(encoded result: Result<[UInt8], EtcdError>) {
     bound.run { call in
       switch result {

@@ -5,11 +5,7 @@ import GRPCWire
 import NIOCore
 import Synchronization
 
-/// A stream of many watches.
-///
-///     requests   create(id) cancel(id) progress
-///     control    what answers a request and belongs to no open watch
-///     ready      watches that may have events, each once, served in turn
+/// A Watch stream, on which a client creates and cancels any number of watches.
 ///
 /// Nothing is sent while the client doesn't read. Events stay in the store, and a watch that has fallen behind reads
 /// them from there.
@@ -22,7 +18,9 @@ final class WatchCall: CallReceiver {
   private var watches: [Int64: NodeWatch] = [:]
   /// The next ID for a watch whose client left the choice to the server.
   private var nextID: Int64 = 0
+  /// Unsent responses that belong to no open watch: refusals and confirmed cancellations.
   private var control = CircularBuffer<WatchResponse>()
+  /// The watches that may have something to send. They are served in turn.
   private var ready = CircularBuffer<StreamWatch>()
   private let awoken = AwokenWatches()
   private var isProgressWanted = false
@@ -77,7 +75,7 @@ final class WatchCall: CallReceiver {
     ready.removeAll()
     control.removeAll()
     isProgressWanted = false
-    // Cancelling wakes a watch. If the stream still knew it, that would look as if the node had stopped.
+    // Cancel last: cancelling wakes a watch, and an ended watch in `watches` would be taken for a stopped node.
     for watch in open { watch.cancel() }
   }
 
@@ -96,7 +94,7 @@ final class WatchCall: CallReceiver {
       monitored?.answered(request, with: .failure(error))
       var response = WatchResponse()
       response.header = router.node.header(revision: router.node.revision)
-      // The ID of no watch, as in etcd since 3.5.6. Earlier releases returned the requested ID.
+      // A refused watch has ID -1, as in etcd since 3.5.6. Earlier releases returned the requested ID.
       response.watchID = -1
       response.created = true
       response.canceled = true
@@ -168,13 +166,16 @@ final class WatchCall: CallReceiver {
   /// because reading the clock for each would slow down a write that wakes thousands.
   private func sendReady() {
     let begun = NIODeadline.now()
-    var (responses, events) = (0, 0)
+    var responses = 0
+    var events = 0
     repeat {
       let count = sendNext(of: ready.removeFirst())
-      if count > 0 { (responses, events) = (responses + 1, events + count) }
+      events += count
+      if count > 0 { responses += 1 }
     } while !ready.isEmpty && call.isWritable && !call.hasEnded && turns.admitResponse()
     guard responses > 0 else { return }
-    let (seconds, metrics) = (begun.secondsAgo, router.node.metrics)
+    let seconds = begun.secondsAgo
+    let metrics = router.node.metrics
     metrics.watchResponseTime.observe(seconds / Double(responses), times: responses)
     metrics.watchEventTime.observe(seconds / Double(events), times: responses)
   }
@@ -228,7 +229,7 @@ extension NIODeadline {
   fileprivate var secondsAgo: Double { Double((Self.now() - self).nanoseconds) / 1e9 }
 }
 
-/// A watch, and the way back to its stream from the thread that wakes it.
+/// A watch with a reference to its stream, so that any thread can wake it.
 private final class StreamWatch: Sendable {
   let watch: NodeWatch
   private let stream: NIOLoopBound<WatchCall>
@@ -240,7 +241,7 @@ private final class StreamWatch: Sendable {
     self.awoken = awoken
   }
 
-  /// A write can wake thousands of watches. They come to the event loop together.
+  /// Queues the watch for its stream. Only the first in the queue schedules a task, because a write can wake thousands.
   func awaken() {
     let isFirst = awoken.watches.withLock { watches in
       watches.append(self)

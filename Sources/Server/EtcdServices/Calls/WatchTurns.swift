@@ -2,25 +2,24 @@ import GRPCWire
 import NIOCore
 import NIOPosix
 
-/// Shares an event loop between its watches and its other calls. A write can wake thousands of watches. They pause now and
-/// then, so that the next write can be on its way to the disk while they continue.
+/// Keeps watches from monopolising an event loop. One write can wake thousands of watches, so their responses are sent
+/// in turns. Between turns, the loop serves other calls, such as the next write.
 final class WatchTurns {
-  /// About a quarter of a millisecond.
+  /// Sending this many responses takes about a quarter of a millisecond.
   private static let responsesPerTurn = 256
-  /// After a quiet time the next write is probably far off, and pauses would only delay the events.
+  /// After a quiet `time`, a turn is extended by `responses`, because no other write is likely to be waiting.
   private static let quiet = (time: TimeAmount.milliseconds(10), responses: 1024)
   nonisolated(unsafe) private static let current = ThreadSpecificVariable<WatchTurns>()
 
   private let loop: any EventLoop
-  /// The responses left in this turn, and when a turn was last used up.
-  private var room = responsesPerTurn
-  private var lastFull = NIODeadline.distantPast
+  private var responsesLeft = responsesPerTurn
+  private var lastExhausted = NIODeadline.distantPast
   private var waiting = CircularBuffer<() -> Void>()
   private var isPausing = false
 
   private init(_ loop: any EventLoop) { self.loop = loop }
 
-  /// Call it on the loop.
+  /// Returns the event loop's shared instance. Must be called on that loop.
   static func of(_ loop: any EventLoop) -> WatchTurns {
     let turns = current.currentValue ?? WatchTurns(loop)
     current.currentValue = turns
@@ -29,13 +28,13 @@ final class WatchTurns {
 
   /// Counts a response. Returns false if it has to wait for the next turn.
   func admitResponse() -> Bool {
-    if room == 0, !isPausing {
+    if responsesLeft == 0, !isPausing {
       let now = NIODeadline.now()
-      if now > lastFull + Self.quiet.time { room = Self.quiet.responses }
-      lastFull = now
+      if now > lastExhausted + Self.quiet.time { responsesLeft = Self.quiet.responses }
+      lastExhausted = now
     }
-    guard room > 0 else { return false }
-    room -= 1
+    guard responsesLeft > 0 else { return false }
+    responsesLeft -= 1
     return true
   }
 
@@ -51,8 +50,9 @@ final class WatchTurns {
   }
 
   private func beginTurn() {
-    (room, isPausing) = (Self.responsesPerTurn, false)
-    while room > 0, let resume = waiting.popFirst() { resume() }
+    responsesLeft = Self.responsesPerTurn
+    isPausing = false
+    while responsesLeft > 0, let resume = waiting.popFirst() { resume() }
     if !waiting.isEmpty { pause() }
   }
 }

@@ -65,7 +65,9 @@ struct Gateway: Sendable {
     for body: ByteBuffer, _ decode: () throws(GRPCStatus) -> [ByteBuffer]
   ) throws(GRPCStatus) -> [ByteBuffer] {
     if ThreadStack.isDefaultLarge { return try decode() }
-    let bracketCount = body.withUnsafeReadableBytes { $0.count { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "[") } }
+    let bracketCount = body.withUnsafeReadableBytes { bytes in
+      bytes.count { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "[") }
+    }
     if bracketCount <= 32 { return try decode() }
     return try ThreadStack.withLargeStack { Result(catching: decode) }.get()
   }
@@ -93,7 +95,7 @@ struct Gateway: Sendable {
     return messages
   }
 
-  /// The token is in `Authorization`. All other headers for gRPC have the prefix `Grpc-Metadata-`.
+  /// The call's gRPC metadata: the `Authorization` header, and all `Grpc-Metadata-` headers without that prefix.
   private static func metadata(_ request: HTTPRequest) -> [(String, String)] {
     let prefix = "grpc-metadata-"
     return request.headers.compactMap { name, value in

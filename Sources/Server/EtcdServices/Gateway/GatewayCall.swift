@@ -6,8 +6,8 @@ import NIOCore
 
 /// A call by the gateway, whose response becomes JSON. Used on its event loop only.
 ///
-///     unary    whole answer at the end:   200 {…}       or  the error's status  {"error":…,"code":…,"message":…}
-///     stream   head at the first message: 200 {"result":{…}}⏎ …  then, if it ends badly, {"error":{…}}
+/// A unary call gets one JSON object: the response, or `{"error":…,"code":…,"message":…}`. A stream gets a line
+/// `{"result":{…}}` for each message, followed by `{"error":{…}}` if it fails.
 final class GatewayCall: CallTransport {
   private let method: EtcdMethod
   private let answer: Answer
@@ -15,10 +15,10 @@ final class GatewayCall: CallTransport {
   /// The JSON response of a unary call.
   private var reply: ByteBuffer?
   private var hasBegun = false
-  /// The steps that wait while a large message is converted on another thread; nil if none is.
+  /// The steps that wait while a large message is converted on another thread; nil if no conversion is running.
   private var backlog: [() -> Void]?
 
-  /// Converting more bytes would hold up the other connections of the event loop for many milliseconds.
+  /// Messages larger than this are converted on another thread, so that they don't block the event loop.
   private static let largeMessage = 64 << 10
 
   init(_ method: EtcdMethod, _ answer: Answer) {
@@ -109,7 +109,7 @@ final class GatewayCall: CallTransport {
       answer.begin(200, [Self.contentType, Self.fromGRPC])
     }
     var line = ByteBuffer()
-    line.reserveCapacity(json.readableBytes + 13)
+    line.reserveCapacity(json.readableBytes + 13)  // With room for the wrapper below.
     line.writeString("{\"result\":")
     line.writeImmutableBuffer(json)
     line.writeString("}\n")

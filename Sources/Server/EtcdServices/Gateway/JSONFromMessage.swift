@@ -13,7 +13,7 @@ struct JSONFromMessage {
   /// - Parameter message: the message's full name.
   static func text(of wire: [UInt8], as message: String) -> [UInt8] {
     var writer = JSONFromMessage()
-    writer.message(wire[...], message)
+    writer.appendMessage(wire[...], message)
     return writer.text
   }
 
@@ -21,7 +21,7 @@ struct JSONFromMessage {
     text += string.utf8
   }
 
-  mutating func message(_ wire: ArraySlice<UInt8>, _ name: String) {
+  mutating func appendMessage(_ wire: ArraySlice<UInt8>, _ name: String) {
     let fields = MessageSchema.etcd.messages[name]!
     guard let message = ProtobufFields(wire) else { preconditionFailure("a response is not a message") }
     append("{")
@@ -35,19 +35,19 @@ struct JSONFromMessage {
         append("[")
         for (index, element) in found.enumerated() {
           if index > 0 { append(",") }
-          value(element, field.kind)
+          appendValue(element, field.kind)
         }
         append("]")
       } else {
-        value(found.last!, field.kind)
+        appendValue(found.last!, field.kind)
       }
     }
     append("}")
   }
 
-  private mutating func value(_ value: ProtobufFields.Value, _ kind: MessageSchema.Kind) {
+  private mutating func appendValue(_ value: ProtobufFields.Value, _ kind: MessageSchema.Kind) {
     switch (kind, value) {
-    case (.message(let name), .bytes(let wire)): message(wire, name)
+    case (.message(let name), .bytes(let wire)): appendMessage(wire, name)
     case (.bytes, .bytes(let bytes)):
       append("\"")
       text += Data(bytes).base64EncodedData()

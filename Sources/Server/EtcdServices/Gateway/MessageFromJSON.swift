@@ -15,39 +15,40 @@ struct MessageFromJSON {
   /// - Returns: the encoded message.
   static func encode(_ json: JSONValue, as message: String) throws(JSONError) -> [UInt8] {
     var encoder = MessageFromJSON()
-    try encoder.fields(of: json, message)
+    try encoder.appendFields(of: json, message)
     return encoder.wire
   }
 
-  /// In the order of the fields, not of the JSON. It decides which error is reported first, and which alternative of a
-  /// oneof is used.
-  private mutating func fields(of json: JSONValue, _ message: String) throws(JSONError) {
+  /// Encodes an object's fields in schema order, not JSON order. The order decides which error is reported first, and
+  /// which alternative of a oneof wins.
+  private mutating func appendFields(of json: JSONValue, _ message: String) throws(JSONError) {
     if case .null = json { return }
     guard case .object(let written) = json else { throw JSONError(json, into: "map[string]json.RawMessage") }
-    // If a name occurs twice, the later member counts.
-    let members = Dictionary(written.map { (String(decoding: $0.name.unescaped(), as: UTF8.self), $0.value) }) { $1 }
+    let pairs = written.map { (String(decoding: $0.name.unescaped(), as: UTF8.self), $0.value) }
+    let members = Dictionary(pairs, uniquingKeysWith: { _, later in later })
     for field in MessageSchema.etcd.messages[message]! {
       guard let value = members[field.jsonName] ?? members[field.name] else { continue }
       if case .null = value { continue }
       if field.isRepeated {
         guard case .array(let elements) = value else { throw JSONError(value, into: "[]json.RawMessage") }
-        for element in elements { try self.field(field, element) }
+        for element in elements { try self.appendField(field, element) }
       } else {
-        try self.field(field, value)
+        try self.appendField(field, value)
       }
     }
   }
 
-  private mutating func field(_ field: MessageSchema.Field, _ value: JSONValue) throws(JSONError) {
+  private mutating func appendField(_ field: MessageSchema.Field, _ value: JSONValue) throws(JSONError) {
     switch field.kind {
-    case .message(let name): lengthDelimited(field.number, try Self.encode(value, as: name))
-    case .bytes: lengthDelimited(field.number, try Self.bytes(value))
-    case .string: lengthDelimited(field.number, try Self.string(value))
-    case .bool: varint(field.number, try Self.bool(value) ? 1 : 0)
-    case .int64: varint(field.number, UInt64(bitPattern: try Self.integer(value, Int64.self, "int64")))
-    case .uint64: varint(field.number, try Self.integer(value, UInt64.self, "uint64"))
-    case .uint32: varint(field.number, UInt64(try Self.integer(value, UInt32.self, "uint32")))
-    case .enumeration(let name): varint(field.number, UInt64(bitPattern: Int64(try Self.enumeration(value, name))))
+    case .message(let name): appendLengthDelimited(field.number, try Self.encode(value, as: name))
+    case .bytes: appendLengthDelimited(field.number, try Self.bytes(value))
+    case .string: appendLengthDelimited(field.number, try Self.string(value))
+    case .bool: appendVarint(field.number, try Self.bool(value) ? 1 : 0)
+    case .int64: appendVarint(field.number, UInt64(bitPattern: try Self.integer(value, Int64.self, "int64")))
+    case .uint64: appendVarint(field.number, try Self.integer(value, UInt64.self, "uint64"))
+    case .uint32: appendVarint(field.number, UInt64(try Self.integer(value, UInt32.self, "uint32")))
+    case .enumeration(let name):
+      appendVarint(field.number, UInt64(bitPattern: Int64(try Self.enumeration(value, name))))
     }
   }
 
@@ -111,11 +112,11 @@ struct MessageFromJSON {
 
   // MARK: Protobuf's encoding
 
-  private mutating func lengthDelimited(_ number: Int, _ bytes: [UInt8]) {
+  private mutating func appendLengthDelimited(_ number: Int, _ bytes: [UInt8]) {
     wire += ProtobufFields.Value.bytes(bytes[...]).field(number)
   }
 
-  private mutating func varint(_ number: Int, _ value: UInt64) {
+  private mutating func appendVarint(_ number: Int, _ value: UInt64) {
     wire += ProtobufFields.Value.number(value).field(number)
   }
 }

@@ -1,7 +1,7 @@
 import GRPCWire
 import NIOCore
 
-/// An exchange, and the headers of every response on it.
+/// Responds to an HTTP request, adding a fixed set of headers, such as those for CORS.
 struct Answer {
   let exchange: HTTPExchange
   private let headers: [(String, String)]

@@ -56,7 +56,7 @@ public struct ClientHTTP: HTTPRouter {
       return Answer(exchange, headers: []).refuse(421, Self.unknownHost(host))
     }
     if configuration.certificatesNameUsers, url.path.hasPrefix("/v3/"), node.isAuthEnabled,
-      request.peer.certificate?.commonName.isEmpty == false
+      let certificate = request.peer.certificate, !certificate.commonName.isEmpty
     {
       return Answer(exchange, headers: []).refuse(400, Self.nameIgnored)
     }
@@ -115,7 +115,7 @@ public struct ClientHTTP: HTTPRouter {
   private static let nameIgnored =
     "CommonName of client sending a request against gateway will be ignored and not used as expected"
 
-  /// Refuses requests of web pages that have pointed their own host name at this server (DNS rebinding, CVE-2018-5702).
+  /// etcd's error text for a host that isn't on the whitelist.
   private static func unknownHost(_ host: String) -> String {
     """
 

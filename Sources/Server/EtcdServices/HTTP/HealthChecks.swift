@@ -10,8 +10,8 @@ import NIOCore
 /// Reports the node's health in etcd's two forms.
 ///
 ///     /health    a single result: {"health":"false","reason":"ALARM NOSPACE"}   (?serializable=true, ?exclude=NOSPACE)
-///     /livez     whether to keep the process, as a list of checks               (?verbose, ?exclude=non_learner)
-///     /readyz    whether to send it clients, likewise
+///     /livez     liveness, as a list of checks                                  (?verbose, ?exclude=non_learner)
+///     /readyz    readiness, in the same form
 ///
 /// Each check of a list also has its own path, such as /readyz/data_corruption.
 struct HealthChecks: Sendable {
@@ -61,9 +61,11 @@ struct HealthChecks: Sendable {
     }
     if parts.count == 1 {
       let excluded = url.values("exclude")
-      return { run(all.filter { !excluded.contains($0.rawValue) }, of: type, url, $0) }
+      let checks = all.filter { !excluded.contains($0.rawValue) }
+      return { answer in run(checks, of: type, url, answer) }
     }
-    return all.first { $0.rawValue == parts[1] }.map { check in { run([check], of: type, url, $0) } }
+    guard let check = all.first(where: { $0.rawValue == parts[1] }) else { return nil }
+    return { answer in run([check], of: type, url, answer) }
   }
 
   // MARK: /health
@@ -74,7 +76,8 @@ struct HealthChecks: Sendable {
       return finish(failure: "ALARM \(alarm)", answer)
     }
     let isSerializable = url.values("serializable").first == "true"
-    // Liveness probes are serializable. They must not kill a member whose keys are only in memory.
+    // A lost data directory doesn't fail a serializable check. Liveness probes use those, and a restart would lose the
+    // keys that are now only in memory.
     if let failure = node.storageFailure(), failure.needsRestart || !isSerializable {
       return finish(failure: failure.text, answer)
     }
@@ -100,8 +103,8 @@ struct HealthChecks: Sendable {
 
   private func run(_ checks: [Check], of type: String, _ url: RequestURL, _ answer: Answer) {
     let isVerbose = !url.values("verbose").isEmpty
-    run(checks[...], of: type, report: "", isWell: true, answer) { report, isWell, answer in
-      if !isWell { return answer.refuse(503, report) }
+    run(checks[...], of: type, report: "", isHealthy: true, answer) { report, isHealthy, answer in
+      if !isHealthy { return answer.refuse(503, report) }
       let headers = [("content-type", "text/plain; charset=utf-8"), ("x-content-type-options", "nosniff")]
       answer(200, headers, ByteBuffer(string: (isVerbose ? report : "") + "ok\n"))
     }
@@ -109,16 +112,16 @@ struct HealthChecks: Sendable {
 
   /// Runs the checks in order. The report has a line for each.
   private func run(
-    _ checks: ArraySlice<Check>, of type: String, report: String, isWell: Bool, _ answer: Answer,
-    then: @escaping (_ report: String, _ isWell: Bool, Answer) -> Void
+    _ checks: ArraySlice<Check>, of type: String, report: String, isHealthy: Bool, _ answer: Answer,
+    then: @escaping (_ report: String, _ isHealthy: Bool, Answer) -> Void
   ) {
-    guard let check = checks.first else { return then(report, isWell, answer) }
+    guard let check = checks.first else { return then(report, isHealthy, answer) }
     run(check, answer) { failure, answer in
       results[type, check.rawValue].set(failure == nil ? 1 : 0)
       counts[type, check.rawValue, failure == nil ? "success" : "error"].add()
-      let line = failure.map { "[-]\(check.rawValue) failed: \($0)\n" } ?? "[+]\(check.rawValue) ok\n"
+      let line = if let failure { "[-]\(check.rawValue) failed: \(failure)\n" } else { "[+]\(check.rawValue) ok\n" }
       run(
-        checks.dropFirst(), of: type, report: report + line, isWell: isWell && failure == nil, answer, then: then)
+        checks.dropFirst(), of: type, report: report + line, isHealthy: isHealthy && failure == nil, answer, then: then)
     }
   }
 
@@ -128,7 +131,7 @@ struct HealthChecks: Sendable {
       then(node.alarms.contains { $0.alarm == .corrupt } ? "alarm activated: CORRUPT" : nil, answer)
     case .linearizableRead:
       if isSeeding() { return then(Self.seeding, answer) }
-      // A sole member answers reads without its storage.
+      // Check the storage explicitly, because a single member can answer the read even after its storage has failed.
       if let failure = node.storageFailure() { return then(failure.text, answer) }
       read(serializable: false, answer, then: then)
     case .serializableRead: read(serializable: true, answer, then: then)

@@ -1,15 +1,16 @@
 import JSONSyntax
+
 /// The path and query of a request, parsed like Go's net/http.
 ///
 ///     //health?exclude=NOSPACE&x   path "//health", decoded; query exclude = ["NOSPACE"], x = [""]
 struct RequestURL {
-  /// Decoded.
+  /// The percent-decoded path.
   var path: String
   private var rawQuery: Substring?
 
   init(_ target: String) {
     var rest = target[...]
-    // A request through a proxy also has the server's name.
+    // Strip the scheme and host from an absolute URL, as sent through a proxy.
     if let scheme = rest.range(of: "://"), let slash = rest[scheme.upperBound...].firstIndex(of: "/"),
       !rest.hasPrefix("/")
     {
@@ -24,9 +25,10 @@ struct RequestURL {
   func values(_ name: String) -> [String] {
     var values: [String] = []
     for pair in rawQuery?.split(separator: "&") ?? [] {
-      let equals = pair.firstIndex(of: "=")
-      guard Self.percentDecoded(pair[..<(equals ?? pair.endIndex)], plusIsSpace: true) == name,
-        let value = Self.percentDecoded(equals.map { pair[pair.index(after: $0)...] } ?? "", plusIsSpace: true)
+      let rawName = pair.prefix { $0 != "=" }
+      let rawValue = pair[rawName.endIndex...].dropFirst()
+      guard Self.percentDecoded(rawName, plusIsSpace: true) == name,
+        let value = Self.percentDecoded(rawValue, plusIsSpace: true)
       else { continue }
       values.append(value)
     }
@@ -47,13 +49,12 @@ struct RequestURL {
     return clean == path ? nil : withQuery(Self.percentEncoded(clean))
   }
 
-  /// Encodes a path like Go. A browser would treat `/\` as the beginning of another host.
+  /// Percent-encodes a path like Go. Unencoded, a redirect to `/\host` would send a browser to another host.
   private static func percentEncoded(_ path: String) -> String {
     path.utf8.reduce(into: "") { text, byte in
       let scalar = UnicodeScalar(byte)
-      if Character(scalar).isLetter && byte < 0x80 || (0x30...0x39).contains(byte)
-        || "-_.~$&+,/:;=@".unicodeScalars.contains(scalar)
-      {
+      let isASCIILetter = Character(scalar).isLetter && scalar.isASCII
+      if isASCIILetter || byte.isDigit || "-_.~$&+,/:;=@".unicodeScalars.contains(scalar) {
         text.unicodeScalars.append(scalar)
       } else {
         text += "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
@@ -81,7 +82,7 @@ struct RequestURL {
 }
 
 extension Substring {
-  /// Implemented without Foundation.
+  /// The first occurrence of `needle`, like Foundation's method, which this module doesn't import.
   fileprivate func range(of needle: String) -> Range<Index>? {
     var start = startIndex
     while start < endIndex {

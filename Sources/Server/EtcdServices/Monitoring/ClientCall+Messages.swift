@@ -20,7 +20,11 @@ extension ClientCall {
     case RPCs.txn.path:
       let request = try TxnRequest(message)
       var seen = Set<Keys>()
-      keys = request.keys.filter { seen.insert($0).inserted }
+      keys = []
+      for range in request.keys where !seen.contains(range) {
+        seen.insert(range)
+        keys.append(range)
+      }
       clauses = request.outline
       arguments = clauses.map { clause in clause.text { $0.text } }
     case RPCs.compact.path: add("rev", try CompactionRequest(message).revision)
@@ -53,7 +57,7 @@ extension ClientCall {
     case RPCs.leaseGrant.path, RPCs.leaseKeepAlive.path, RPCs.leaseTimeToLive.path:
       arguments = []
       add(lease: response.leaseID)
-      // etcd's two ways to say that a lease doesn't exist.
+      // For a missing lease, etcd returns TTL 0 from LeaseKeepAlive, and -1 from LeaseTimeToLive.
       let missingTTL: Int64 = path == RPCs.leaseKeepAlive.path ? 0 : -1
       result = response.leaseTTL == missingTTL ? "not found" : "TTL \(response.leaseTTL)s"
     default: break

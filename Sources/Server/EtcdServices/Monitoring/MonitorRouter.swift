@@ -40,7 +40,7 @@ public final class MonitorRouter: CallRouter {
   func reportRefusal(of request: HTTPRequest, because reason: String) {
     guard monitor.isActive else { return }
     var call = summary(of: "HTTP", from: request.peer)
-    // The v2 API has values in the query.
+    // Omit the query, in which clients of the v2 API send values.
     let path = request.target.prefix { $0 != "?" }.prefix(200)
     call.arguments = [GoValue.quoted("\(request.method) \(path)")]
     call.result = reason
@@ -63,7 +63,7 @@ public final class MonitorRouter: CallRouter {
 }
 
 extension ServerCall {
-  /// Every call runs this, and most paths already differ in their length, which is much faster to compare.
+  /// Whether this call is to `method`. It runs for every call, so it first compares the lengths, which is cheap.
   fileprivate func isCall(of method: EtcdMethod) -> Bool {
     path.utf8.count == method.path.utf8.count && path == method.path
   }

@@ -23,7 +23,7 @@ final class MonitoredCall: CallInspector {
     unansweredCount += 1
     guard unansweredCount == 1 else { return }
     waitingSince = .now()
-    // The service rejects a malformed request, and that error is reported.
+    // Ignore decoding errors: the service rejects a malformed request, and `ended` then reports its status.
     try? summary.describe(request: message)
   }
 

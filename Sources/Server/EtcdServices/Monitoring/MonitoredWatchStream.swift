@@ -5,7 +5,7 @@ import Synchronization
 
 /// Lists the watches of one stream, and reports their creation, events and end to a `CallMonitor`.
 ///
-/// ``WatchCall`` passes on what happens. The messages alone wouldn't show which request a response belongs to.
+/// ``WatchCall`` reports each step directly, because the raw messages don't show which request a response answers.
 final class MonitoredWatchStream: CallInspector, Sendable {
   let peer: Peer
   private let router: MonitorRouter
