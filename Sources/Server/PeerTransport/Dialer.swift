@@ -8,14 +8,14 @@ import TransportSecurity
 /// Connects to other members.
 struct Dialer {
   let loop: any EventLoop
-  /// Nil if there is no certificate to show.
+  /// This member's TLS configuration; nil if it has no peer certificates.
   let tls: ReloadingTLS?
 
   /// The time to connect, as in etcd with its standard election timeout.
   private static let timeout = TimeAmount.seconds(2)
 
-  /// For a member without certificates of its own. The system's CAs are read only once.
-  private static let plainContext = Result { try NIOSSLContext(configuration: .client()) }
+  /// The TLS context for a member without peer certificates. Static, so that the system's CAs are read only once.
+  private static let defaultContext = Result { try NIOSSLContext(configuration: .client()) }
   private static let systemVerifier = CertificateVerifier(
     of: "the peer", for: .serverAuth, trusting: TrustedCAs(systemOr: "--peer-trusted-ca-file"))
 
@@ -49,6 +49,6 @@ struct Dialer {
     if let tls { return tls.clientSide(for: url.certifiedHost) }
     var verifier = Self.systemVerifier
     verifier.host = url.certifiedHost
-    return TLSSide(try Self.plainContext.get(), verifier: verifier)
+    return TLSSide(try Self.defaultContext.get(), verifier: verifier)
   }
 }

@@ -6,11 +6,14 @@ extension EtcdURL {
     if let port { .host(host, port: Int(port)) } else { .unix(path: address) }
   }
 
-  /// The name or address that the member's certificate must contain. A socket file is named like a host and port.
+  /// The name or address that the member's certificate must contain.
   var certifiedHost: String {
-    port == nil ? String(address.split(separator: "/").last?.prefix { $0 != ":" } ?? "") : host
+    if port != nil { return host }
+    // etcd names a Unix socket's file `HOST:PORT`.
+    let fileName = address.split(separator: "/").last ?? ""
+    return String(fileName.prefix { $0 != ":" })
   }
 
-  /// The name to send as SNI; nil for an IP address.
+  /// The name to send as SNI; nil for a Unix socket or an IP address.
   var serverName: String? { port == nil || NetworkAddress.isIP(host) ? nil : host }
 }

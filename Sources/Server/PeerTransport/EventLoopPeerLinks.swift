@@ -14,11 +14,11 @@ final class EventLoopPeerLinks: PeerLinks {
     connections = .makeEmptyBox(valueType: PeerConnections.self, eventLoop: loop)
   }
 
-  /// Connects the node with the requests of other members, on the event loop.
-  func begin(_ made: PeerConnections, at place: NIOLoopBoundBox<PeerConnections?>) {
-    connections.value = made
-    place.value = made
-    made.whenClosed = { [unowned made] in if place.value === made { place.value = nil } }
+  /// Starts using the connections, and shares them with the peer ports until they close. Call it on the event loop.
+  func begin(_ opened: PeerConnections, at sharedBox: NIOLoopBoundBox<PeerConnections?>) {
+    connections.value = opened
+    sharedBox.value = opened
+    opened.whenClosed = { [unowned opened] in if sharedBox.value === opened { sharedBox.value = nil } }
   }
 
   func send(_ messages: [RaftMessage]) { loop.execute { [connections] in connections.value?.send(messages) } }

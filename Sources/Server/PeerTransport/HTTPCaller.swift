@@ -32,7 +32,7 @@ final class HTTPCaller {
 
   private struct Idle {
     let connection: HTTPConnection
-    /// Closes it.
+    /// Closes the connection after ``idleTime``.
     let timer: Scheduled<Void>
   }
 
@@ -65,8 +65,8 @@ final class HTTPCaller {
   }
 
   private func startWaiting(for url: EtcdURL) {
-    while let running = queues[url.text]?.running, running < maxRunning, let next = queues[url.text]?.waiting.popFirst()
-    {
+    while let running = queues[url.text]?.running, running < maxRunning {
+      guard let next = queues[url.text]?.waiting.popFirst() else { break }
       if isClosed { next.answer.receiveEnd(.closed) }
       if next.answer.hasEnded { continue }
       queues[url.text]?.running += 1
@@ -83,9 +83,9 @@ final class HTTPCaller {
     if let kept = idle[url.text]?.popLast() {
       kept.timer.cancel()
       kept.connection.whenClosedIdle = nil
-      // The other side may be closing the connection without having seen the request, or it may have seen it and be
-      // stopping.
-      if request.isRepeatable { answer.whenUnheard = { [self] in dial(request, url, answer) } }
+      // If a reused connection closes without a response, the peer may or may not have seen the request. So retry only
+      // if the request is safe to repeat.
+      if request.isRepeatable { answer.retryOnNewConnection = { [self] in dial(request, url, answer) } }
       return send(request, on: kept.connection, url, answer)
     }
     dial(request, url, answer)
@@ -144,7 +144,7 @@ final class HTTPCaller {
     var connection: HTTPConnection?
     var timer: Scheduled<Void>?
     /// Called once instead of a failure if a reused connection ends without any response.
-    var whenUnheard: (() -> Void)?
+    var retryOnNewConnection: (() -> Void)?
     /// Called when the connection can be used again.
     var whenDone: (() -> Void)?
     /// Called once the request no longer uses a socket. Dialing can outlast the request's timeout.
@@ -166,21 +166,25 @@ final class HTTPCaller {
 
     func giveUp() {
       let connection = connection
-      whenUnheard = nil
+      retryOnNewConnection = nil
       receiveEnd(.silent)
       connection?.close()
     }
 
     func receiveEnd(_ failure: PeerFailure?) {
-      let again = whenUnheard
-      whenUnheard = nil
-      if let again, failure != nil, response == nil { return again() }
+      let retry = retryOnNewConnection.take()
+      if let retry, failure != nil, response == nil { return retry() }
       timer?.cancel()
-      let (tell, done) = (then, whenDone)
-      (then, whenDone, connection) = (nil, nil, nil)
-      if failure == nil { done?() }
+      let completion = then.take()
+      let reuseConnection = whenDone.take()
+      connection = nil
+      if failure == nil { reuseConnection?() }
       if !isDialing { whenReleased.take()?() }
-      if let response, failure == nil { tell?(.success(response)) } else { tell?(.failure(failure ?? .closed)) }
+      if let response, failure == nil {
+        completion?(.success(response))
+      } else {
+        completion?(.failure(failure ?? .closed))
+      }
     }
   }
 }

@@ -11,7 +11,7 @@ protocol ResponseReceiver: AnyObject {
   var contentLimit: SizeLimit? { get }
   func receive(_ head: HTTPResponseHead)
   func receive(_ part: ByteBuffer)
-  /// Everything that has arrived so far was received.
+  /// Called at the end of each batch of reads from the socket, like NIO's `channelReadComplete`.
   func receivedAllForNow()
   /// Called once, at the end. Without a failure, the response is complete.
   func receiveEnd(_ failure: PeerFailure?)
@@ -23,17 +23,15 @@ extension ResponseReceiver {
 
 /// An HTTP/1.1 connection to another member, for one request after another. Used on its event loop only.
 ///
-///     securing -> idle -> asking -> idle …
-///                                -> closed
+///     handshaking -> idle -> requesting -> idle or closed
 final class HTTPConnection: ChannelInboundHandler {
   typealias InboundIn = HTTPClientResponsePart
   typealias OutboundOut = HTTPClientRequestPart
 
   private enum State {
-    /// The TLS handshake is running.
-    case securing
+    case handshaking
     case idle
-    case asking(any ResponseReceiver)
+    case requesting(any ResponseReceiver)
     case closed
   }
 
@@ -44,9 +42,9 @@ final class HTTPConnection: ChannelInboundHandler {
   private var context: ChannelHandlerContext?
   private var timer: Scheduled<Void>?
   private var failure: PeerFailure?
-  /// Whether another request can follow: the other side allows it, and has received all of this one.
+  /// Whether the response allows the connection to be reused.
   private var keepsAlive = false
-  private var isSent = false
+  private var isRequestSent = false
   private var contentSize = 0
   /// Called when the connection closes between requests.
   var whenClosedIdle: (() -> Void)?
@@ -56,7 +54,7 @@ final class HTTPConnection: ChannelInboundHandler {
     self.url = url
     self.timeout = timeout
     self.whenReady = whenReady
-    state = url.scheme.isTLS ? .securing : .idle
+    state = url.scheme.isTLS ? .handshaking : .idle
   }
 
   var isIdle: Bool { if case .idle = state { true } else { false } }
@@ -71,8 +69,8 @@ final class HTTPConnection: ChannelInboundHandler {
     _ method: HTTPMethod, _ path: String, _ headers: [(String, String)], receiver: any ResponseReceiver
   ) {
     guard let context, isIdle else { return receiver.receiveEnd(.closed) }
-    state = .asking(receiver)
-    isSent = false
+    state = .requesting(receiver)
+    isRequestSent = false
     contentSize = 0
     var head = HTTPRequestHead(version: .http1_1, method: method, uri: path, headers: HTTPHeaders(headers))
     head.headers.add(name: "Host", value: url.address)
@@ -87,7 +85,7 @@ final class HTTPConnection: ChannelInboundHandler {
   }
 
   func endRequest() {
-    isSent = true
+    isRequestSent = true
     context?.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
   }
 
@@ -96,7 +94,7 @@ final class HTTPConnection: ChannelInboundHandler {
   // MARK: Responses
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    guard case .asking(let receiver) = state, failure == nil else { return context.close(promise: nil) }
+    guard case .requesting(let receiver) = state, failure == nil else { return context.close(promise: nil) }
     switch unwrapInboundIn(data) {
     case .head(let head):
       keepsAlive = head.isKeepAlive
@@ -108,15 +106,15 @@ final class HTTPConnection: ChannelInboundHandler {
       }
       receiver.receive(part)
     case .end:
-      let goesOn = keepsAlive && isSent
-      state = goesOn ? .idle : .closed
-      if !goesOn { context.close(promise: nil) }
+      let isReusable = keepsAlive && isRequestSent
+      state = isReusable ? .idle : .closed
+      if !isReusable { context.close(promise: nil) }
       receiver.receiveEnd(nil)
     }
   }
 
   func channelReadComplete(context: ChannelHandlerContext) {
-    if case .asking(let receiver) = state { receiver.receivedAllForNow() }
+    if case .requesting(let receiver) = state { receiver.receivedAllForNow() }
   }
 
   // MARK: The connection
@@ -129,26 +127,24 @@ final class HTTPConnection: ChannelInboundHandler {
       }
       return
     }
-    logReadiness(.success(self))
+    reportReadiness(.success(self))
   }
 
   func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case .securing = state, case TLSUserEvent.handshakeCompleted = event {
+    if case .handshaking = state, case TLSUserEvent.handshakeCompleted = event {
       timer?.cancel()
       state = .idle
-      logReadiness(.success(self))
+      reportReadiness(.success(self))
     }
     context.fireUserInboundEventTriggered(event)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    if case NIOSSLError.uncleanShutdown = error, whenReady == nil {
-      // Go closes connections without a TLS shutdown. HTTP shows if anything is missing.
-    } else {
-      fail(PeerFailure(error))
-    }
+    // Go closes connections without a TLS shutdown. That is harmless, because HTTP detects a truncated response.
+    if case NIOSSLError.uncleanShutdown = error, whenReady == nil { return }
+    fail(PeerFailure(error))
   }
 
   func channelInactive(context: ChannelHandlerContext) {
@@ -156,8 +152,8 @@ final class HTTPConnection: ChannelInboundHandler {
     let last = state
     state = .closed
     switch last {
-    case .securing: logReadiness(.failure(failure ?? .closed))
-    case .asking(let receiver): receiver.receiveEnd(failure ?? .closed)
+    case .handshaking: reportReadiness(.failure(failure ?? .closed))
+    case .requesting(let receiver): receiver.receiveEnd(failure ?? .closed)
     case .idle: whenClosedIdle?()
     case .closed: break
     }
@@ -170,9 +166,9 @@ final class HTTPConnection: ChannelInboundHandler {
     context?.close(promise: nil)
   }
 
-  private func logReadiness(_ result: Result<HTTPConnection, PeerFailure>) {
-    let tell = whenReady
+  private func reportReadiness(_ result: Result<HTTPConnection, PeerFailure>) {
+    let completion = whenReady
     whenReady = nil
-    tell?(result)
+    completion?(result)
   }
 }

@@ -10,7 +10,7 @@ import Platform
 ///          -> no answer, refused, unknown --------- 100 ms, next URL -----> dial
 final class IncomingStream: ResponseReceiver {
   /// The time between the starts of two attempts.
-  private static let pace = TimeAmount.milliseconds(100)
+  private static let retryInterval = TimeAmount.milliseconds(100)
 
   let kind: StreamKind
   private unowned let member: RemoteMember
@@ -62,7 +62,7 @@ final class IncomingStream: ResponseReceiver {
   private func ask(on connection: HTTPConnection) {
     self.connection = connection
     lastHeard = .now()
-    watchSilence()
+    scheduleReadTimeout()
     let identity = context.identity
     connection.begin(
       .GET, "/raft/stream/\(kind.rawValue)/\(hexadecimal(identity.memberID))",
@@ -71,25 +71,25 @@ final class IncomingStream: ResponseReceiver {
   }
 
   private func dialSoon() {
-    let wait = max(.zero, lastAttempt + Self.pace - .now())
+    let wait = max(.zero, lastAttempt + Self.retryInterval - .now())
     timer = context.loop.assumeIsolated().scheduleTask(in: wait) { [weak self] in self?.dial() }
   }
 
   /// Closes the connection if nothing arrives for too long.
-  private func watchSilence() {
+  private func scheduleReadTimeout() {
     timer = context.loop.assumeIsolated().scheduleTask(deadline: lastHeard + context.timeouts.read) { [weak self] in
       guard let self else { return }
-      if .now() - lastHeard >= context.timeouts.read { connection?.close() } else { watchSilence() }
+      if .now() - lastHeard >= context.timeouts.read { connection?.close() } else { scheduleReadTimeout() }
     }
   }
 
   // MARK: Receiving
 
-  /// The decoder limits each message of an open stream.
+  /// An open stream has no overall limit; the decoder limits the size of each message.
   var contentLimit: SizeLimit? { isOpen ? nil : .small }
 
   func receive(_ head: HTTPResponseHead) {
-    // TLS may still deliver data after the end, when the member may be gone.
+    // TLS may still deliver data after `stop()`, when the unowned `member` may have been freed.
     guard !isStopped else { return }
     lastHeard = .now()
     guard head.status == .ok else {
@@ -151,7 +151,7 @@ final class IncomingStream: ResponseReceiver {
     let id = hexadecimal(member.id)
     let reason = text.trimmingSuffix { $0.isNewline }
     switch (head.status, PeerIdentity.Mismatch(rawValue: String(reason))) {
-    case (.gone, _): return member.toldOfRemoval()
+    case (.gone, _): return member.handleOwnRemoval()
     case (.preconditionFailed, .otherCluster?):
       context.warn(
         "request sent was ignored by remote peer due to cluster ID mismatch", of: id,

@@ -4,14 +4,14 @@ import NIOCore
 /// Sends messages to a member that hasn't requested a stream, with one request for each and a few at a time (etcd's
 /// pipeline). Used on its event loop only.
 final class MessagePosts {
-  private static let maxAtOnce = 4
+  private static let maxInFlight = 4
   private static let maxWaiting = 64
   private static let timeout = TimeAmount.seconds(5)
 
   private unowned let member: RemoteMember
   private let context: PeerContext
   private var waiting = CircularBuffer<RaftMessage>()
-  private var underWay = 0
+  private var inFlightCount = 0
 
   init(to member: RemoteMember, _ context: PeerContext) {
     self.member = member
@@ -20,7 +20,7 @@ final class MessagePosts {
 
   /// - Returns: false if the queue is full.
   func send(_ message: RaftMessage) -> Bool {
-    if underWay < Self.maxAtOnce {
+    if inFlightCount < Self.maxInFlight {
       post(message)
     } else if waiting.count < Self.maxWaiting {
       waiting.append(message)
@@ -31,8 +31,8 @@ final class MessagePosts {
   }
 
   private func post(_ message: RaftMessage) {
-    guard let url = member.urls.current else { return member.lose() }
-    underWay += 1
+    guard let url = member.urls.current else { return member.reportSendFailure() }
+    inFlightCount += 1
     var request = PeerRequest(method: .POST, path: "/raft", headers: context.identity.headers())
     request.contentType = "application/protobuf"
     request.content = ByteBuffer(message)
@@ -41,10 +41,10 @@ final class MessagePosts {
     let size = request.content.readableBytes
     context.caller.call(request, at: url, within: Self.timeout) { [weak self] result in
       guard let self, !context.isClosed else { return }
-      underWay -= 1
+      inFlightCount -= 1
       switch result {
       case .success(let response) where response.status == 204: member.posted(size: size)
-      case .success(let response) where response.status == 403: member.toldOfRemoval()
+      case .success(let response) where response.status == 403: member.handleOwnRemoval()
       case .success(let response):
         failed(url, PeerFailure("the peer responded with HTTP status \(response.status): \(response.text)"))
       case .failure(let failure): failed(url, failure)
@@ -55,6 +55,6 @@ final class MessagePosts {
 
   private func failed(_ url: EtcdURL, _ failure: PeerFailure) {
     member.couldNotReach(url, failure)
-    member.lose()
+    member.reportSendFailure()
   }
 }

@@ -4,18 +4,17 @@ import NIOCore
 
 /// A stream of messages that another member has requested. Used on its event loop only.
 ///
-///     send -> [ buffer ] -flush-> socket             while it takes everything
-///          -> [ waiting, up to a limit ] -> socket   while it does not
-///          -> dropped                                beyond that
+/// Messages are encoded into a buffer, which ``flush()`` writes to the socket. While the socket isn't writable, they
+/// wait in a bounded queue, and are dropped when it is full.
 final class OutgoingStream {
   /// The number of messages, and the bytes of their entries, that may wait for a member that reads too slowly.
   private static let maxWaiting = (messages: 4096, bytes: 64 << 20)
-  /// The bytes passed to the socket at a time, while it accepts them.
-  private static let portion = 256 << 10
+  /// The buffer is flushed as soon as it has this many bytes.
+  private static let flushThreshold = 256 << 10
 
   let kind: StreamKind
   private let exchange: HTTPExchange
-  /// How long the other member may read nothing.
+  /// How long the socket may stay unwritable before the stream is aborted.
   private let timeout: TimeAmount
   private let sentBytes: (Int) -> Void
   private var encoder: StreamEncoder
@@ -27,7 +26,7 @@ final class OutgoingStream {
   /// Called once if the stream ends by itself. The last messages may not have arrived.
   private var whenEnded: (() -> Void)?
 
-  /// - Parameter exchange: the request for the stream, which gets its response head here.
+  /// - Parameter exchange: the request for the stream, whose response head has already been sent.
   init(
     _ kind: StreamKind, _ exchange: HTTPExchange, timeout: TimeAmount, sentBytes: @escaping (Int) -> Void,
     whenEnded: @escaping () -> Void
@@ -72,7 +71,7 @@ final class OutgoingStream {
 
   private func write(_ message: RaftMessage) {
     encoder.write(message, to: &buffer)
-    if buffer.readableBytes >= Self.portion { flush() }
+    if buffer.readableBytes >= Self.flushThreshold { flush() }
   }
 
   private func becameWritable() {
@@ -85,14 +84,11 @@ final class OutgoingStream {
   }
 
   private func scheduleHeartbeat() {
-    heartbeat = exchange.eventLoop.assumeIsolated().scheduleTask(
-      in: .nanoseconds(PeerTimeouts.shortest.nanoseconds / 3)
-    ) {
-      [weak self] in self?.beat()
-    }
+    let interval = TimeAmount.nanoseconds(PeerTimeouts.shortest.nanoseconds / 3)
+    heartbeat = exchange.eventLoop.assumeIsolated().scheduleTask(in: interval) { [weak self] in self?.sendHeartbeat() }
   }
 
-  private func beat() {
+  private func sendHeartbeat() {
     if let blockedSince {
       if .now() - blockedSince > timeout {
         exchange.abort()
@@ -107,13 +103,15 @@ final class OutgoingStream {
 
   private func stop() {
     heartbeat?.cancel()
-    (exchange.onWritable, exchange.onClosed, whenEnded) = (nil, nil, nil)
+    exchange.onWritable = nil
+    exchange.onClosed = nil
+    whenEnded = nil
   }
 
   private func ended() {
-    let tell = whenEnded
+    let callback = whenEnded
     stop()
-    tell?()
+    callback?()
   }
 }
 

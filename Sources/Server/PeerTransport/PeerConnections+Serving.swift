@@ -59,7 +59,8 @@ extension PeerConnections {
       return refuse(request, for: .otherCluster, exchange, [clusterHeader])
     }
     guard let node = context.node else { return exchange.refuse(503, EtcdError.stopped.message) }
-    let (loop, headers) = (exchange.eventLoop, [clusterHeader])
+    let loop = exchange.eventLoop
+    let headers = [clusterHeader]
     let bound = NIOLoopBound(exchange, eventLoop: loop)
     node.answer(question) { result in
       loop.execute {
@@ -75,7 +76,7 @@ extension PeerConnections {
 
   // MARK: Messages
 
-  /// Whether a request comes from a member of this cluster. If not, it has been refused.
+  /// Returns true if a request comes from this cluster and has a compatible version. Otherwise sends the refusal.
   private func admit(_ request: HTTPRequest, _ exchange: HTTPExchange, _ headers: [(String, String)]) -> Bool {
     do throws(PeerIdentity.Mismatch) {
       try context.identity.check(request)
@@ -84,7 +85,7 @@ extension PeerConnections {
       return false
     }
     if let sender = request.header("x-server-from").flatMap({ UInt64($0, radix: 16) }) {
-      meet(sender, at: request.header("x-peerurls"))
+      addUnknownPeer(sender, at: request.header("x-peerurls"))
     }
     return true
   }
@@ -106,7 +107,7 @@ extension PeerConnections {
     exchange.end()
   }
 
-  /// Informs a removed member of its removal.
+  /// Refuses the request, and returns true, if its sender has been removed from the cluster.
   private func refuseRemoved(_ member: UInt64, _ node: any NetworkNode, _ exchange: HTTPExchange) -> Bool {
     guard node.hasRemoved(member) else { return false }
     context.warn("rejected Raft message from removed member", of: hexadecimal(member), [:])
@@ -139,7 +140,7 @@ extension PeerConnections {
       return exchange.refuse(404, "invalid path", headers)
     }
     guard let sender = UInt64(parts[3], radix: 16) else { return exchange.refuse(404, "invalid from", headers) }
-    if context.node?.hasRemoved(sender) == true {
+    if let node = context.node, node.hasRemoved(sender) {
       context.warn("rejected stream from remote peer because it was removed", of: hexadecimal(sender), [:])
       return exchange.refuse(410, "removed member", headers)
     }

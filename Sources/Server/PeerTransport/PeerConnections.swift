@@ -6,8 +6,8 @@ import NIOCore
 
 /// The connections with all other members of a node's cluster. Used on its event loop only.
 final class PeerConnections {
-  /// The number of unknown members that are answered.
-  private static let maxStrangers = 16
+  /// The maximum number of peers to track that aren't in this node's member list.
+  private static let maxUnknownPeers = 16
 
   let context: PeerContext
   private var remotes: [UInt64: RemoteMember] = [:]
@@ -19,7 +19,7 @@ final class PeerConnections {
   // MARK: Called by the node
 
   func send(_ messages: [RaftMessage]) {
-    // The most frequent case by far: one append for each follower.
+    // Send each run of consecutive messages for the same member together.
     var rest = messages[...]
     while let first = rest.first {
       let end = rest.firstIndex { $0.to != first.to } ?? rest.endIndex
@@ -62,13 +62,13 @@ final class PeerConnections {
 
   // MARK: Members
 
-  /// The member with this ID, if the node has named it.
-  func member(_ id: UInt64) -> RemoteMember? { remotes[id].flatMap { $0.isMember ? $0 : nil } }
+  /// The peer with this ID, if it is in the node's member list.
+  func member(_ id: UInt64) -> RemoteMember? { if let remote = remotes[id], remote.isMember { remote } else { nil } }
 
   /// Stores the URL of a member that the node may not know yet, so that it can be answered.
-  func meet(_ id: UInt64, at urls: String?) {
+  func addUnknownPeer(_ id: UInt64, at urls: String?) {
     guard remotes[id] == nil, id != context.identity.memberID, let urls, !urls.isEmpty,
-      remotes.values.count(where: { !$0.isMember }) < Self.maxStrangers
+      remotes.values.count(where: { !$0.isMember }) < Self.maxUnknownPeers
     else { return }
     remotes[id] = RemoteMember(id, at: urls.split(separator: ",").map(String.init), context)
     context.logger.info(

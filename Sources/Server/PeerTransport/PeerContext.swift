@@ -41,7 +41,7 @@ final class PeerContext {
     caller.close()
   }
 
-  /// Logs a warning, unless the same was logged for this member shortly before.
+  /// Logs a warning, at most once a minute for the same message and member.
   func warn(_ message: Logger.Message, of member: String, _ metadata: Logger.Metadata) {
     guard throttle.isDue("\(message) \(member)") else { return }
     var metadata = metadata
@@ -55,13 +55,13 @@ final class PeerContext {
 final class LogThrottle: Sendable {
   private let last = Mutex<[String: NIODeadline]>([:])
 
-  func isDue(_ matter: String) -> Bool {
+  func isDue(_ key: String) -> Bool {
     let now = NIODeadline.now()
     return last.withLock { last in
-      if let before = last[matter], now - before < .minutes(1) { return false }
+      if let before = last[key], now - before < .minutes(1) { return false }
       // The key contains text sent by the peer, so the table must be bounded.
       if last.count > 1000 { last = [:] }
-      last[matter] = now
+      last[key] = now
       return true
     }
   }
@@ -77,7 +77,7 @@ final class ConnectionTimes: Sendable {
   }
 }
 
-/// Runs file operations, which may block, one after another beside the event loop.
+/// Runs blocking file operations in order, off the event loop.
 struct FileWork {
   private let loop: any EventLoop
   private let queue: DispatchQueue

@@ -8,7 +8,7 @@ import TransportSecurity
 /// The reason why another member couldn't be reached or didn't answer.
 struct PeerFailure: Error, Equatable, CustomStringConvertible {
   var description: String
-  /// Whether its host refused the connection because no process listens there.
+  /// Whether the peer's host refused the connection because no process listens there.
   var isRefusal: Bool
   /// True if this member refused the other member's certificate.
   var isAboutCertificate = false

@@ -15,8 +15,8 @@ struct PeerIdentity: Sendable {
     case otherCluster = "cluster ID mismatch"
   }
 
-  /// The response to messages for another member, whose URL this one has taken over. A member that doesn't know that yet
-  /// would otherwise count this one's answers as those of the other.
+  /// The error text for a message that is addressed to another member ID, as when this member has taken over a URL.
+  /// Without the refusal, the sender would attribute this member's answers to the URL's previous owner.
   static let otherReceiver = "to field mismatch"
 
   /// The oldest cluster version that this member supports, as in etcd 3.
@@ -33,13 +33,13 @@ struct PeerIdentity: Sendable {
     return headers
   }
 
-  /// Whether a question or an answer names another cluster in its `X-Etcd-Cluster-ID`. Many name none: those of a
-  /// member that is joining, and most of etcd's.
-  func isForeign(_ clusterHeader: String?) -> Bool { clusterHeader.map { $0 != hexadecimal(clusterID) } ?? false }
+  /// Whether an `X-Etcd-Cluster-ID` header names another cluster. A missing header is accepted, because joining members
+  /// don't send it, and etcd often omits it.
+  func isForeign(_ clusterHeader: String?) -> Bool { clusterHeader != nil && clusterHeader != hexadecimal(clusterID) }
 
   /// Checks another member's identity.
   func check(_ request: HTTPRequest) throws(Mismatch) {
-    // etcd 2.0 doesn't send it.
+    // A peer without version headers counts as etcd 2.0, which didn't send them.
     let server = MinorVersion(request.header("x-server-version") ?? "2.0.0")
     let minCluster = MinorVersion(request.header("x-min-cluster-version") ?? "2.0.0")
     guard let server, let minCluster, let own = MinorVersion(EtcdRelease.version),

@@ -40,18 +40,18 @@ struct PeerMetrics: Sendable {
       "peer_round_trip_time_seconds", "The round-trip time to each peer.", "To",
       .doubling(from: 0.0001, count: 16))
 
-    let long = [Double].doubling(from: 0.1, count: 10)
+    let snapshotBuckets = [Double].doubling(from: 0.1, count: 10)
     snapshotsSent = counters("snapshot_send_success", "Snapshots sent successfully to a peer.", "To")
     snapshotsBeingSent = gauges("snapshot_send_inflights_total", "Snapshots being sent to a peer.", "To")
     snapshotSendFailures = counters("snapshot_send_failures", "The number of snapshots that could not be sent.", "To")
     snapshotSendTimes = times(
-      "snapshot_send_total_duration_seconds", "The time to send a snapshot to a peer.", "To", long)
+      "snapshot_send_total_duration_seconds", "The time to send a snapshot to a peer.", "To", snapshotBuckets)
     snapshotsReceived = counters("snapshot_receive_success", "Snapshots received successfully.", "From")
     snapshotsBeingReceived = gauges(
       "snapshot_receive_inflights_total", "Snapshots being received.", "From")
     snapshotReceiveFailures = counters(
       "snapshot_receive_failures", "The number of snapshots that could not be received.", "From")
     snapshotReceiveTimes = times(
-      "snapshot_receive_total_duration_seconds", "The time to receive a snapshot.", "From", long)
+      "snapshot_receive_total_duration_seconds", "The time to receive a snapshot.", "From", snapshotBuckets)
   }
 }

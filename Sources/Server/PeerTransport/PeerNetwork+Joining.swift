@@ -7,8 +7,8 @@ extension PeerNetwork {
   ///
   /// - Parameters:
   ///   - urls: peer URLs of its members. They are tried in order until one answers.
-  ///   - added: the peer URLs of a member that was just added. A member that lags doesn't know it yet, so its answer
-  ///     is used only if no other knows it either.
+  ///   - added: the peer URLs of a member that was just added. An answer without this member may be outdated, so it is
+  ///     used only if no answer includes the member.
   /// - Throws: the error of each URL.
   public func fetchCluster(
     from urls: [String], expecting added: [String]? = nil, timeout: Duration = .seconds(10)
@@ -30,7 +30,8 @@ extension PeerNetwork {
         continue
       }
       if case .versions(_, let version) = version { try Self.checkCompatibility(with: version, of: text) }
-      guard let added, !members.contains(where: { Set($0.peerUrls) == Set(added) }) else { return (clusterID, members) }
+      guard let added else { return (clusterID, members) }
+      if members.contains(where: { Set($0.peerUrls) == Set(added) }) { return (clusterID, members) }
       fallback = fallback ?? (clusterID, members)
     }
     if let fallback { return fallback }

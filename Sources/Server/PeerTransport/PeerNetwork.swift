@@ -26,7 +26,7 @@ public final class PeerNetwork: Sendable {
     /// Certificates for `https` URLs, made for ``TLSSettings/Ports/peers``. Without them, this member can't listen
     /// there, and shows no certificate when it connects.
     public var tls: TLSSettings?
-    /// The directory for snapshots in transit, which are files without names; nil to keep them in memory.
+    /// The directory for the temporary files of incoming snapshots; nil to keep them in memory.
     public var snapshotDirectory: String?
     /// Whether other processes may listen on the same ports: etcd's `--socket-reuse-port`.
     public var sharesPorts = false
@@ -56,15 +56,14 @@ public final class PeerNetwork: Sendable {
     connections = .makeEmptyBox(valueType: PeerConnections.self, eventLoop: loop)
   }
 
-  /// Runs everything but the reading and writing of snapshots. Clients don't use this thread, so heartbeats are sent on
-  /// time.
+  /// The event loop for all peer traffic. Clients don't use this thread, so they can't delay heartbeats.
   private static let sharedLoop = Result(catching: EventLoops.startOne)
   private let loop: any EventLoop
 
   /// Opens a port for the other members. Until there is a node, they are asked to try again.
   ///
   /// - Returns: the port; nil for a Unix socket.
-  /// - Throws: the operating system's error, or what TLS lacks.
+  /// - Throws: if the address can't be bound, or if TLS is requested without certificates.
   @discardableResult
   public func listen(at address: NetworkAddress, usesTLS: Bool) async throws -> Int? {
     if usesTLS, tls == nil {
@@ -74,7 +73,8 @@ public final class PeerNetwork: Sendable {
     }
     var limits = ServerLimits()
     limits.maxBodySize = PeerRouter.maxQuestionSize
-    let (log, throttle) = (ConnectionLog(configuration.logger, for: .peers), LogThrottle())
+    let log = ConnectionLog(configuration.logger, for: .peers)
+    let throttle = LogThrottle()
     let port = try await Listener.bind(
       address, tls: usesTLS ? tls?.serverTLS : nil, limits: limits, calls: NoCalls(),
       http: PeerRouter(connections: connections), group: loop, sharesPort: configuration.sharesPorts, kind: .peer
@@ -87,7 +87,7 @@ public final class PeerNetwork: Sendable {
     return port.port
   }
 
-  /// Connects a node with the other members, which it names: ``NodeEnvironment/connect``.
+  /// Creates a node's links to the other members. Pass this function as ``NodeEnvironment/connect``.
   public func connect(_ node: any NetworkNode, _ identity: LogMetadata) -> any PeerLinks {
     let identity = PeerIdentity(
       clusterID: identity.clusterID, memberID: identity.nodeID, peerURLs: configuration.peerURLs)
@@ -133,14 +133,14 @@ public final class PeerNetwork: Sendable {
 
 /// Passes the requests of other members to the node's connections, once there are any.
 private struct PeerRouter: HTTPRouter {
-  /// A question has a few numbers. This is etcd's limit for those about leases.
+  /// The body limit for requests other than Raft messages. It is etcd's limit for lease requests.
   static let maxQuestionSize = 64 << 10
 
   let connections: NIOLoopBoundBox<PeerConnections?>
 
   func receivesParts(at target: String) -> Bool { target == "/raft/snapshot" }
 
-  /// A member may post what its streams may carry: its `--max-request-bytes` can be higher than this member's.
+  /// Raises the limit for Raft messages from this cluster, whose sender may have a higher `--max-request-bytes`.
   func maxBodySize(for request: HTTPRequest) -> Int? {
     guard request.method == "POST", request.path == "/raft" || request.path == "/raft/snapshot",
       (try? connections.value?.context.identity.check(request)) != nil

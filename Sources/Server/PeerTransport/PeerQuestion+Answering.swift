@@ -10,6 +10,7 @@ extension PeerQuestion {
   /// The response to an invalid question, as etcd words it.
   struct Refusal: Error {
     var status: Int
+    /// The response's body; for status 405, the allowed method.
     var text: String
   }
 
@@ -17,37 +18,37 @@ extension PeerQuestion {
   init?(_ request: HTTPRequest) throws(Refusal) {
     let path = String(request.path)
     let promotion = "/members/promote/"
-    func only(_ method: String) throws(Refusal) {
+    func requireMethod(_ method: String) throws(Refusal) {
       if request.method != method { throw Refusal(status: 405, text: method) }
     }
     let unreadable = Refusal(status: 400, text: "error unmarshalling request")
     let content = BufferBytes(request.body)
     switch path {
     case "/leases":
-      try only("POST")
+      try requireMethod("POST")
       guard let renewal = try? LeaseKeepAliveRequest(serializedBytes: content) else { throw unreadable }
       self = .renewLease(renewal.id)
     case "/leases/internal":
-      try only("POST")
+      try requireMethod("POST")
       guard let bytes = request.body.unwrapped,
         let request = try? LeaseTimeToLiveRequest(serializedBytes: BufferBytes(bytes))
       else { throw unreadable }
       self = .timeToLive(request)
     case "/members":
-      try only("GET")
+      try requireMethod("GET")
       self = .members
     case "/members/hashkv":
-      try only("GET")
+      try requireMethod("GET")
       struct Asked: Decodable { var revision: Int64? }
       guard let asked = try? JSONDecoder().decode(Asked.self, from: Data(request.body.readableBytesView)) else {
         throw unreadable
       }
       self = .hashKV(revision: asked.revision ?? 0)
     case "/version":
-      try only("GET")
+      try requireMethod("GET")
       self = .versions
     case _ where path.hasPrefix(promotion):
-      try only("POST")
+      try requireMethod("POST")
       let id = path.dropFirst(promotion.count)
       guard let member = UInt64(id) else { throw Refusal(status: 404, text: "member \(id) not found in cluster") }
       self = .promote(member, token: request.header("authorization"))
@@ -55,7 +56,7 @@ extension PeerQuestion {
     }
   }
 
-  /// Encodes the node's answer as a status, a content type and content.
+  /// Encodes the node's answer as a content type and a body.
   func respond(_ result: Result<PeerAnswer, EtcdError>) throws(Refusal) -> (contentType: String, content: ByteBuffer) {
     let answer: PeerAnswer
     do throws(EtcdError) { answer = try result.get() } catch { throw refusal(for: error) }

@@ -49,7 +49,9 @@ extension PeerQuestion {
         let versions = try json(VersionsAnswer.self, in: response)
         return .versions(server: versions.etcdserver, cluster: versions.etcdcluster)
       }
-    } catch {}
+    } catch {
+      // A decoding error is reported below, as an invalid response.
+    }
     throw EtcdError(
       .internal, "the member's answer cannot be read", plainly: "the member sent an invalid response",
       cause: "the response to \(request.path) was: \(response.text.prefix(200))",
@@ -72,7 +74,7 @@ extension PeerQuestion {
     case (_, 408): return .timeout
     default: break
     }
-    // Errors between etcd's members begin with the name of an internal package, while clients see another text.
+    // Peers send etcd's internal error texts. Map them to the "etcdserver: " errors that clients expect.
     let known: [EtcdError] = [.compacted, .futureRevision, .memberNotLearner]
     if let error = known.first(where: { $0.message == "etcdserver: " + text.dropping("membership: ") }) { return error }
     if text == "not a primary lessor" { return .notLeader }
@@ -162,5 +164,8 @@ extension ByteBuffer {
   }
 
   /// The inner message; nil if there is none.
-  var unwrapped: ByteBuffer? { ProtobufFields(ArraySlice(readableBytesView))?[1]?.bytes.map { ByteBuffer(bytes: $0) } }
+  var unwrapped: ByteBuffer? {
+    guard let fields = ProtobufFields(ArraySlice(readableBytesView)), let inner = fields[1]?.bytes else { return nil }
+    return ByteBuffer(bytes: inner)
+  }
 }

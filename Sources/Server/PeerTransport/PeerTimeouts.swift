@@ -1,8 +1,8 @@
 import NIOCore
 
-/// How long a connection with another member may stand still: etcd's `--raft-read-timeout` and `--raft-write-timeout`.
+/// How long a peer connection may make no progress: etcd's `--raft-read-timeout` and `--raft-write-timeout`.
 public struct PeerTimeouts: Sendable {
-  /// As in etcd. Members send something three times within it, whatever their own timeouts are.
+  /// The minimum for both timeouts, as in etcd. Every member sends three keep-alives in this time.
   static let shortest = TimeAmount.seconds(5)
 
   let read: TimeAmount

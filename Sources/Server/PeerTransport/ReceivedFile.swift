@@ -5,7 +5,7 @@ import EtcdServer
 import NIOCore
 import Synchronization
 
-/// Files for snapshots that arrive.
+/// Creates the temporary files for incoming snapshots.
 final class TemporaryFiles: Sendable {
   private let folder: String?
   private let number = Atomic(0)
@@ -13,6 +13,7 @@ final class TemporaryFiles: Sendable {
   /// - Parameter folder: nil to keep them in memory.
   init(in folder: String?) { self.folder = folder }
 
+  /// - Returns: the open file, and its entry in the directory; `named` is nil for a file in memory.
   func open() throws(EtcdError) -> (file: any DiskFile, named: TemporaryFile?) {
     guard let folder else { return (MemoryFile("a snapshot"), nil) }
     let number = number.wrappingAdd(1, ordering: .relaxed).newValue
@@ -44,12 +45,15 @@ final class ReceivedFile: Sendable {
     }
   }
 
-  /// The file is synced while it is read, so that it can become the node's checkpoint.
+  /// Decodes the snapshot. The file is synced at the same time, so that it can become the node's checkpoint.
   func snapshot(_ head: RaftMessage) throws(EtcdError) -> SnapshotMessage {
     let (file, named) = try opened()
     let synced = Mutex<TemporaryFile?>(nil)
     let syncing = DispatchGroup()
-    DispatchQueue.global().async(group: syncing) { if (try? file.sync()) != nil { synced.withLock { $0 = named } } }
+    DispatchQueue.global().async(group: syncing) {
+      let didSync = (try? file.sync()) != nil
+      if didSync { synced.withLock { $0 = named } }
+    }
     var snapshot = try SnapshotMessage(head, file)
     syncing.wait()
     if snapshot.isFileExact { snapshot.syncedFile = synced.withLock { $0 } }

@@ -7,14 +7,13 @@ import NIOCore
 
 /// Another member and all connections with it. Used on its event loop only.
 ///
-///     outgoing   streams it has asked for:      append <- a leader's entries    message <- the rest
-///     incoming   streams asked of it:           append                          message
-///     posts      one request for each message, as long as it has not asked for a stream
+/// Each side requests one stream of each ``StreamKind`` from the other. Until the remote member has requested its
+/// streams, messages to it are sent as individual POST requests.
 final class RemoteMember {
   let id: UInt64
   private(set) var urls: URLPicker
-  /// Whether the node has named this member. Others only get answers: this node's membership may be outdated, and only
-  /// they can update it.
+  /// Whether this peer is in the node's member list. Unlisted peers still get replies, because the list may be
+  /// outdated, and their messages may be the only way to update it.
   private(set) var isMember = false
   private let context: PeerContext
   private var outgoing: [StreamKind: OutgoingStream] = [:]
@@ -41,7 +40,7 @@ final class RemoteMember {
     sentFailures = context.metrics.sentFailures[name]
   }
 
-  /// Called when the node names this member, with its URLs.
+  /// Marks the peer as a member, updates its URLs, and requests its streams.
   func join(at urls: [String]) {
     let picker = URLPicker(urls)
     if picker.all != self.urls.all { self.urls = picker }
@@ -56,8 +55,9 @@ final class RemoteMember {
     prober?.cancel()
     for stream in incoming { stream.stop() }
     for stream in outgoing.values { stream.end() }
-    (incoming, outgoing) = ([], [:])
-    updateResumePoint()
+    incoming = []
+    outgoing = [:]
+    updateConnectionState()
   }
 
   // MARK: Sending
@@ -66,23 +66,25 @@ final class RemoteMember {
   func send(_ messages: [RaftMessage]) {
     var lost = 0
     for message in messages {
-      let stream = (message.type == .msgApp ? outgoing[.append] : nil) ?? outgoing[.message]
-      if !(stream?.send(message) ?? posts.send(message)) { lost += 1 }
+      let appendStream = message.type == .msgApp ? outgoing[.append] : nil
+      let stream = appendStream ?? outgoing[.message]
+      let isQueued = if let stream { stream.send(message) } else { posts.send(message) }
+      if !isQueued { lost += 1 }
     }
     for stream in outgoing.values { stream.flush() }
     if lost > 0 {
       context.warn(
         "dropped Raft messages since the sending buffer is full", of: hexadecimal(id), ["count": "\(lost)"])
-      lose(lost)
+      reportSendFailure(lost)
     }
   }
 
-  func lose(_ count: Int = 1) {
+  func reportSendFailure(_ count: Int = 1) {
     sentFailures.add(count)
     context.node?.reportUnreachable(id)
   }
 
-  /// Uses a stream that the member has requested. If there was one before, it must be broken.
+  /// Starts a stream that the member has requested, replacing any earlier stream of the same kind.
   func attach(_ kind: StreamKind, _ exchange: HTTPExchange) {
     outgoing[kind]?.end()
     outgoing[kind] = OutgoingStream(
@@ -90,11 +92,11 @@ final class RemoteMember {
       whenEnded: { [weak self] in
         guard let self else { return }
         outgoing[kind] = nil
-        lose()
-        updateResumePoint()
-        considerLost()
+        reportSendFailure()
+        updateConnectionState()
+        reportIfLost()
       })
-    updateResumePoint()
+    updateConnectionState()
   }
 
   func posted(size: Int) { sentBytes.add(size) }
@@ -108,7 +110,7 @@ final class RemoteMember {
 
   func streamOpened(_ stream: IncomingStream) {
     refusals = []
-    updateResumePoint()
+    updateConnectionState()
   }
 
   func streamBroke(_ stream: IncomingStream, _ failure: PeerFailure?) {
@@ -118,8 +120,8 @@ final class RemoteMember {
         "stream-reader-type": "\(stream.kind.rawValue)", "remote-peer-id": "\(hexadecimal(id))",
         "error": "\(failure ?? .closed)",
       ])
-    updateResumePoint()
-    considerLost()
+    updateConnectionState()
+    reportIfLost()
   }
 
   // MARK: Reachability
@@ -131,20 +133,20 @@ final class RemoteMember {
       "remote-peer-id": "\(hexadecimal(id))", "address": "\(url.text)", "error": "\(failure)",
     ]
     if failure.isAboutCertificate {
-      // The other member's log has only an alert, without the cause.
+      // Warn here, because the peer's own log shows only a TLS alert, without the cause.
       context.warn("cannot reach remote peer", of: hexadecimal(id), metadata)
     } else {
       context.logger.debug("cannot reach remote peer", metadata: metadata)
     }
     if failure.isRefusal, !refusals.contains(url) {
       refusals.append(url)
-      considerLost()
+      reportIfLost()
     }
   }
 
   /// Reports that the member's process has ended: all its connections are broken, and none of its URLs accepts new
   /// ones.
-  private func considerLost() {
+  private func reportIfLost() {
     guard wasConnected, outgoing.isEmpty, !incoming.contains(where: \.isOpen),
       urls.all.allSatisfy(refusals.contains)
     else { return }
@@ -152,13 +154,13 @@ final class RemoteMember {
     context.node?.reportLost(id)
   }
 
-  func toldOfRemoval() {
+  func handleOwnRemoval() {
     for stream in incoming { stream.stop() }
     context.node?.reportRemoved()
   }
 
   /// A member counts as connected while streams work in both directions.
-  private func updateResumePoint() {
+  private func updateConnectionState() {
     let isConnected = !outgoing.isEmpty && incoming.contains(where: \.isOpen)
     guard isConnected != (context.connectedSince[id] != nil) else { return }
     context.connectedSince[id] = isConnected ? .now : nil

@@ -26,7 +26,7 @@ final class SnapshotDownload {
   private var waitingBytes = 0
   private var hasEnded = false
 
-  /// - Parameter header: the headers of the response.
+  /// - Parameter header: a header to include in the response.
   init(from sender: UInt64, _ exchange: HTTPExchange, _ header: (String, String), _ context: PeerContext) {
     self.sender = hexadecimal(sender)
     self.exchange = exchange
@@ -62,7 +62,8 @@ final class SnapshotDownload {
   }
 
   private func write(_ part: ByteBuffer) {
-    let (file, offset) = (file, size)
+    let file = file
+    let offset = size
     size += part.readableBytes
     waitingBytes += part.readableBytes
     exchange.isContentPaused = waitingBytes > Self.maxWaiting

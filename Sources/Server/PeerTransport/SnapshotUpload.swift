@@ -13,7 +13,7 @@ import Platform
 /// The file is measured first, because etcd closes a connection that is silent for 5 s.
 final class SnapshotUpload {
   private static let chunkSize = 256 << 10
-  /// The next chunks are made while one is sent.
+  /// The number of chunks in flight, so that encoding overlaps with sending.
   private static let chunksAtOnce = 3
   /// The time that the other side may take for a chunk, and later for installing the snapshot.
   private static let timeout = (chunk: TimeAmount.seconds(30), answer: TimeAmount.minutes(10))
@@ -77,7 +77,7 @@ final class SnapshotUpload {
       ])
     let headers = [("Content-Type", "application/octet-stream"), ("Content-Length", "\(size)")]
     connection.begin(.POST, "/raft/snapshot", context.identity.headers() + headers, receiver: self)
-    wait(Self.timeout.chunk)
+    restartTimer(Self.timeout.chunk)
     connection.write(head) { [self] in
       for _ in 0..<Self.chunksAtOnce { sendChunk(of: file) }
     }
@@ -90,18 +90,18 @@ final class SnapshotUpload {
       file.read(Self.chunkSize) { ByteBuffer(bytes: $0) }
     } then: { [self] chunk in
       guard !hasEnded else { return }
-      wait(Self.timeout.chunk)
+      restartTimer(Self.timeout.chunk)
       connection.write(chunk) { [self] in
         remote.posted(size: chunk.readableBytes)
         sentSize += chunk.readableBytes
         guard sentSize == file.size, !hasEnded else { return sendChunk(of: file) }
-        wait(Self.timeout.answer)
+        restartTimer(Self.timeout.answer)
         connection.endRequest()
       }
     }
   }
 
-  private func wait(_ timeout: TimeAmount) {
+  private func restartTimer(_ timeout: TimeAmount) {
     timer?.cancel()
     timer = context.loop.assumeIsolated().scheduleTask(in: timeout) { [weak self] in self?.end(.silent) }
   }
@@ -121,7 +121,7 @@ final class SnapshotUpload {
       metadata["error"] = "\(failure)"
       context.logger.warning("failed to send database snapshot", metadata: metadata)
       metrics.snapshotSendFailures[name].add()
-      remote.lose()
+      remote.reportSendFailure()
     } else {
       context.logger.info("sent database snapshot", metadata: metadata)
       metrics.snapshotsSent[name].add()
@@ -142,7 +142,7 @@ extension SnapshotUpload: ResponseReceiver {
     switch status {
     case .noContent?: end(nil)
     case .forbidden?:
-      remote.toldOfRemoval()
+      remote.handleOwnRemoval()
       end(PeerFailure("the peer reported that this member was removed"))
     case let status:
       end(PeerFailure("the peer responded with HTTP status \(status?.code ?? 0): \(String(buffer: reason))"))

@@ -14,7 +14,7 @@ struct StreamDecoder {
     case unreadable
   }
 
-  /// The announced entries that have arrived so far.
+  /// An append in the short form whose entries haven't all arrived yet.
   private struct Partial {
     var entries: [RaftEntry] = []
     var missing: UInt64
@@ -22,7 +22,7 @@ struct StreamDecoder {
   }
 
   let kind: StreamKind
-  /// The short form of an append names neither of the two.
+  /// The member IDs to fill in, because the short form of an append omits them.
   private let sender: UInt64
   private let receiver: UInt64
   private var term: UInt64 = 0
@@ -46,10 +46,10 @@ struct StreamDecoder {
       }
       switch buffer.getInteger(at: buffer.readerIndex, as: UInt8.self) {
       case nil: return nil
-      case StreamEncoder.Mark.life: buffer.moveReaderIndex(forwardBy: 1)
+      case StreamEncoder.Mark.keepAlive: buffer.moveReaderIndex(forwardBy: 1)
       case StreamEncoder.Mark.entries:
         guard let count = buffer.getInteger(at: buffer.readerIndex + 1, as: UInt64.self) else { return nil }
-        buffer.moveReaderIndex(forwardBy: 9)
+        buffer.moveReaderIndex(forwardBy: 1 + MemoryLayout<UInt64>.size)
         partial = Partial(missing: count)
       case StreamEncoder.Mark.message:
         var rest = buffer
@@ -83,7 +83,7 @@ struct StreamDecoder {
     message.index = index
     message.commit = commit
     message.entries = partial?.entries ?? []
-    // The index is the sender's, and may be any number.
+    // Wrap around instead of trapping, because the index comes from the network.
     index &+= UInt64(message.entries.count)
     partial = nil
     return message

@@ -20,7 +20,7 @@ enum StreamKind: String, CaseIterable {
 /// Names in capitals are 8-byte integers, big-endian.
 struct StreamEncoder {
   enum Mark {
-    static let life: UInt8 = 0
+    static let keepAlive: UInt8 = 0
     static let entries: UInt8 = 1
     static let message: UInt8 = 2
   }
@@ -51,7 +51,7 @@ struct StreamEncoder {
 
   func writeSignOfLife(to buffer: inout ByteBuffer) {
     switch kind {
-    case .append: buffer.writeInteger(Mark.life)
+    case .append: buffer.writeInteger(Mark.keepAlive)
     case .message: buffer.writeFramed(RaftMessage.with { $0.type = .msgHeartbeat })
     }
   }
@@ -68,19 +68,21 @@ extension ByteBuffer {
     }
   }
 
-  /// Writes an entry, preceded by its length. Its data is copied only once, because entries are nearly all that a
-  /// leader sends.
+  /// Writes an entry, preceded by its length. Entries are most of a leader's traffic, so they are encoded by hand,
+  /// which copies their data only once.
   fileprivate mutating func writeFramed(_ entry: RaftEntry) {
-    let (type, data) = (UInt64(entry.type.rawValue), entry.data)
+    let type = UInt64(entry.type.rawValue)
+    let data = entry.data
+    let tagBytes = 4
     let size =
-      4 + varintSize(type) + varintSize(entry.term) + varintSize(entry.index) + varintSize(UInt64(data.count))
+      tagBytes + varintSize(type) + varintSize(entry.term) + varintSize(entry.index) + varintSize(UInt64(data.count))
       + data.count
     reserveCapacity(minimumWritableBytes: 8 + size)
     writeInteger(UInt64(size))
     writeField(1, type)
     writeField(2, entry.term)
     writeField(3, entry.index)
-    writeInteger(UInt8(4 << 3 | 2))
+    writeInteger(UInt8(4 << 3 | 2))  // Field 4, length-delimited.
     writeVarint(UInt64(data.count))
     data.withUnsafeBytes { _ = writeBytes($0) }
   }
@@ -100,4 +102,5 @@ extension ByteBuffer {
   }
 }
 
+/// The bytes of a varint: one for every 7 significant bits, and at least one.
 private func varintSize(_ number: UInt64) -> Int { (64 - (number | 1).leadingZeroBitCount + 6) / 7 }
