@@ -16,7 +16,7 @@ struct BackendFile {
     }
   }
 
-  /// Whether the file is a snapshot with the right SHA-256. Throws if it has a wrong one, or half of one.
+  /// Whether the file ends with a valid SHA-256, as a snapshot does. Throws if the file is damaged or truncated.
   func hasDigest() throws(EtcdError) -> Bool {
     let digest: SnapshotDigest
     do throws(DiskError) { digest = try SnapshotDigest(of: file) } catch { throw Self.failure(error) }
@@ -40,7 +40,7 @@ struct BackendFile {
     return checkpoint
   }
 
-  /// Reads a file that no SHA-256 vouches for.
+  /// Reads a file that has no SHA-256, and checks it for missing revisions instead.
   func checkpoint() throws(EtcdError) -> Checkpoint {
     let checkpoint = try whileUnchanged { () throws(EtcdError) in
       do throws(EtcdError) {
@@ -56,13 +56,13 @@ struct BackendFile {
     return checkpoint
   }
 
-  /// Throws if the last transaction may have been lost with a meta page. A log would make up for that.
+  /// Throws if one of the two meta pages is damaged. Without a WAL, the last transaction may then be lost.
   func checkLastTransaction() throws(EtcdError) {
     let transactions = transactions
     if transactions.count == 1, transactions[0] > 1 { throw damage("a meta page of \(file.path) is damaged") }
   }
 
-  /// Repeats a read during which etcd has written to the file, and may have reused pages.
+  /// Runs `read`, and retries if etcd wrote to the file meanwhile, since that may have overwritten pages.
   func whileUnchanged<Value>(attempts: Int = 3, _ read: () throws(EtcdError) -> Value) throws(EtcdError) -> Value {
     for _ in 0..<attempts {
       let before = transactions
@@ -75,17 +75,17 @@ struct BackendFile {
       remedy: "connect to the running server with --endpoints, or take a snapshot with `snapshot save`")
   }
 
-  /// They change with every write to the file.
+  /// The transaction IDs of the valid meta pages. They change with every write to the file.
   var transactions: [UInt64] { (try? BoltReader.transactions(of: file)) ?? [] }
 
-  /// A failing device is damage. A missing permission, for example, is not.
+  /// Converts a disk error. Only a device failure counts as damage; a missing permission, for example, does not.
   static func failure(_ error: DiskError) -> EtcdError {
     error.reason == .deviceFailed ? damage("\(error)") : EtcdError(Backup.failure(error.path), error)
   }
 }
 
 extension Store {
-  /// The revisions that have no record, though a later one has. Since the last compaction, each must have one.
+  /// The gaps in the history. In an intact store, every revision since the last compaction has a record.
   var missingRevisions: [ClosedRange<Int64>] {
     var holes: [ClosedRange<Int64>] = []
     var last = max(1, compactedRevision)

@@ -10,7 +10,8 @@ extension Backup {
     notes += salvaged.notes
   }
 
-  /// Takes the first of these that it can: an intact database, a log that has everything, the database's intact pages.
+  /// Salvages a data directory from the best available source: an intact database, then a WAL with the complete
+  /// history, then the database's intact pages.
   mutating func salvage(_ folder: MemberDirectory) throws(EtcdError) {
     let file = try folder.backendFile()
     guard folder.hasLog else {
@@ -19,8 +20,8 @@ extension Backup {
     }
     let log = try SalvagedLog(folder)
     var replay = LogReplay(onto: .empty, isWhole: !log.beginsWithRestore)
-    if let sound = try? file?.checkpoint() {
-      replay = LogReplay(onto: sound)
+    if let intact = try? file?.checkpoint() {
+      replay = LogReplay(onto: intact)
     } else if let file {
       let salvaged = try SalvagedCheckpoint(file)
       if log.hasEverything(upTo: salvaged.checkpoint.position.index) {
@@ -31,7 +32,7 @@ extension Backup {
       } else {
         notes += salvaged.notes
         state = salvaged.checkpoint.state
-        // With no key to overwrite, the whole log can do no harm.
+        // Replaying from the start could overwrite salvaged keys with older values, so do it only if there are none.
         if state.store.keyCount > 0 {
           return notes.append("skipped the WAL, because the last entry applied to the database is unknown")
         }

@@ -7,7 +7,7 @@ import EtcdState
 /// The data in a snapshot, a backend file or a member's directory. Reading it takes no lock, and writes nothing.
 public struct Backup: Sendable {
   var state = ClusterState()
-  /// Sentences on the data that was read, and on any that may be missing. Empty for an intact snapshot.
+  /// Notes for the user about what was read and what may be missing. Empty for an intact snapshot.
   public internal(set) var notes: [String] = []
 
   /// - Parameter salvages: whether to read what is intact in spite of damage.
@@ -27,7 +27,7 @@ public struct Backup: Sendable {
       }
       notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
     }
-    if !notes.isEmpty { noteAlarms() }
+    if !notes.isEmpty { addNoteAboutAlarms() }
   }
 
   /// The data of a node in this process.
@@ -36,16 +36,17 @@ public struct Backup: Sendable {
   init(state: ClusterState, notes: [String]) {
     self.state = state
     self.notes = notes
-    noteAlarms()
+    addNoteAboutAlarms()
   }
 
   /// Creates the data directory of a member of a new cluster.
   ///
-  /// - Parameter members: nil if it is the only one.
+  /// - Parameter members: all members of the new cluster; nil for a single-member cluster.
   public func restore(
     into folder: String, on disk: any Disk, as member: NodeConfiguration = .inMemory, of members: [InitialMember]? = nil
   ) throws(EtcdError) {
-    let (memory, name) = (MemoryDisk(), "the copy")
+    let memory = MemoryDisk()
+    let name = "the copy"
     let file = try diskCall("cannot restore \(name)") { () throws(DiskError) in try memory.open(name, .create) }
     do throws(BoltError) {
       _ = try Checkpoint(state: state, position: LogPosition()).write(to: file)
@@ -72,7 +73,7 @@ public struct Backup: Sendable {
 
   static func failure(_ path: String) -> String { "cannot read \(path)" }
 
-  private mutating func noteAlarms() {
+  private mutating func addNoteAboutAlarms() {
     if state.alarms.alarms.isEmpty { return }
     notes.append(
       "the loaded data has an active alarm, which will be included in any snapshot that you save; see `alarm list`")
@@ -123,12 +124,13 @@ extension EtcdNode {
   }
 }
 
-/// An error for ``Backup`` to complete.
+/// An error that describes damaged data. ``Backup`` reports the text as the cause of its own error.
 func damage(_ what: String) -> EtcdError { EtcdError(.dataLoss, what) }
 
 /// `1 key`, `2 keys`
 func counted(_ count: Int, _ one: String, _ several: String? = nil) -> String {
-  "\(count) \(count == 1 ? one : several ?? one + "s")"
+  let plural = several ?? one + "s"
+  return "\(count) \(count == 1 ? one : plural)"
 }
 
 /// `4, 7 to 9, and 2 more`
@@ -139,6 +141,7 @@ func listed(_ items: [String]) -> String {
 extension ClosedRange where Bound: FixedWidthInteger {
   /// `4`, `7 to 9`, `7 to the end`
   var text: String {
-    lowerBound == upperBound ? "\(lowerBound)" : "\(lowerBound) to \(upperBound == .max ? "the end" : "\(upperBound)")"
+    if lowerBound == upperBound { return "\(lowerBound)" }
+    return upperBound == .max ? "\(lowerBound) to the end" : "\(lowerBound) to \(upperBound)"
   }
 }

@@ -12,7 +12,7 @@ struct LogReplay {
   /// The entries that are missing or can't be read.
   private(set) var lost: [ClosedRange<UInt64>] = []
   private var index: UInt64
-  /// The last revision that is certainly numbered as in the cluster; nil while all are.
+  /// The last revision before any data was lost; nil if none was. Later revisions may differ from the cluster's.
   private var lastExactRevision: Int64?
   private var uncertainKeys: Set<Data> = []
   private var uncommitted: (count: Int, after: Int64)?
@@ -21,8 +21,10 @@ struct LogReplay {
 
   /// - Parameter isWhole: false if the checkpoint may lack something.
   init(onto checkpoint: Checkpoint, isWhole: Bool = true) {
-    (state, index) = (checkpoint.state, checkpoint.position.index)
-    // The cluster's `--max-learners` is unknown. A restore skips a learner too many, but would miss a promoted one.
+    state = checkpoint.state
+    index = checkpoint.position.index
+    // The cluster's `--max-learners` is unknown, so accept every learner. A restore skips surplus learners, whereas
+    // refusing one here would lose a member that was promoted later.
     state.maxLearners = .max
     if !isWhole { lastExactRevision = state.store.revision }
   }
@@ -30,13 +32,14 @@ struct LogReplay {
   /// - Parameter entries: ascending. Those that the checkpoint has are skipped.
   mutating func apply(_ entries: [RaftEntry], committedUpTo commit: UInt64) {
     for entry in entries where entry.index > index {
-      if entry.index - 1 > index { lose(index + 1...entry.index - 1) }
+      if entry.index - 1 > index { recordLoss(index + 1...entry.index - 1) }
       if entry.index > commit {
-        uncommitted = ((uncommitted?.count ?? 0) + 1, uncommitted?.after ?? state.store.revision)
+        let earlier = uncommitted ?? (count: 0, after: state.store.revision)
+        uncommitted = (count: earlier.count + 1, after: earlier.after)
       }
       apply(entry)
     }
-    if commit > index { lose(index + 1...commit) }
+    if commit > index { recordLoss(index + 1...commit) }
   }
 
   /// Applies the next entry.
@@ -50,7 +53,7 @@ struct LogReplay {
       return nil
     }
     guard let decoded = try? AppliedEntry(entry, hashingPasswordsWith: Self.hash) else {
-      lose(index...index)
+      recordLoss(index...index)
       return nil
     }
     if let command = decoded.command { apply(command, by: decoded.caller) }
@@ -60,7 +63,7 @@ struct LogReplay {
   /// Frees the records that have been compacted.
   mutating func sweep() { _ = state.sweep(visiting: .max) }
 
-  /// Sentences for a reader of the state.
+  /// Notes for the user about entries that were lost, skipped or uncommitted.
   var notes: [String] {
     var notes: [String] = []
     if !lost.isEmpty { notes.append("entries missing from the WAL: \(listed(lost.map(\.text)))") }
@@ -86,17 +89,20 @@ struct LogReplay {
     return notes
   }
 
-  private mutating func lose(_ indices: ClosedRange<UInt64>) {
+  private mutating func recordLoss(_ indices: ClosedRange<UInt64>) {
     lost.append(indices)
     lastExactRevision = lastExactRevision ?? state.store.revision
   }
 
   private mutating func apply(_ command: LogCommand, by caller: Caller) {
-    // It could discard the last revision that is certain.
+    // Skip a compaction that could discard the last revision that is known to be correct.
     if case .compaction = command, uncommitted != nil || lastExactRevision != nil { return }
-    if lastExactRevision == nil { return _ = state.apply(command, by: caller) }
-    // Only a cluster with authentication names the user. Without its rules, a write that it refused would pass.
+    if lastExactRevision == nil {
+      _ = state.apply(command, by: caller)
+      return
+    }
     var isUncertain = command.keyOperation?.isConditional ?? false
+    // A named user implies that auth was enabled. If its rules are lost, the cluster may have refused this write.
     if case .user = caller, !state.access.isEnabled, command.keyOperation != nil { isUncertain = true }
     if !isUncertain {
       let outcome = state.apply(command, by: caller)
@@ -138,7 +144,7 @@ extension RequestOp {
     }
   }
 
-  /// Of a range, only the first.
+  /// The keys that the operation may write. A deleted range is represented by its first key.
   fileprivate var writtenKeys: [Data] {
     switch request {
     case .requestPut(let put): [put.key]

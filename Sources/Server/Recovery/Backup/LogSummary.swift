@@ -11,11 +11,11 @@ struct LogSummary {
   /// The last entry that may have changed what a restore keeps.
   private(set) var lastChangeIndex: UInt64 = 0
 
-  /// - Parameter index: the last entry that the caller doesn't need.
+  /// - Parameter index: changes up to this entry are ignored.
   init(of walDirectory: String, on disk: any Disk, after index: UInt64 = 0) throws(EtcdError) {
-    try LogReader.forEachFind(in: walDirectory, on: disk, from: index) { find throws(EtcdError) in
-      if case .damage(.disk(let error)) = find { throw BackendFile.failure(error) }
-      guard case .record(let record, _, _) = find else { return }
+    try LogReader.forEachFind(in: walDirectory, on: disk, from: index) { item throws(EtcdError) in
+      if case .damage(.disk(let error)) = item { throw BackendFile.failure(error) }
+      guard case .record(let record, _, _) = item else { return }
       if record.kind == .entry, let entry = record.decodedEntry {
         end = LogPosition(index: entry.index, term: entry.term)
         if entry.index > index, entry.mayChangeState, !entry.isAboutMembers { lastChangeIndex = entry.index }
@@ -27,7 +27,8 @@ struct LogSummary {
 }
 
 extension RaftEntry {
-  /// etcd 3.4 writes such an entry at every start, without advancing the position of its database.
+  /// Whether the entry changes members or the cluster version. etcd 3.4 writes such an entry at every start, without
+  /// advancing the position of its database.
   fileprivate var isAboutMembers: Bool {
     if isAboutKeys { return false }
     switch try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }).command {

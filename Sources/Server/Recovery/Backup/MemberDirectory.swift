@@ -5,7 +5,8 @@ import WAL
 
 /// The files of a member, for reading only.
 struct MemberDirectory {
-  /// As the user has named it: the data directory, or `member` in it. For an embedded cluster, that of one node.
+  /// The path that the user gave: the data directory or its `member` folder. For an embedded cluster, it is the
+  /// directory of the node with the newest log.
   private(set) var path: String
   let disk: any Disk
   private(set) var hasLog: Bool
@@ -21,14 +22,15 @@ struct MemberDirectory {
 
   /// Nil if the path names no directory.
   ///
-  /// - Parameter remedy: for a directory that has nothing to do with etcd.
+  /// - Parameter remedy: the advice to give if the directory has no etcd data.
   init?(
     _ path: String, on disk: any Disk,
     remedy: String = "specify a snapshot file, or the directory that etcd uses as its --data-dir"
   ) throws(EtcdError) {
-    // Opening it as a file reports any other reason.
+    // If listing fails, the caller opens the path as a file, which reports the error.
     guard let names = try? disk.list(path) else { return nil }
-    (self.path, self.disk) = (path, disk)
+    self.path = path
+    self.disk = disk
     let base = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
     let member = names.contains("member") ? "\(base)/member" : base
     self.member = member
@@ -36,9 +38,10 @@ struct MemberDirectory {
     hasLog = try Self.names(in: walDirectory, on: disk).contains { $0.hasSuffix(".wal") }
     if hasLog { return }
     if try Self.names(in: "\(member)/snap", on: disk).contains("db") { return }
-    let inner = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
-    // Only an embedded cluster has this file. Other directories side by side may belong to different clusters.
-    if names.contains("nodes"), let newest = try Self.withNewestLog(of: inner, on: disk) {
+    let nestedDirectories = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
+    // Choose a member only in an embedded cluster, which has a `nodes` file. Elsewhere, neighbouring data directories
+    // may belong to different clusters.
+    if names.contains("nodes"), let newest = try Self.withNewestLog(of: nestedDirectories, on: disk) {
       self.path = newest
       self.member = "\(newest)/member"
       walDirectory = "\(newest)/member/wal"
@@ -48,11 +51,11 @@ struct MemberDirectory {
     let parent = base == "." ? ".." : PosixDisk.folder(of: base)
     let isSnapshotDirectory = names.contains("db") && (try? disk.exists("\(parent)/snap/db")) == true
     let isWALDirectory = names.contains { $0.hasSuffix(".wal") } && (try? disk.exists("\(parent)/wal")) == true
-    let meant = isSnapshotDirectory || isWALDirectory ? [parent] : inner
+    let suggestions = isSnapshotDirectory || isWALDirectory ? [parent] : nestedDirectories
     throw EtcdError(
       .invalidArgument, "\(path) is not the data folder of a member", plainly: "\(path) is not an etcd data directory",
       cause: "the directory contains neither member/snap/db nor member/wal",
-      remedy: meant.isEmpty ? remedy : "try \(listed(meant))")
+      remedy: suggestions.isEmpty ? remedy : "try \(listed(suggestions))")
   }
 
   /// Accepts a data directory that has a WAL, or the directory of the WAL files itself.
@@ -87,20 +90,20 @@ struct MemberDirectory {
     let names = try Self.names(in: "\(member)/snap", on: disk)
     let own = names.contains("db") ? try BackendFile("\(member)/snap/db", on: disk) : nil
     // etcd stores a snapshot from the leader as INDEX.snap.db, and renames it only after it has written to its log.
-    if let name = names.last(where: { $0.hasSuffix(".snap.db") }), let index = UInt64(name.prefix(16), radix: 16),
-      index > (try? own?.checkpoint().position.index) ?? 0
-    {
-      return try BackendFile("\(member)/snap/\(name)", on: disk)
+    if let name = names.last(where: { $0.hasSuffix(".snap.db") }), let index = UInt64(name.prefix(16), radix: 16) {
+      let ownIndex = (try? own?.checkpoint().position.index) ?? 0
+      if index > ownIndex { return try BackendFile("\(member)/snap/\(name)", on: disk) }
     }
-    return own?.size == 0 && hasLog ? nil : own
+    if let own, own.size == 0, hasLog { return nil }
+    return own
   }
 
   /// Reads the log, and throws for any damage other than a torn write at its end.
   func history(after position: LogPosition) throws(EtcdError) -> (history: LogHistory, isTorn: Bool) {
     var history = LogHistory(after: position, folder: walDirectory)
     var isTorn = false
-    try LogReader.forEachFind(in: walDirectory, on: disk, from: position.index) { find throws(EtcdError) in
-      switch find {
+    try LogReader.forEachFind(in: walDirectory, on: disk, from: position.index) { item throws(EtcdError) in
+      switch item {
       case .record(let record, let path, let offset):
         if let index = record.restoredIndex, index > position.index {
           throw damage("the member was restored from a snapshot, so its keys can't be rebuilt from the WAL alone")
@@ -119,7 +122,7 @@ struct MemberDirectory {
     return (history, isTorn)
   }
 
-  /// By Raft's rule for elections, this member has every committed write.
+  /// Returns the directory with the most up-to-date log. By Raft's election rule, it has every committed write.
   private static func withNewestLog(of paths: [String], on disk: any Disk) throws(EtcdError) -> String? {
     var logs: [(path: String, end: LogPosition)] = []
     for path in paths where try !names(in: "\(path)/member/wal", on: disk).isEmpty {
@@ -137,6 +140,6 @@ struct MemberDirectory {
 extension LogRecord {
   var snapshot: LogSnapshot? { kind == .snapshot ? try? LogSnapshot(serializedBytes: Array(payload)) : nil }
 
-  /// The position of the database, if `snapshot restore` has written this record. Elected leaders have later terms.
+  /// The snapshot's index, if `snapshot restore` wrote this record. It uses term 1; elected leaders have later terms.
   var restoredIndex: UInt64? { snapshot.flatMap { $0.term == 1 ? $0.index : nil } }
 }

@@ -6,13 +6,13 @@ import MVCC
 
 /// The contents of the intact pages of a damaged backend file.
 ///
-/// Records are stored by revision and never change. So a gap in the tree is a range of revisions, and any stray leaf with
-/// records of that range can fill it.
+/// Records are stored by revision and never change. So a gap in the B+ tree is a range of revisions, and can be filled
+/// from any stray leaf: a page that the tree no longer points to.
 struct SalvagedCheckpoint {
   let checkpoint: Checkpoint
   /// Whether the checkpoint's position in the log has survived.
   let knowsPosition: Bool
-  /// A sentence for each loss.
+  /// Notes for the user about what was lost.
   private(set) var notes: [String] = []
 
   init(_ file: BackendFile) throws(EtcdError) {
@@ -24,7 +24,7 @@ struct SalvagedCheckpoint {
   private init(_ pages: BoltSalvage) {
     let buckets = SalvagedBuckets(pages)
     var (records, gaps) = buckets.records()
-    // The buckets throw nothing.
+    // `try!` is safe, because `SalvagedBuckets` records errors instead of throwing them.
     gaps += try! Checkpoint(buckets, records: records).state.store.missingRevisions
     gaps = Self.merged(gaps)
     if !gaps.isEmpty { records = buckets.adding(straysIn: gaps, to: records) }
@@ -68,7 +68,7 @@ struct SalvagedCheckpoint {
   }
 }
 
-/// Passes on the intact pairs of each bucket, and notes which buckets have others.
+/// Reads the intact pairs of each bucket, and records which buckets are damaged.
 private final class SalvagedBuckets: BucketReader {
   private var pages: BoltSalvage
   private(set) var damaged: Set<Checkpoint.Bucket> = []
@@ -76,31 +76,39 @@ private final class SalvagedBuckets: BucketReader {
   init(_ pages: BoltSalvage) { self.pages = pages }
 
   func forEach(in bucket: String, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) throws -> Void) {
-    var isSound = true
+    var isIntact = true
     // A copy, so that the bucket can be read again.
     var pages = pages
     pages.forEachLeaf(in: bucket) { leaf in
-      if leaf == nil { isSound = false }
-      for pair in leaf ?? [] where (try? Self.withBytes(of: pair, body)) == nil { isSound = false }
+      if leaf == nil { isIntact = false }
+      for pair in leaf ?? [] {
+        do { try Self.withBytes(of: pair, body) } catch { isIntact = false }
+      }
     }
-    if !isSound, let bucket = Checkpoint.Bucket(rawValue: bucket) { damaged.insert(bucket) }
+    if !isIntact, let bucket = Checkpoint.Bucket(rawValue: bucket) { damaged.insert(bucket) }
   }
 
-  /// The records in the tree, and the revisions at which it has gaps. A gap includes its neighbours, since a transaction can
-  /// span pages.
+  /// The records in the tree, and the revisions at which it has gaps. A gap includes the revisions on both sides of it,
+  /// because a transaction can span pages.
   func records() -> (records: ContiguousArray<Record>, gaps: [ClosedRange<Int64>]) {
     var records: ContiguousArray<Record> = []
     var gaps: [ClosedRange<Int64>] = []
     var isInGap = false
     pages.forEachLeaf(in: Checkpoint.Bucket.key.rawValue) { leaf in
-      guard let found = leaf.flatMap(Self.records), let first = found.first,
-        records.last.map({ $0.revision < first.revision }) ?? true
-      else { return isInGap = isInGap || leaf?.isEmpty != true }
+      if let leaf, leaf.isEmpty { return }
+      guard let found = leaf.flatMap(Self.records), let first = found.first else {
+        isInGap = true
+        return
+      }
+      if let last = records.last, last.revision >= first.revision {
+        isInGap = true
+        return
+      }
       if isInGap { gaps.append((records.last?.modRevision ?? 1)...first.modRevision) }
       isInGap = false
       records += found
     }
-    // A damaged name hides the whole bucket.
+    // Finding no records counts as a gap, too, because a damaged bucket name hides the whole bucket.
     if isInGap || pages.mayBeBehind || records.isEmpty { gaps.append((records.last?.modRevision ?? 1)...Int64.max) }
     return (records, gaps)
   }
@@ -116,9 +124,9 @@ private final class SalvagedBuckets: BucketReader {
     return ContiguousArray(all.values.sorted { $0.revision < $1.revision })
   }
 
-  /// Nil if any pair is no record: the damage may reach into the values of its neighbours.
+  /// Decodes a leaf. Returns nil if any pair is invalid or out of order, because the others may be damaged, too.
   private static func records(in leaf: [BoltSalvage.Pair]) -> [Record]? {
-    let records = leaf.compactMap { withBytes(of: $0) { Record(encodedRevision: $0, keyValue: $1) } }
+    let records = leaf.compactMap { pair in withBytes(of: pair) { Record(encodedRevision: $0, keyValue: $1) } }
     let isAscending = zip(records, records.dropFirst()).allSatisfy { $0.revision < $1.revision }
     return records.count == leaf.count && isAscending ? records : nil
   }

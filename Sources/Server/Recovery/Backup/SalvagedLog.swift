@@ -14,36 +14,40 @@ struct SalvagedLog {
   private var isDamaged = false
 
   init(_ folder: MemberDirectory) throws(EtcdError) {
-    try LogReader.forEachFind(in: folder.walDirectory, on: folder.disk) { find throws(EtcdError) in
-      switch find {
+    try LogReader.forEachFind(in: folder.walDirectory, on: folder.disk) { item throws(EtcdError) in
+      switch item {
       case .record(let record, _, _): add(record)
       case .damage(.disk(let error)) where error.reason != .deviceFailed: throw BackendFile.failure(error)
-      case .damage: (isDamaged, endsInDamage) = (true, true)
+      case .damage: recordDamage()
       case .tornEnd: endsInDamage = true
       }
     }
   }
 
-  /// Whether the state at an entry, and after it, follows from the log alone.
+  /// Whether the log is intact and has every entry from 1 through both `index` and the commit index.
   func hasEverything(upTo index: UInt64) -> Bool {
     !isDamaged && !beginsWithRestore && entries.last?.index == UInt64(entries.count)
       && max(index, commit) <= entries.count
   }
 
-  /// The checksum doesn't cover a record's kind, so the contents must fit it.
+  private mutating func recordDamage() {
+    isDamaged = true
+    endsInDamage = true
+  }
+
+  /// Adds a record. A payload that doesn't match the record's kind is damage, since no checksum covers the kind.
   private mutating func add(_ record: LogRecord) {
     switch record.kind {
     case .entry:
       guard let entry = record.decodedEntry, entry.type == .entryNormal || !entry.data.isEmpty
-      else { return (isDamaged, endsInDamage) = (true, true) }
-      // An entry of another term replaces the rest of the log. One of the same term is a block that was written twice.
+      else { return recordDamage() }
+      // Skip a duplicate with the same index and term. An entry with another term replaces the rest of the log.
       if term(at: entry.index) == entry.term { return }
       removeEntries(after: entry.index - 1)
       entries.append(entry)
       endsInDamage = false
     case .state:
-      guard let state = record.decodedHardState, state.term > 0
-      else { return (isDamaged, endsInDamage) = (true, true) }
+      guard let state = record.decodedHardState, state.term > 0 else { return recordDamage() }
       commit = max(commit, state.commit)
     case .snapshot:
       if record.restoredIndex != nil { beginsWithRestore = true }
@@ -56,7 +60,8 @@ struct SalvagedLog {
   }
 
   private func term(at index: UInt64) -> UInt64? {
-    entries.last { $0.index <= index }.flatMap { $0.index == index ? $0.term : nil }
+    guard let entry = entries.last(where: { $0.index <= index }), entry.index == index else { return nil }
+    return entry.term
   }
 
   private mutating func removeEntries(after index: UInt64) {

@@ -4,7 +4,7 @@ import WAL
 
 /// Streams the committed entries of a WAL. An entry stays in memory only until a later record marks it as committed.
 struct CommittedLog {
-  /// The last entry that was passed on, or that the reader had from the start.
+  /// The index of the last entry that was delivered; initially `start`.
   private(set) var index: UInt64
   /// The entries after ``index``. A new leader may still replace them.
   private(set) var pending: [RaftEntry] = []
@@ -12,17 +12,17 @@ struct CommittedLog {
   private(set) var memberID: UInt64?
   /// True if `snapshot restore` created the WAL. Only its first file shows this.
   private(set) var beginsWithRestore = false
-  /// The term that the WAL has for the entry at the start.
+  /// The term of the entry at index `start`, if the WAL has it.
   private(set) var termAtStart: UInt64?
 
   private let start: UInt64
   private var lastIndex: UInt64 = 0
   private var commitIndex: UInt64 = 0
   private var lastSnapshot = LogSnapshot()
-  /// Damage that no entry has followed yet. It is harmless if it lies before the start.
+  /// The first damage since the last valid entry. It is forgotten if the next entry shows that nothing needed is lost.
   private var damage: LogError?
 
-  /// - Parameter start: the last entry that the reader doesn't need.
+  /// - Parameter start: only entries after this index are delivered.
   init(after start: UInt64) {
     self.start = start
     index = start
@@ -36,20 +36,20 @@ struct CommittedLog {
     _ directory: MemberDirectory, appliedIndex: UInt64, _ body: (RaftEntry) throws(ReplayFailure) -> Void
   ) throws(ReplayFailure) {
     try LogReader.forEachFind(in: directory.walDirectory, on: directory.disk, from: start) {
-      find throws(ReplayFailure) in
-      switch find {
+      item throws(ReplayFailure) in
+      switch item {
       case .record(let record, let path, let offset):
-        if try !add(record) { noteDamage(.damaged(path: path, offset: offset, what: "not a valid record")) }
-        if record.kind == .state { try passOnCommittedEntries(body) }
+        if try !add(record) { recordDamage(.damaged(path: path, offset: offset, what: "not a valid record")) }
+        if record.kind == .state { try deliverCommittedEntries(body) }
       case .damage(.disk(let error)): throw .unreadable(BackendFile.failure(error))
-      case .damage(let error): noteDamage(error)
+      case .damage(let error): recordDamage(error)
       case .tornEnd: break
       }
     }
     if let damage { throw .damaged("\(damage)") }
     if max(lastIndex, lastSnapshot.index) < start { throw .endsBeforeBackup(lastIndex: lastIndex) }
     if appliedIndex <= lastIndex { commitIndex = max(commitIndex, appliedIndex) }
-    try passOnCommittedEntries(body)
+    try deliverCommittedEntries(body)
     if commitIndex > index { throw .gap(index + 1...commitIndex) }
   }
 
@@ -81,7 +81,7 @@ struct CommittedLog {
     let previous = pending.last?.index ?? index
     if entry.index - 1 > previous {
       switch damage {
-      // After a missing file, the checksum at the start of the next file doesn't match.
+      // Damage at offset 0 indicates a missing file, which breaks the checksum at the start of the next file.
       case nil, .damaged(_, offset: 0, _): throw .gap(previous + 1...entry.index - 1)
       case let damage?: throw .damaged("\(damage)")
       }
@@ -90,18 +90,18 @@ struct CommittedLog {
     if entry.index > index { pending.append(entry) }
   }
 
-  private mutating func noteDamage(_ error: LogError) {
+  private mutating func recordDamage(_ error: LogError) {
     damage = damage ?? error
-    // The unreadable records may have replaced them.
+    // The unreadable records may have replaced the pending entries.
     pending = []
   }
 
-  private mutating func passOnCommittedEntries(
+  private mutating func deliverCommittedEntries(
     _ body: (RaftEntry) throws(ReplayFailure) -> Void
   ) throws(ReplayFailure) {
     guard commitIndex > index, let last = pending.last, commitIndex <= last.index else { return }
-    // A snapshot from the leader replaces the entries of an old term without overwriting them.
-    if index + 1...commitIndex ~= lastSnapshot.index,
+    // If a snapshot's term differs from the pending entry's, it came from the leader, and the entries are stale.
+    if (index + 1...commitIndex).contains(lastSnapshot.index),
       pending[Int(lastSnapshot.index - index - 1)].term != lastSnapshot.term
     {
       throw .gap(index + 1...lastSnapshot.index)

@@ -14,7 +14,7 @@ struct DatabaseFingerprint {
   let revision: Int64
   let membership: Membership
   private let sweptRevision: Int64
-  /// Ascending. Deletions are left out, because releases differ in which of them they keep.
+  /// The checksum of each put, ascending by revision. Tombstones are omitted, because releases keep different ones.
   private var puts: [(revision: Revision, checksum: UInt32)] = []
 
   init(_ checkpoint: Checkpoint) {
@@ -32,8 +32,10 @@ struct DatabaseFingerprint {
   /// needn't be from the same moment. If a write moves the boundaries between them, some records are left out.
   init(_ file: BackendFile) throws(EtcdError) {
     var reader = PartReader(file: file)
+    // Read the metadata together with the last part, which has the newest revision.
     let end = try reader.read { bolt, parts in
-      try Checkpoint(bolt, records: try parts.last.map { try Checkpoint.records(in: $0, of: bolt) } ?? [])
+      guard let lastPart = parts.last else { return try Checkpoint(bolt, records: []) }
+      return try Checkpoint(bolt, records: try Checkpoint.records(in: lastPart, of: bolt))
     }
     self.init(end)
     let lastPuts = exchange(&puts, with: [])
@@ -60,6 +62,7 @@ struct DatabaseFingerprint {
         if record.revision == put.revision { checksum = Self.checksum(of: record) }
         return false
       }
+      // The database may still hold a compacted record that the store has already removed.
       let mayAwaitRemoval = put.revision.main <= erasedRevision && sweptRevision < erasedRevision
       if checksum == nil, mayAwaitRemoval { continue }
       guard checksum == put.checksum else {

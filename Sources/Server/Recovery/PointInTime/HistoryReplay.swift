@@ -10,7 +10,7 @@ import MVCC
 ///       |---- all history is kept ----|---- only to check the result ----|
 ///
 /// Compactions are applied, because a transaction that reads a compacted revision must fail again. But their records
-/// are not swept, so the compactions can be cancelled at the end.
+/// are not removed, so the compactions can be cancelled at the end.
 struct HistoryReplay {
   private(set) var writers = RevisionWriters()
   /// Whether the member's database has confirmed the replay.
@@ -52,7 +52,8 @@ struct HistoryReplay {
   }
 
   mutating func apply(_ entry: RaftEntry) throws(ReplayFailure) {
-    if hasReachedLastRevision, entry.index > database?.index ?? 0 { return }
+    let lastIndexToVerify = database?.index ?? 0
+    if hasReachedLastRevision, entry.index > lastIndexToVerify { return }
     let applied = replay.apply(entry)
     guard replay.lost.isEmpty else { throw .damaged("WAL entry \(entry.index) cannot be read") }
     try verify(ifAt: entry.index)
@@ -70,14 +71,14 @@ struct HistoryReplay {
     guard let database, database.index == index else { return }
     let replayed = replay.state.store.revision
     // etcd 3.5.0 to 3.5.2 can save an entry's index before its write, so the previous revision is right, too.
-    guard revision...replayed ~= database.revision else {
+    guard (revision...replayed).contains(database.revision) else {
       throw .mismatch("the replay is at revision \(replayed) where the member's database is at \(database.revision)")
     }
     try verifyRecords()
     isVerified = true
   }
 
-  /// Compares the records that exist so far. This is all that is possible if the WAL ends before the database.
+  /// Compares the records replayed so far with the database: the only possible check if the WAL ends too early.
   mutating func verifyRecords() throws(ReplayFailure) {
     guard let database, !isVerified else { return }
     let newest = try database.compare(with: replay.state.store, erasedRevision: erasedRevision)
@@ -90,7 +91,7 @@ struct HistoryReplay {
   private var memoryInUse: Int {
     let revisionCount = Int(replay.state.store.revision - max(startRevision, erasedRevision))
     let current = replay.state.store.byteCount + revisionCount * Self.bytesPerRevision
-    // Both states share their records until a sweep.
+    // `stateAtLastRevision` shares its records with the current state until compacted records are removed.
     guard erasedRevision > startCompaction, let kept = stateAtLastRevision?.store.byteCount else { return current }
     return current + kept
   }

@@ -4,10 +4,10 @@ import EtcdServer
 import EtcdState
 import Platform
 
-/// Replays a member's WAL onto a backup, without the compactions. It takes no lock and writes nothing, so the member may
+/// Replays a member's WAL onto a backup, without compactions. It takes no lock and writes nothing, so the member may
 /// be running.
 public struct PointInTimeRecovery {
-  /// In bytes.
+  /// The memory that the replayed history may use, in bytes.
   var memoryLimit = SizeLimit.database.bytes
   private let directory: MemberDirectory
   private let lastRevision: Int64?
@@ -38,7 +38,7 @@ public struct PointInTimeRecovery {
   }
 
   public func run() throws(EtcdError) -> (data: Backup, writers: RevisionWriters) {
-    // Read before the WAL, which then has every entry that the database contains.
+    // Read the database first, so that the WAL has every entry that it contains, even if the member is running.
     let fingerprint = Result(catching: databaseFingerprint)
     let database = try? fingerprint.get()
     var log = CommittedLog(after: start.position.index)
@@ -78,14 +78,14 @@ public struct PointInTimeRecovery {
     do throws(ReplayFailure) {
       try log.read(directory, appliedIndex: appliedIndex) { entry throws(ReplayFailure) in try history.apply(entry) }
     } catch {
-      guard error.onlyEndsReplay, history.hasReachedLastRevision else { throw error }
+      guard error.keepsEarlierRevisionsValid, history.hasReachedLastRevision else { throw error }
     }
     try history.verifyRecords()
   }
 
   // MARK: Whether the backup and the WAL belong together
 
-  /// The member's own data, as of the backup or later; nil if it can't be had.
+  /// The fingerprint of the member's data at or after the backup's position; nil if there is no such data.
   private func databaseFingerprint() throws(EtcdError) -> DatabaseFingerprint? {
     let file = try directory.backendFile()
     let index = start.position.index
@@ -119,14 +119,15 @@ public struct PointInTimeRecovery {
     }
   }
 
-  /// The WAL of another cluster usually fails in some other way first.
+  /// Explains a failure by a restored or different cluster where that applies, since such a WAL usually fails with a
+  /// gap or a mismatch before its origin is checked.
   private func rootCause(
     of failure: ReplayFailure, _ log: CommittedLog, _ history: HistoryReplay, _ database: DatabaseFingerprint?
   ) -> ReplayFailure {
     guard backup != nil, !history.isVerified else { return failure }
     switch failure {
     case .mismatch, .endsBeforeBackup: if log.beginsWithRestore { return .restored }
-    // The member may have joined during the gap, which only its database can rule out.
+    // An unknown member may have joined during the gap. Only its database can show that it is from another cluster.
     case .gap where database != nil: break
     default: return failure
     }
@@ -138,7 +139,8 @@ public struct PointInTimeRecovery {
     -> UInt64?
   {
     guard let id = log.memberID, !history.membership.knows(id) else { return nil }
-    let hasCommonMember = start.state.membership.members.contains { database?.membership.knows($0.id) == true }
+    guard let database else { return id }
+    let hasCommonMember = start.state.membership.members.contains { database.membership.knows($0.id) }
     return hasCommonMember ? nil : id
   }
 

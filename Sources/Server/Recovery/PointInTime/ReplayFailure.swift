@@ -11,14 +11,13 @@ enum ReplayFailure: Error {
   case endsBeforeBackup(lastIndex: UInt64)
   case otherCluster(memberID: UInt64)
   case restored
-  /// The result isn't what the member has.
+  /// The replayed data differs from the member's database.
   case mismatch(String)
   /// The requested revision is outside of the span that the WAL covers.
   case beforeBackup(Int64)
   case afterEnd(Int64)
 
-  /// True if what was replayed before the failure is still right.
-  var onlyEndsReplay: Bool {
+  var keepsEarlierRevisionsValid: Bool {
     switch self {
     case .gap, .damaged, .tooLarge: true
     default: false
@@ -37,8 +36,8 @@ enum ReplayFailure: Error {
     let last = revisions.upperBound
     let hasProgress = last > revisions.lowerBound
     let useBackup = hasBackup ? "use a newer backup" : "add `--from-snapshot BACKUP`"
-    let orStop = hasProgress ? "; to open the history up to that point, add `--until \(last)`" : ""
-    let otherSources = "\(useBackup), or try the data directory of another member\(orStop)"
+    let untilAdvice = hasProgress ? "; to open the history up to that point, add `--until \(last)`" : ""
+    let otherSources = "\(useBackup), or try the data directory of another member\(untilAdvice)"
     switch self {
     case .gap(let entries) where hasProgress:
       return ("the WAL has a gap after revision \(last) (missing entries: \(entries.text))", otherSources)
@@ -50,7 +49,7 @@ enum ReplayFailure: Error {
     case .tooLarge(let limit):
       return (
         "after revision \(last), the history needs more than \(sizeText(Int64(limit))), half of the usable memory",
-        "\(useBackup), or copy the files to a machine with more memory\(orStop)"
+        "\(useBackup), or copy the files to a machine with more memory\(untilAdvice)"
       )
     case .endsBeforeBackup(let lastIndex):
       return (

@@ -4,19 +4,19 @@ import EtcdServer
 public struct RevisionWriters: Sendable {
   private var runs: [(first: Int64, last: Int64, user: String)] = []
 
-  /// Nil if the revision wasn't replayed, or its entry names no user.
+  /// The user who wrote a revision; nil if the revision wasn't replayed, or its entry names no user.
   public func writer(of revision: Int64) -> String? {
     var candidates = runs[...]
     while !candidates.isEmpty {
       let middle = candidates.startIndex + candidates.count / 2
       let run = candidates[middle]
-      if run.first...run.last ~= revision { return run.user }
+      if (run.first...run.last).contains(revision) { return run.user }
       candidates = revision < run.first ? candidates[..<middle] : candidates[(middle + 1)...]
     }
     return nil
   }
 
-  /// Notes the entry that created a revision. Revisions must ascend.
+  /// Records the user of the entry that created a revision. Revisions must ascend.
   mutating func add(_ entry: AppliedEntry, at revision: Int64) {
     guard case .user(let user, _) = entry.caller, !user.isEmpty else { return }
     // The leader revokes expired leases in the name of root, who shouldn't be blamed for that.

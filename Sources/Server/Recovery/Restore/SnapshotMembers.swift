@@ -7,8 +7,8 @@ import EtcdState
 /// The members of the cluster that a snapshot was taken from.
 public struct SnapshotMembers {
   public let members: [Member]
-  /// True if the records are provably those from when the members were added. etcd 3.5.1 to 3.5.19 never update them,
-  /// so a member without a name may have started.
+  /// Whether the member records are known to be stale. etcd 3.5.1 to 3.5.19 never update a record after adding it, so a
+  /// member without a name may nevertheless have started.
   public private(set) var isOutdated = false
   private let removedIDs: Set<UInt64>
 
@@ -18,7 +18,7 @@ public struct SnapshotMembers {
     let reader = try BoltReader(file)
     let membership = try Checkpoint.membership(reader)
     removedIDs = Set(membership.removed)
-    // A restore by etcdctl 3.4 leaves the previous cluster's members in the list. Since 3.5, the file also has Raft's.
+    // A restore by etcdctl 3.4 leaves the old cluster's members in the list, so prefer Raft's configuration (3.5+).
     guard let confState = BackendConfState(in: reader) else {
       members = membership.members
       return
@@ -32,13 +32,13 @@ public struct SnapshotMembers {
     }
     let voters = members.filter { !$0.isLearner }
     let wasPromoted = voters.contains { membership[$0.id]?.isLearner == true }
-    // A quorum of the others has to be running to add a voter.
+    // Adding the last voter needed a quorum of the others, so at least that many must have started and have names.
     let hasTooFewNames = voters.count { !$0.name.isEmpty } < (voters.count - 1) / 2 + 1
     isOutdated = wasPromoted || hasTooFewNames
   }
 
-  /// Whether a restore recreates this cluster's IDs. A snapshot doesn't record the cluster ID, but that is derived from
-  /// the IDs of the initial members, and theirs from the token.
+  /// Whether a restore would give the new cluster the same IDs as the original. A snapshot doesn't record the cluster
+  /// ID, so this compares the IDs of the initial members, from which the cluster ID is derived.
   public func areRecreated(by restore: SnapshotRestore) -> Bool {
     func id(_ peerURLs: [String]) -> UInt64 {
       MemberIdentity.memberID(peerURLs: peerURLs, clusterToken: restore.clusterToken)

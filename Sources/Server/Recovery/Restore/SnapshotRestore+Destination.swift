@@ -38,7 +38,7 @@ extension SnapshotRestore {
         cause: "the directory contains \(listed(names))",
         remedy: "specify a new or empty directory with --data-dir, or move these files elsewhere")
     }
-    guard (try? contents(of: walDirectory, on: disk))?.isEmpty == true else {
+    guard let walFiles = try? contents(of: walDirectory, on: disk), walFiles.isEmpty else {
       throw EtcdError(
         .failedPrecondition, "wal-dir \"\(walDirectory)\" exists",
         remedy: """
@@ -67,13 +67,14 @@ extension SnapshotRestore {
     return FileLockProbe.lockedFile(inMemberDirectory: folder) ?? FileLockProbe.lockedFile(inWALDirectory: folder)
   }
 
-  /// Leaves out what a new file system contains.
+  /// Lists a directory without `lost+found`, which even a new file system contains.
   private func contents(of directory: String, on disk: any Disk) throws(DiskError) -> [String] {
     guard try disk.exists(directory) else { return [] }
     return try disk.list(directory).filter { $0 != "lost+found" }
   }
 
-  /// The directory itself stays, because it may be a mount point, and the restored files get its owner.
+  /// Commands that move the directory's contents aside. The directory itself stays, because it may be a mount point,
+  /// and the restored files inherit its owner.
   private func commandsToMoveAside(_ names: [String], on disk: any Disk) throws -> [SuggestedCommand] {
     let directory = PosixDisk.withoutLinks(folder)
     var destination = "\(directory).old"

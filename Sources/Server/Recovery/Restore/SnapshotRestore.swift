@@ -8,7 +8,7 @@ import MVCC
 import WAL
 
 extension SnapshotRestore {
-  /// The IDs that the member and the cluster have now.
+  /// The IDs of the restored member and its cluster.
   public struct Identity: Sendable {
     public var memberID: UInt64
     public var clusterID: UInt64
@@ -16,11 +16,9 @@ extension SnapshotRestore {
 
   /// Creates and syncs the directory.
   ///
-  ///     db       members, members_removed      the new cluster's
-  ///              meta                          position and voters those of the log below; the rest as it was
-  ///              every other bucket            pair by pair as in the snapshot, whatever it holds
-  ///     log      metadata | an entry for each member that joins | state | snapshot at the last of them
-  ///     marker   TERM-INDEX.snap, for etcd
+  /// - The database is a copy of the snapshot, with the new cluster's members and log position.
+  /// - The WAL has one entry for each member, followed by the hard state and a snapshot record.
+  /// - A `TERM-INDEX.snap` file marks the same position for etcd.
   ///
   /// - Parameter snapshotDisk: where the snapshot is, if not on the directory's disk.
   /// - Throws: if one of the directories exists and isn't empty, or the snapshot cannot be read.
@@ -50,7 +48,7 @@ extension SnapshotRestore {
       try writeLog(own, clusterID, membership, position, on: disk)
       let marker = SnapshotMarker(position: position, membership: membership)
       try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
-      // Written last: a directory without it is refused, so an interrupted restore isn't mistaken for a complete one.
+      // Put the database in place last, so that a node refuses the directory of an interrupted restore.
       try disk.rename(path + ".tmp", to: path)
       try disk.syncDirectory(FolderStorage.snapshotDirectory(folder))
       isComplete = true
@@ -73,7 +71,7 @@ extension SnapshotRestore {
 
   private var memberDirectory: String { "\(folder)/member" }
 
-  /// Keeps out other restores, and nodes, which may also have found the directory empty.
+  /// Locks the directory against other restores and nodes, then checks that it holds nothing but the lock file.
   private func lockEmptyDirectory(on disk: any Disk) throws -> any DiskFile {
     try disk.createDirectory(memberDirectory)
     let lock = try disk.open(FolderStorage.lockPath(folder), .openOrCreate)
@@ -87,7 +85,7 @@ extension SnapshotRestore {
     return lock
   }
 
-  /// Empties the directories again, so that the restore can be repeated. If that fails, the first error matters more.
+  /// Empties the directories, so that the restore can be repeated. Ignores errors, to keep the restore's own error.
   private func removePartialFiles(on disk: any Disk) {
     for directory in [FolderStorage.snapshotDirectory(folder), walDirectory] {
       for name in (try? disk.list(directory)) ?? [] where name != "lost+found" {
@@ -117,15 +115,15 @@ extension SnapshotRestore {
     var writer = BoltWriter(file)
     let own = [Checkpoint.Bucket.members, .removedMembers, .meta].map(\.rawValue)
     let names = Set(reader.buckets + own).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
-    // The bucket of the keys comes before the one that has the compaction.
+    // The `key` bucket sorts before `meta`, so this is set by the time that `meta` needs it.
     var bumped: Revision?
     for name in names {
       try writer.beginBucket(name)
       switch name {
       case Checkpoint.Bucket.members.rawValue:
         // Sorted by the bytes of the key: an ID in hexadecimal without leading zeros.
-        let pairs = membership.members.map { (StoredMember.key(of: $0.id), StoredMember($0).json) }
-        for (key, json) in pairs.sorted(by: { $0.0 < $1.0 }) { try writer.add(Array(key.utf8), Array(json)) }
+        let pairs = membership.members.map { (key: StoredMember.key(of: $0.id), json: StoredMember($0).json) }
+        for (key, json) in pairs.sorted(by: { $0.key < $1.key }) { try writer.add(Array(key.utf8), Array(json)) }
       case Checkpoint.Bucket.removedMembers.rawValue: break
       case Checkpoint.Bucket.meta.rawValue:
         for (key, value) in try meta(reader, membership, position, compactedAt: bumped) {
@@ -153,8 +151,8 @@ extension SnapshotRestore {
     }
     let latest = last.prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) }
     let (main, isTooHigh) = latest.addingReportingOverflow(revisionBump)
-    // Later writes need revisions, too.
-    if isTooHigh || main > .max - 1 << 48 {
+    let reserveForLaterWrites: Int64 = 1 << 48
+    if isTooHigh || main > .max - reserveForLaterWrites {
       throw EtcdError(
         .invalidArgument, "revision \(latest) cannot be raised by \(revisionBump)",
         plainly: "revision \(latest) cannot be increased by \(revisionBump)")
@@ -182,7 +180,7 @@ extension SnapshotRestore {
       let name = String(decoding: key, as: UTF8.self)
       if pairs[name] == nil { pairs[name] = Array(value) }
     }
-    return pairs.map { (Array($0.key.utf8), $0.value) }.sorted { $0.0.lexicographicallyPrecedes($1.0) }
+    return pairs.map { (key: Array($0.key.utf8), value: $0.value) }.sorted { $0.key.lexicographicallyPrecedes($1.key) }
   }
 
   private func writeLog(
