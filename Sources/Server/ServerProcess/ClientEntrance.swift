@@ -1,7 +1,7 @@
 import EtcdServices
 import Synchronization
 
-/// The listeners for a node's data. They accept clients while the node can serve them and isn't paused.
+/// A node's client listeners. They accept connections only while the node can serve them and isn't paused.
 final class ClientEntrance: Sendable {
   private struct State {
     var listeners: [ClientListener] = []

@@ -10,22 +10,22 @@ import TransportSecurity
 /// The ports on which a node serves clients.
 public struct ClientPorts: Sendable {
   private let entrance = ClientEntrance()
-  /// Serve only health checks and metrics.
+  /// The listeners that serve only health checks and metrics.
   private var metricsListeners: [ClientListener] = []
   /// The URLs that clients connect to, such as `http://127.0.0.1:2379`. Port 0 is replaced by the port that the system
   /// chose.
   public private(set) var urls: [String] = []
 
-  /// One core is left for the thread that commits. Every write waits while that thread waits for a core.
+  /// The event loops for clients. One core is left free for the commit thread, on which every write waits.
   private static let loops = Result {
     try EventLoops.startGroup(count: min(max(1, System.coreCount - 1), ConnectionBudget.process.maxEventLoops))
   }
-  /// Health checks are answered even while clients keep their event loops busy.
+  /// A separate event loop, so that health checks are answered even while clients keep the other loops busy.
   private static let metricsLoop = Result(catching: EventLoops.startOne)
 
   private init() {}
 
-  /// Opens the file descriptors of the event loops, before connections to another port can take them.
+  /// Starts the event loops early, before peer connections can use up the file descriptors that they need.
   static func startEventLoops() throws { _ = try loops.get() }
 
   /// Opens all ports that the flags name, or none. Clients that connect before the node can serve them wait.
@@ -71,7 +71,7 @@ public struct ClientPorts: Sendable {
       for (index, url) in urls.enumerated() {
         let calls: any CallRouter = index < settings.listenClientURLs.count ? calls : NoCalls()
         let other = urls.first { $0 != url && $0.address == url.address && $0.port != 0 }
-        // One port serves both `http` and `https`.
+        // If an address is listed with both `http` and `https`, the `https` listener serves both.
         if let other, !url.scheme.isTLS, other.scheme.isTLS {
           ports.urls.append(url.text)
         } else {
@@ -79,7 +79,7 @@ public struct ClientPorts: Sendable {
             try await bind(url, takesPlainText: other != nil, calls, http, kind: .client))
         }
       }
-      // etcd opens these ports as it does those for peers.
+      // As in etcd, metrics ports check a client's address against its certificate, like peer ports.
       let checksAddresses = !settings.clients.skipsAddressCheck
       for url in settings.listenMetricsURLs {
         ports.metricsListeners.append(

@@ -3,7 +3,7 @@ import EtcdServer
 import Logging
 import Synchronization
 
-/// The client ports of the shell's embedded nodes, from the addresses of `--listen` and the settings of `--config-file`.
+/// The client ports of the shell's embedded nodes, as set by `--listen` and `--config-file`.
 ///
 /// Port 0 is replaced by a reserved port before a node starts. The node can then advertise its real address, and keeps
 /// that address after a restart.
@@ -15,7 +15,7 @@ public final class EmbeddedPorts: Sendable {
     var reservations: [String: PortReservation] = [:]
   }
 
-  /// Receives the calls at all of these ports; nil if there are none.
+  /// Observes the calls on all ports; nil if the nodes don't listen.
   public let monitor: CallMonitor?
   /// The settings that all nodes share.
   public let nodeConfiguration: NodeConfiguration
@@ -31,7 +31,7 @@ public final class EmbeddedPorts: Sendable {
     }
     self.settings = settings ?? EmbeddedSettings()
     var node = self.settings.server.sharedNodeConfiguration(self.settings.logger)
-    // The writes of other clients would fill the disk.
+    // A read-only shell deletes no old files, unless it listens: other clients' writes could then fill the disk.
     node.retention.keepsEverything = options.isReadOnly && !options.listens
     nodeConfiguration = node
     var addresses = options.addresses.isEmpty ? self.settings.listenURLs : options.addresses
@@ -90,7 +90,7 @@ public final class EmbeddedPorts: Sendable {
 
   private func reserve(_ urls: [String], forNode number: Int) throws(EtcdError) -> [String] {
     if urls.isEmpty { return [] }
-    _ = try serverSettings(urls)
+    _ = try serverSettings(urls)  // Validates the URLs.
     do {
       return try state.withLock { state in
         if let known = state.urls[number] { return known }

@@ -10,6 +10,7 @@ struct EmbeddedSettings: Sendable {
   private(set) var logger = NodeConfiguration.silentLogger
   private(set) var warnings: [String] = []
   private(set) var note: String?
+  /// Whether the file has settings that only `etch serve` can apply, such as a data directory or peers.
   private(set) var describesRealServer = false
 
   private static let serverResources = [
@@ -25,7 +26,7 @@ struct EmbeddedSettings: Sendable {
     }
     server = values.uncheckedSettings
     let changed = values.flags.filter { !$0.flag.isStandard($0.text) }.map(\.flag)
-    // A test that expects client certificates to be checked must not pass without them.
+    // Refuse these settings instead of skipping them, so that a test of client certificates can't pass unchecked.
     if !usesTLS,
       let flag = changed.first(where: { ["client-cert-auth", "trusted-ca-file", "client-crl-file"].contains($0.name) })
     {
@@ -36,15 +37,16 @@ struct EmbeddedSettings: Sendable {
     }
     var skipped = changed.filter { needsRealServer($0, isCluster: isCluster) }
     describesRealServer = !skipped.isEmpty
-    // The node must not answer that server's clients, or write to its log.
+    // The embedded node must not take over the real server's client ports, or write to its log.
     if describesRealServer { skipped += values.flags.map(\.flag).filter { Self.serverResources.contains($0.name) } }
+    // Skip flags without effect, except the two that `EmbeddedTLS` passes on to clients.
     for flag in changed where !["client-cert-file", "client-key-file"].contains(flag.name) {
       if case .none = flag.effect { skipped.append(flag) }
     }
     for flag in skipped { values.remove(flag) }
     if !skipped.isEmpty {
-      note =
-        "the embedded node skips these settings of \(path): \(Set(skipped.map(\.name)).sorted().joined(separator: ", "))"
+      let names = Set(skipped.map(\.name)).sorted().joined(separator: ", ")
+      note = "the embedded node skips these settings of \(path): \(names)"
     }
     server = try ServerSettings(values)
     if values.flags.contains(where: { $0.flag.name.hasPrefix("log-") }) {
@@ -54,7 +56,7 @@ struct EmbeddedSettings: Sendable {
     }
   }
 
-  /// Empty if the file names none.
+  /// The file's `listen-client-urls`; empty if it doesn't set them.
   var listenURLs: [String] { values[FlagTable.listenClientURLs] == nil ? [] : server.listenClientURLs.map(\.text) }
 
   var usesTLS: Bool {

@@ -29,7 +29,7 @@ struct EmbeddedTLS: Sendable {
       try? EtcdURL($0.contains(":") ? "https://[\($0)]:0" : "https://\($0):0")
     }
     do throws(EtcdError) {
-      if let tls = try server.clientTLS(settings.logger) { describe(tls, settings.values, hosts) }
+      if let tls = try server.clientTLS(settings.logger) { chooseClientSettings(tls, settings.values, hosts) }
     } catch {
       removeFiles()
       throw error
@@ -43,7 +43,7 @@ struct EmbeddedTLS: Sendable {
     }
   }
 
-  private mutating func describe(_ tls: TLSSettings, _ values: FlagValues, _ hosts: [String]) {
+  private mutating func chooseClientSettings(_ tls: TLSSettings, _ values: FlagValues, _ hosts: [String]) {
     let chain = Self.certificates(in: tls.certificateFile)
     guard let own = chain.first else { return }
     if !own.names(loopbackHost), own.names("localhost") { loopbackHost = "localhost" }
@@ -54,16 +54,16 @@ struct EmbeddedTLS: Sendable {
     func isTrusted(_ chain: [ParsedCertificate]) -> Bool {
       authorities.contains { authority in chain.contains { $0.issuer == authority.subject } }
     }
-    // The file names only the CA of the clients. If another one has signed the server's certificate, clients pin that.
+    // `trusted-ca-file` may not include the server's CA. Clients must then trust the server's certificate directly.
     clientFiles["cacert"] = isTrusted(chain) ? tls.trustedCAFile : tls.certificateFile
     if !isTrusted(chain), !chain.contains(where: \.isSelfIssued) {
       warnings.append(
         "ETCDCTL_CACERT contains no CA, which clients that use OpenSSL need; append the CA to \(tls.certificateFile)")
     }
     if tls.requiresClientCertificate || tls.trustedCAFile != nil {
-      // etcd connects to itself with the same pair.
+      // Give clients the certificate and key that etcd would use to connect to itself.
       func file(_ name: String) -> String? {
-        FlagTable.flag(name).flatMap { values[$0] }.flatMap { $0.isEmpty ? nil : $0 }
+        if let flag = FlagTable.flag(name), let path = values[flag], !path.isEmpty { path } else { nil }
       }
       let certificate = file("client-cert-file") ?? tls.certificateFile
       clientFiles["cert"] = certificate
@@ -77,11 +77,11 @@ struct EmbeddedTLS: Sendable {
           """)
       }
     }
-    // A program may change its working directory.
+    // Make the paths absolute, because a client may change its working directory.
     clientFiles = clientFiles.mapValues { $0.hasPrefix("/") ? $0 : "\(PosixDisk.withoutLinks("."))/\($0)" }
   }
 
-  /// Empty for an unusable file, which is reported when the ports open.
+  /// The certificates in a PEM file. Empty if the file is unusable; that error is reported when the ports open.
   private static func certificates(in file: String) -> [ParsedCertificate] {
     let text = (try? PosixDisk().read(file, limit: .small)) ?? []
     return ((try? NIOSSLCertificate.fromPEMBytes(text)) ?? []).compactMap { ParsedCertificate($0) }

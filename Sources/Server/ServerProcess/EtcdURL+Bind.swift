@@ -29,14 +29,15 @@ extension EtcdURL {
     return text.dropLast() + "\(chosen)"
   }
 
-  /// The same address with a higher port; nil if there is none. Port 0 stays, because the system chooses.
+  /// The same URL with a port that is `steps` higher; nil if there is no such port. Port 0 is left unchanged.
   func atPort(after steps: Int) -> String? {
-    guard let port, port != 0 else { return port.map { _ in text } }
+    guard let port else { return nil }
+    if port == 0 { return text }
     guard let later = UInt16(exactly: Int(port) + steps), text.hasSuffix(":\(port)") else { return nil }
     return text.dropLast("\(port)".count) + "\(later)"
   }
 
-  /// Nil unless the URL has port 0.
+  /// Reserves a free port if the URL has port 0. Returns nil for any other URL.
   func reserveFreePort() throws -> PortReservation? {
     guard case .host(let host, port: 0) = listenerAddress else { return nil }
     do {

@@ -1,6 +1,6 @@
 import EtcdAPI
 
-/// Compares the `--initial-cluster` of a joining member with the cluster's members, so that it can't join the wrong one.
+/// Compares a joining member's `--initial-cluster` with the actual members, so that it can't join the wrong cluster.
 struct InitialClusterCheck {
   /// The peer URLs of each member in the flag, including the joining member.
   let listed: [[String]]
@@ -16,8 +16,8 @@ struct InitialClusterCheck {
         """)
   }
 
-  /// A script may add the next member while this one is still starting, so the list that `member add` printed can be
-  /// incomplete. It still identifies the cluster if it has most of the members, and nothing else.
+  /// Whether the flag lists a majority of the members, and no unknown URL. This is accepted because the list that
+  /// `member add` printed is incomplete if a script has added another member since.
   private var listsMajority: Bool {
     let urls = Set(listed.joined())
     let listedCount = members.count { urls.isSuperset(of: $0.peerUrls) }

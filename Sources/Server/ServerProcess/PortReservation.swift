@@ -42,9 +42,9 @@ final class PortReservation: Sendable {
     try check(fcntl(descriptor, F_SETFD, FD_CLOEXEC))
     var isOn: Int32 = 1
     try check(address.withSockAddr { bind(descriptor, $0, socklen_t($1)) })
-    // Only after binding, so that the system never chooses the port of another reservation.
+    // Set SO_REUSEADDR only after binding, so that the system never chooses the port of another reservation.
     try check(setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size)))
-    // The port has the same place in the addresses of both families.
+    // This also works for IPv4, because the port has the same offset in `sockaddr_in` and `sockaddr_in6`.
     var bound = sockaddr_in6()
     var length = socklen_t(MemoryLayout<sockaddr_in6>.size)
     try withUnsafeMutablePointer(to: &bound) {

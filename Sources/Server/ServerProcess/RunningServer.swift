@@ -13,7 +13,7 @@ struct RunningServer {
   let settings: ServerSettings
   let node: EtcdNode
   let logger: Logger
-  /// Created before clients are served: whoever sees the server respond can already shut it down gracefully.
+  /// Catches signals. It is created before clients are served, so a responding server always shuts down gracefully.
   let termination: Termination
   private let peers: PeerNetwork
   private let ports: ClientPorts
@@ -21,7 +21,7 @@ struct RunningServer {
   /// How long a shutdown waits for running calls: etcd's request timeout.
   private static let timeout = Duration.seconds(5)
 
-  /// Recovers the node's data, opens the ports, and joins the cluster. Clients are served once the member has caught up.
+  /// Recovers the data, opens the ports, and joins the cluster. Clients are served once the member has caught up.
   static func start(_ settings: ServerSettings, version: String, _ logger: Logger) async throws -> RunningServer {
     Heap.keepFreedBuffers()
     let folder = settings.dataDirectory
@@ -59,7 +59,7 @@ struct RunningServer {
     }
   }
 
-  /// All data is kept in memory, so a member would abort before such a quota stops its writes.
+  /// Warns if the quota exceeds the usable memory. All data is kept in memory, so the member would abort first.
   private static func checkMemory(for node: NodeConfiguration, _ logger: Logger) {
     // The limit for a database is half of the usable memory.
     let memory = 2 * SizeLimit.database.bytes
@@ -170,7 +170,7 @@ struct RunningServer {
 
   private static func logReadiness(_ settings: ServerSettings, _ ports: ClientPorts, _ logger: Logger) {
     logger.info("ready to serve client requests")
-    // Unlike the settings, these have the ports that the system chose. The URLs for metrics come last.
+    // Unlike the settings, `ports.urls` has the ports that the system chose. The URLs for metrics come last.
     let urls = ports.urls.compactMap { try? EtcdURL($0) }
     let metricsCount = settings.listenMetricsURLs.count
     for url in urls.dropLast(metricsCount) {
@@ -183,7 +183,7 @@ struct RunningServer {
   }
 
   /// Accepts no more clients, waits for running calls to end, and syncs the data.
-  /// - Parameter isRemoved: whether the cluster has removed this member. It answers no more, so running calls fail at once.
+  /// - Parameter isRemoved: whether the cluster has removed this member. If so, running calls fail at once.
   func close(isRemoved: Bool) async {
     let metadata: Logger.Metadata = [
       "name": "\(settings.node.name)", "data-dir": "\(settings.dataDirectory)",

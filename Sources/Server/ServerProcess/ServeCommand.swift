@@ -6,7 +6,7 @@ import Logging
 
 /// Runs a node as a process of its own: `etch serve`, or the program when it is called `etcd`.
 public struct ServeCommand: Sendable {
-  /// The name by which the program was called. Called `etcd`, it also ends like etcd after a signal.
+  /// The name by which the program was invoked. As `etcd`, it re-raises a signal after shutting down, like etcd.
   public enum Name: Sendable {
     case etch, etcd
   }
@@ -76,7 +76,7 @@ public struct ServeCommand: Sendable {
       logger.info("Running: ", metadata: ["args": .array(ServerFlag.logged(commandLine).map { "\($0)" })])
       settings = try ServerSettings(values)
     } catch {
-      // The flags for the log are unknown, or are the ones that are wrong.
+      // Use a default logger, because the logging flags may be unread or invalid.
       let logger = Logger(label: "etch") { _ in ZapLogHandler(to: LogSink()) }
       early.write(to: logger)
       return Self.report(error, "failed to verify flags", logger)
@@ -222,7 +222,7 @@ public struct ServeCommand: Sendable {
   }
 }
 
-/// Log lines from before the flags were read, which decide where the log goes.
+/// Buffers log lines until the flags that configure the logger have been read.
 private struct EarlyLines {
   private var lines: [(Logger.Level, String, Logger.Metadata)] = []
 

@@ -19,7 +19,7 @@ extension ServerSettings {
     configuration.dropsV2Keys = ["write-only-drop-data", "write-only-skip-check"].contains(v2Deprecation)
     if checksCompactions { configuration.compactionHashInterval = compactionCheckInterval }
     if checkpointsLeases { configuration.leaseCheckpointInterval = .seconds(300) }
-    // etcd's shortest interval.
+    // As in etcd, the interval is at least 100 ms.
     configuration.progressNotifyInterval = max(node.progressNotifyInterval, .milliseconds(100))
     configuration.logger = logger
     return configuration

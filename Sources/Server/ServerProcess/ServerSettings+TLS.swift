@@ -32,7 +32,7 @@ extension ServerSettings {
   }
 
   private func tls(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings? {
-    guard var settings = try pair(flags, logger) else { return nil }
+    guard var settings = try certificateSettings(flags, logger) else { return nil }
     settings.cipherSuites = cipherSuites
     settings.minimumVersion = try version(oldestTLSVersion, of: "tls-min-version") ?? settings.minimumVersion
     settings.maximumVersion = try version(newestTLSVersion, of: "tls-max-version")
@@ -42,8 +42,10 @@ extension ServerSettings {
     return settings
   }
 
-  private func pair(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings? {
-    let (certificate, key, prefix) = (flags.certificateFile ?? "", flags.keyFile ?? "", flags.prefix)
+  private func certificateSettings(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings? {
+    let certificate = flags.certificateFile ?? ""
+    let key = flags.keyFile ?? ""
+    let prefix = flags.prefix
     if certificate.isEmpty && key.isEmpty { return flags.isGenerated ? try generated(flags, logger) : nil }
     if flags.isGenerated { logger.warning("ignoring \(flags.side) auto TLS since certs given") }
     if certificate.isEmpty || key.isEmpty {
@@ -59,8 +61,9 @@ extension ServerSettings {
 
   /// The settings for `--auto-tls` and `--peer-auto-tls`. The certificates are in the same directories as etcd's.
   private func generated(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings {
-    let (ports, prefix) = (flags.ports, flags.prefix)
-    // etcd silently ignores these flags, and so serves clients that it should refuse.
+    let ports = flags.ports
+    let prefix = flags.prefix
+    // Refuse this combination. etcd silently ignores the two flags, and so serves clients that it should reject.
     if flags.requiresCertificate || flags.caFile != nil {
       throw .refusal(
         "--\(prefix)auto-tls can't check client certificates, which --\(prefix)client-cert-auth or "
@@ -88,7 +91,7 @@ extension ServerSettings {
 
   private func allowed(_ names: [String]?, by flag: String) throws(EtcdError) -> [String] {
     guard let names else { return [] }
-    // An unset variable in a script gives an empty flag. With it, etcd admits nobody, and no list would admit everybody.
+    // An empty flag often comes from an unset variable. etcd then admits nobody, whereas [] here would admit everybody.
     if names.isEmpty {
       throw .refusal(
         "--\(flag) contains no names", remedy: "list the allowed names, or omit the flag to allow any name")

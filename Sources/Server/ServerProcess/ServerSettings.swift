@@ -4,7 +4,7 @@ import EtcdServices
 import GRPCWire
 import GoText
 
-/// The settings of `etch serve`. ``FlagTable`` names the flag of each property, and the initial values are the defaults.
+/// The settings of `etch serve`, initialised to their defaults. ``FlagTable`` maps each flag to its property.
 struct ServerSettings: Sendable {
   struct Log {
     var logger = "zap", level = "info", format = "json"
@@ -45,14 +45,15 @@ struct ServerSettings: Sendable {
   private init() {
     listenClientURLs = node.clientURLs.map { try! EtcdURL($0) }
     listenPeerURLs = node.peerURLs.map { try! EtcdURL($0) }
-    (advertiseClientURLs, advertisePeerURLs) = (listenClientURLs, listenPeerURLs)
+    advertiseClientURLs = listenClientURLs
+    advertisePeerURLs = listenPeerURLs
   }
 
   /// Checks the values as far as possible before any file or port is opened.
   init(_ values: FlagValues) throws(EtcdError) {
     self = values.uncheckedSettings
     self.values = values
-    // The other ports serve HTTP already.
+    // Drop HTTP URLs whose address a client or metrics listener already serves.
     let taken = (listenClientURLs + listenMetricsURLs).map(\.address)
     listenClientHTTPURLs.removeAll { $0.port != 0 && taken.contains($0.address) }
     try checkURLs()
@@ -66,7 +67,7 @@ struct ServerSettings: Sendable {
     }
     try checkTimes()
     try checkUnsupported()
-    // As in etcd, this applies to flags and variables, but not to a config file.
+    // As in etcd, only flags and variables require advertised URLs with listen URLs; a config file doesn't.
     if let source = values.source(of: FlagTable.listenClientURLs), source != .configFile,
       values[FlagTable.advertiseClientURLs] == nil
     {
@@ -77,7 +78,7 @@ struct ServerSettings: Sendable {
       throw .refusal("unknown logger option \(GoValue.quoted(log.logger))", remedy: "omit --logger")
     }
     http.certificatesNameUsers = clients.requiresCertificate
-    // As in etcd, 0 for either leaves the defaults of both.
+    // As in etcd, if either keepalive setting is 0, both keep their defaults.
     if limits.keepAliveInterval <= .zero || limits.keepAliveTimeout <= .zero {
       limits.keepAliveInterval = Self.standard.limits.keepAliveInterval
       limits.keepAliveTimeout = Self.standard.limits.keepAliveTimeout
@@ -101,7 +102,7 @@ struct ServerSettings: Sendable {
         throw .refusal(problem, remedy: "listen on an address of this machine, on 0.0.0.0 or on localhost")
       }
     }
-    // Clients may use both http and https at one port.
+    // A client address may be listed twice, for http and for https, so count it only once.
     let addresses = Set(listenClientURLs.map(\.address)) + listenMetricsURLs.filter { $0.port != 0 }.map(\.address)
     if let twice = addresses.first(where: { address in addresses.count { $0 == address } > 1 }) {
       throw .refusal(
@@ -123,7 +124,8 @@ struct ServerSettings: Sendable {
     func milliseconds(_ time: Duration) -> Int64 {
       time.components.seconds * 1000 + time.components.attoseconds / Int64(1e15)
     }
-    let (heartbeat, election) = (milliseconds(node.heartbeatInterval), milliseconds(node.electionTimeout))
+    let heartbeat = milliseconds(node.heartbeatInterval)
+    let election = milliseconds(node.electionTimeout)
     if heartbeat == 0 { throw .refusal("--heartbeat-interval must be >0 (set to 0ms)") }
     if election == 0 { throw .refusal("--election-timeout must be >0 (set to 0ms)") }
     if heartbeat > election / 5 {
@@ -148,11 +150,12 @@ struct ServerSettings: Sendable {
     }
     let retention = compactionRetention.isEmpty ? "0" : compactionRetention
     if let number = Int64(retention), number >= 0 {
-      // A time beyond 10,000 years overflows.
-      if mode != "revision", number > 87_660_000 {
+      let hoursIn10000Years: Int64 = 87_660_000  // A longer period overflows.
+      if mode != "revision", number > hoursIn10000Years {
         throw .refusal("error parsing CompactionRetention: the retention period exceeds 10,000 years")
       }
-      return number == 0 ? .off : mode == "revision" ? .revision(number) : .periodic(.seconds(number * 3600))
+      if number == 0 { return .off }
+      return mode == "revision" ? .revision(number) : .periodic(.seconds(number * 3600))
     }
     let duration: Duration
     do throws(GoValue.DurationProblem) { duration = try GoValue.duration(retention) } catch {

@@ -1,6 +1,6 @@
 import Platform
 
-/// systemd, if it started this process as a service of `Type=notify` and waits for its message that it is ready.
+/// Sends notifications to systemd, when it has started this process as a service of `Type=notify`.
 struct ServiceManager {
   /// The path of a socket. With `@` as its first character, it is an abstract socket without a file.
   let socketPath: String

@@ -39,8 +39,8 @@ struct Termination: Sendable {
   /// The cluster has removed this member.
   func memberWasRemoved() { continuation.yield(.removed) }
 
-  /// Ends this process by the signal itself, so that its parent sees the cause. The first process of a container can't be
-  /// ended by its own signal. It exits with status 0, as etcd does.
+  /// Ends this process by re-raising the signal, so that its parent sees the cause. PID 1 in a container can't be
+  /// killed by its own signal, so it exits with status 0, as etcd does.
   static func end(by request: Request) -> Never {
     if getpid() == 1 { end(with: 0) }
     SignalWatch.endProcess(by: request.rawValue)

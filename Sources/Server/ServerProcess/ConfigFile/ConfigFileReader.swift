@@ -31,16 +31,17 @@ enum ConfigFileReader {
     }
     let node: Document
     do throws(Document.Flaw) { node = try Document(configuration: text) } catch {
-      throw variables(in: text, refusal) ?? refusal(error.place, error.text)
+      throw environmentFileError(in: text, refusal) ?? refusal(error.place, error.text)
     }
-    if node.bytes != nil, node.meaning != .null, let problem = variables(in: text, refusal) { throw problem }
-    func repeated(_ member: Document.Member) {
+    // A file of environment variables can also parse as a single YAML scalar.
+    if node.bytes != nil, node.meaning != .null, let problem = environmentFileError(in: text, refusal) { throw problem }
+    func warnOfRepeat(_ member: Document.Member) {
       log(
         .warning, "ignored key in the configuration file, because it is repeated later in the file",
         ["key": "\(member.name)", "place": "\(position(member.place))"])
     }
     var values = FlagValues()
-    for (key, member) in try members(of: node, refusal, repeated) {
+    for (key, member) in try members(of: node, refusal, warnOfRepeat) {
       guard let flag = FlagTable.flag(flagName(key)) else {
         // etcd ignores unknown keys silently.
         log(
@@ -61,19 +62,20 @@ enum ConfigFileReader {
   }
 
   private static func decode(_ bytes: [UInt8]) -> String? {
-    let mark = bytes.prefix(2)
-    if mark == [0xff, 0xfe] || mark == [0xfe, 0xff] {
-      let isLittle = mark[0] == 0xff
+    let byteOrderMark = bytes.prefix(2)
+    if byteOrderMark == [0xff, 0xfe] || byteOrderMark == [0xfe, 0xff] {
+      let isLittleEndian = byteOrderMark[0] == 0xff
       let units = stride(from: 2, to: bytes.count - 1, by: 2).map { index in
-        UInt16(bytes[index + (isLittle ? 1 : 0)]) << 8 | UInt16(bytes[index + (isLittle ? 0 : 1)])
+        UInt16(bytes[index + (isLittleEndian ? 1 : 0)]) << 8 | UInt16(bytes[index + (isLittleEndian ? 0 : 1)])
       }
       return String(validating: units, as: UTF16.self)
     }
-    return String(validating: bytes.starts(with: [0xef, 0xbb, 0xbf]) ? bytes.dropFirst(3) : bytes[...], as: UTF8.self)
+    let hasUTF8Mark = bytes.starts(with: [0xef, 0xbb, 0xbf])
+    return String(validating: hasUTF8Mark ? bytes.dropFirst(3) : bytes[...], as: UTF8.self)
   }
 
   /// The error for a file with lines such as `ETCD_NAME=a` instead of YAML.
-  private static func variables(
+  private static func environmentFileError(
     in text: String, _ refusal: (Document.Place?, String) -> EtcdError
   ) -> EtcdError? {
     for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
@@ -92,21 +94,23 @@ enum ConfigFileReader {
     return nil
   }
 
-  /// The keys and their values. Those in the two sections are named `section.key`.
+  /// The keys and their values. Keys inside a TLS section are named `section.key`.
   private static func members(
-    of node: Document, _ refusal: (Document.Place?, String) -> EtcdError, _ repeated: (Document.Member) -> Void
+    of node: Document, _ refusal: (Document.Place?, String) -> EtcdError, _ warnOfRepeat: (Document.Member) -> Void
   ) throws(EtcdError) -> [(key: String, member: Document.Member)] {
     /// As in etcd, the last of two equal keys counts.
     func distinct(_ members: [Document.Member]) -> [Document.Member] {
-      let last = Dictionary(members.enumerated().map { ($1.key, $0) }) { $1 }
-      for (index, member) in members.enumerated() where last[member.key] != index { repeated(member) }
+      let last = Dictionary(zip(members.map(\.key), members.indices), uniquingKeysWith: max)
+      for (index, member) in members.enumerated() where last[member.key] != index { warnOfRepeat(member) }
       return last.values.sorted().map { members[$0] }
     }
     if node.meaning == .null { return [] }
     guard let members = node.members else {
-      let slip = node.string?.split(whereSeparator: \.isWhitespace).first { $0.contains(":") }
-      throw refusal(
-        node.place, slip.map { "a space is missing after the colon in \($0)" } ?? "expected a YAML mapping of settings")
+      let words = node.string?.split(whereSeparator: \.isWhitespace) ?? []
+      if let word = words.first(where: { $0.contains(":") }) {
+        throw refusal(node.place, "a space is missing after the colon in \(word)")
+      }
+      throw refusal(node.place, "expected a YAML mapping of settings")
     }
     var all: [(String, Document.Member)] = []
     for member in distinct(members) {
@@ -127,8 +131,8 @@ enum ConfigFileReader {
     "client-transport-security": "", "peer-transport-security": "peer-", "clienttlsinfo": "", "peertlsinfo": "peer-",
   ]
 
-  /// etcd also reads these fields of its Go type, in the sections `ClientTLSInfo` and `PeerTLSInfo`. `CRLFile` is its only
-  /// way to name a revocation list in a file.
+  /// The keys of the sections `ClientTLSInfo` and `PeerTLSInfo`, which are field names of etcd's Go type. `CRLFile` is
+  /// the only way to set a revocation list in etcd's configuration file.
   private static let tlsInfoKeys = [
     "crlfile": "crl-file", "allowedcn": "allowed-cn", "allowedhostname": "allowed-hostname",
   ]
@@ -141,9 +145,10 @@ enum ConfigFileReader {
     guard let name = parts[0].hasSuffix("tlsinfo") ? tlsInfoKeys[String(parts[1])] : String(parts[1]) else {
       return key
     }
+    let side = prefix.isEmpty ? "client-" : prefix
     switch name {
-    case "allowed-cn", "allowed-hostname", "crl-file":
-      return (prefix.isEmpty ? "client-" : prefix) + (name == "crl-file" ? "" : "cert-") + name
+    case "allowed-cn", "allowed-hostname": return "\(side)cert-\(name)"
+    case "crl-file": return side + name
     default: return prefix + name
     }
   }

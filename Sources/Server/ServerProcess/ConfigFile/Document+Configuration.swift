@@ -3,7 +3,7 @@ import Documents
 extension Document {
   /// Reads the one document of a configuration file; null if it has none.
   init(configuration text: String) throws(Flaw) {
-    // YAML 1.1 has six line breaks, but libyaml keeps two of them in values.
+    // Split at YAML 1.1's line breaks, which are Unicode's except for vertical tab and form feed.
     let lines = text.split(omittingEmptySubsequences: false) { $0.isNewline && $0 != "\u{b}" && $0 != "\u{c}" }
     func read(_ lines: some Sequence<some StringProtocol>) throws(Flaw) -> [Document] {
       try Document.all(inYAML: Array(lines.joined(separator: "\n").utf8))
@@ -12,7 +12,7 @@ extension Document {
     do {
       documents = try read(lines)
     } catch {
-      guard let lenient = try? read(Self.strict(lines)) else { throw error }
+      guard let lenient = try? read(Self.normalized(lines)) else { throw error }
       documents = lenient
     }
     if let second = documents.dropFirst().first(where: { $0.meaning != .null }) {
@@ -21,24 +21,26 @@ extension Document {
     self = documents.first ?? .null
   }
 
-  /// Rewrites what libyaml refuses, and earlier releases of etch took.
-  private static func strict(_ lines: [Substring]) -> [String] {
+  /// Rewrites syntax that libyaml rejects, but that etch accepts for compatibility with its earlier releases.
+  private static func normalized(_ lines: [Substring]) -> [String] {
+    // The anchor names: `name` in `key: &name` or `- &name`.
     let anchors = lines.compactMap { $0.firstMatch(of: /^[^'"#]*[:-][ \t]+&([^\s,\[\]{}]+)/)?.1 }
     return lines.map { line in
       // Files that were joined have several byte-order marks.
       let line = line.drop { $0 == "\u{feff}" }
-      // Directives, and tabs before a comment or on an empty line.
-      if line.hasPrefix("%") || line.drop(while: \.isWhitespace).first ?? "#" == "#" { return "" }
+      // Blank out directives, comments and lines of whitespace, in which libyaml rejects tabs.
+      let content = line.drop(while: \.isWhitespace)
+      if line.hasPrefix("%") || content.isEmpty || content.first == "#" { return "" }
       return String(line)
-        // A key on the line of the document's mark, tabs after the dash of a list, and control characters in a comment.
-        .replacing(/^---[ \t]+/, with: "")
-        .replacing(/^( *-)[ \t]*\t/) { "\($0.1) " }
-        .replacing(/[ \t]#[^'"]*[\u{80}-\u{9f}].*/, with: "")
-        // Names of anchors with other characters than letters and digits.
+        .replacing(/^---[ \t]+/, with: "")  // Remove `---` before a key on the same line.
+        .replacing(/^( *-)[ \t]*\t/) { match in "\(match.1) " }  // Replace tabs after a list's dash.
+        .replacing(/[ \t]#[^'"]*[\u{80}-\u{9f}].*/, with: "")  // Remove a comment with control characters.
+        // Rename anchors and aliases to a0, a1 and so on, because libyaml rejects most punctuation in their names.
         .replacing(/([&*])([^\s,\[\]{}]+)/) { match in
-          anchors.firstIndex(of: match.2).map { "\(match.1)a\($0)" } ?? String(match.0)
+          let (whole, sigil, name) = match.output
+          return if let number = anchors.firstIndex(of: name) { "\(sigil)a\(number)" } else { String(whole) }
         }
-        // JSON's surrogate pairs.
+        // Decode surrogate pairs that are escaped as in JSON.
         .replacing(/\\u([dD][89abAB][0-9a-fA-F]{2})\\u([dD][c-fC-F][0-9a-fA-F]{2})/) { match in
           String(decoding: [match.1, match.2].compactMap { UInt16($0, radix: 16) }, as: UTF16.self)
         }

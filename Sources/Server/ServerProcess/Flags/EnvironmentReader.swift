@@ -14,10 +14,10 @@ enum EnvironmentReader {
     _ log: (Logger.Level, _ message: String, Logger.Metadata) -> Void
   ) throws(EtcdError) {
     for variable in environment.keys.filter({ $0.hasPrefix("ETCD_") }).sorted() {
-      // `ServeCommand` has already read this one.
+      // `ServeCommand` has already handled ETCD_CONFIG_FILE.
       if variable == FlagTable.configFile.variable { continue }
       guard let flag = FlagTable.flag(variable: variable) else {
-        // Its value may be a password: container images are given ETCD_ROOT_PASSWORD.
+        // Don't log the value, which may be a password, such as a container image's ETCD_ROOT_PASSWORD.
         log(.warning, "unrecognized environment variable", ["environment-variable": "\(variable)"])
         continue
       }
@@ -40,12 +40,12 @@ enum EnvironmentReader {
   }
 
   /// Removes the quotes that `docker --env-file` keeps around a value, and the carriage return of a file from Windows.
-  /// Otherwise, the server would start with an empty data directory beside the real one.
+  /// Left in ETCD_DATA_DIR, for example, they would make the server start with a new, empty data directory.
   static func withoutQuotes(
     _ text: String, of variable: String, _ log: (Logger.Level, _ message: String, Logger.Metadata) -> Void
   ) -> String {
     var value = text[...]
-    while value.last?.isNewline == true { value.removeLast() }
+    while let last = value.last, last.isNewline { value.removeLast() }
     if value.count > 1, let quote = value.first, quote == "\"" || quote == "'", value.last == quote {
       value = value.dropFirst().dropLast()
     }

@@ -23,12 +23,12 @@ enum FeatureGates {
     "SetMemberLocalAddr": .fixed(because: "the operating system chooses the local address"),
   ]
 
-  /// Those that etcd calls beta; the others are alpha.
+  /// The features that etcd marks as beta; the others are alpha.
   private static let beta: Set = ["AllBeta", "FastLeaseKeepAlive", "TxnModeWriteWithSharedBuffer"]
-  /// Those that describe what etch always does.
+  /// The features that are always enabled in etch.
   private static let builtIn: Set = ["FastLeaseKeepAlive", "LeaseCheckpointPersist"]
 
-  /// Reports the features that are in effect, which need not be those that were asked for.
+  /// Registers a gauge for each feature. It shows whether the feature is in effect, not whether it was requested.
   static func register(_ values: FlagValues, in registry: MetricRegistry) {
     let gauges = registry.gauges(
       "etcd_server_feature_enabled", "Whether each feature gate is enabled (1) or disabled (0).",

@@ -36,12 +36,16 @@ extension FlagFormat {
 }
 
 extension FlagFormat where Value: AdditiveArithmetic & Comparable {
-  /// As in etcd, 0 leaves the default of most numbers and times.
-  var positive: Self { Self(kind: kind, write: write) { try read($0, $1).flatMap { $0 > .zero ? $0 : nil } } }
+  /// This format, except that a value of 0 or less leaves the default, as it does for most of etcd's flags.
+  var positive: Self {
+    Self(kind: kind, write: write) { text, source in
+      if let value = try read(text, source), value > .zero { value } else { nil }
+    }
+  }
 
-  /// 0 turns the feature off.
+  /// This format for an optional setting: 0 sets it to nil, which turns the feature off.
   fileprivate var optional: FlagFormat<Value?> {
-    .init(kind: kind, write: { write($0 ?? .zero) }) { .some(try positive.read($0, $1)) }
+    .init(kind: kind, write: { write($0 ?? .zero) }) { text, source in .some(try positive.read(text, source)) }
   }
 }
 
@@ -51,7 +55,8 @@ extension FlagFormat<Duration> {
   static let seconds = number(of: .seconds(1))
 
   private static func number(of unit: Duration) -> Self {
-    Self(kind: .unsigned, write: { "\(Int($0 / unit))" }) { text, _ in unit * Int(clamping: try GoValue.unsigned(text))
+    Self(kind: .unsigned, write: { "\(Int($0 / unit))" }) { text, _ in
+      unit * Int(clamping: try GoValue.unsigned(text))
     }
   }
 }
@@ -84,7 +89,7 @@ extension FlagFormat<[EtcdURL]> {
 extension FlagFormat<[String]?> {
   /// As in etcd, spaces are part of the names. Only on the command line does an empty text count as given.
   static let names = Self(kind: .names, write: { _ in "" }) { text, source in
-    text.isEmpty && source != .commandLine
-      ? nil : text.split(separator: source == .configFile ? "\n" : ",").map(String.init)
+    if text.isEmpty && source != .commandLine { return nil }
+    return text.split(separator: source == .configFile ? "\n" : ",").map(String.init)
   }
 }

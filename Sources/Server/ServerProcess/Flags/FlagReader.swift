@@ -29,9 +29,10 @@ struct FlagReader {
         throw .refusal("bad flag syntax: \(argument)")
       }
       let parts = body.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-      guard let flag = Self.flag(parts[0]) else {
-        if parts[0] == "help" || parts[0] == "h" { return .help }
-        throw .refusal("flag provided but not defined: -\(parts[0])")
+      let name = parts[0]
+      guard let flag = Self.flag(name) else {
+        if name == "help" || name == "h" { return .help }
+        throw .refusal("flag provided but not defined: -\(name)")
       }
       var text = parts.count == 2 ? parts[1] : nil
       if text == nil, flag.kind.standsAlone {
@@ -40,11 +41,11 @@ struct FlagReader {
         text = arguments[position]
         position += 1
       }
-      guard let text else { throw .refusal("flag needs an argument: -\(parts[0])") }
+      guard let text else { throw .refusal("flag needs an argument: -\(name)") }
       if let problem = flag.problem(with: text) {
         let kind = flag.kind == .bool ? "boolean value" : "value"
         let preposition = flag.kind == .bool ? "for" : "for flag"
-        throw .refusal("invalid \(kind) \(GoValue.quoted(text)) \(preposition) -\(parts[0]): \(problem)")
+        throw .refusal("invalid \(kind) \(GoValue.quoted(text)) \(preposition) -\(name): \(problem)")
       }
       take(flag, text)
     }

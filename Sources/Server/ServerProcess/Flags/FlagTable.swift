@@ -1,6 +1,6 @@
-/// The flags of `etch serve`: all of etcd 3.4 to 3.7. A flag with an effect names its property of ``ServerSettings``, whose
-/// initial value is the default. The parser, the variables, the config file, the help page and the manual page follow from this
-/// table.
+/// The flags of `etch serve`, which are all flags of etcd 3.4 to 3.7. Each flag that has an effect points to a property
+/// of ``ServerSettings``, whose initial value is the flag's default. Parsing, environment variables, the config file,
+/// the help and the manual page are all driven by this table.
 enum FlagTable {
   struct Section: Sendable {
     var title: String
@@ -28,7 +28,7 @@ enum FlagTable {
   static func flag(_ name: String) -> ServerFlag? { byName[name] }
   static func flag(variable: String) -> ServerFlag? { byVariable[variable] }
 
-  // These two are no settings of the server, so they aren't in a section.
+  // These two flags aren't server settings, so they aren't in a section.
   static let configFile = ServerFlag(
     "config-file", .text, "", "read all settings from this YAML file; other flags and environment variables are ignored"
   )

@@ -33,7 +33,8 @@ struct FlagValues: Sendable, Equatable {
 
   /// The settings with these values, not yet checked against each other.
   var uncheckedSettings: ServerSettings {
-    flags.reduce(into: .standard) { settings, given in given.flag.assign(given.text, source(of: given.flag)!, &settings)
-    }
+    var settings = ServerSettings.standard
+    for (flag, text) in flags { flag.assign(text, source(of: flag)!, &settings) }
+    return settings
   }
 }

@@ -30,14 +30,14 @@ package struct ServerFlag: Sendable {
 
   enum Effect: Sendable, Equatable {
     case used
-    /// The flag is accepted so that existing scripts and units keep working. The log says that it has no effect, and why.
+    /// The flag is accepted so that existing scripts keep working. The log says that it has no effect, and why.
     case none(because: String)
-    /// The server doesn't start with another value than the default, because it lacks the feature.
+    /// etch lacks the feature, so the server refuses to start unless the flag has its default value.
     case refused(because: String, remedy: String)
   }
 
   package var name: String
-  /// Its name since etcd 3.6, if that is another. Both are accepted, also as variables and in a config file.
+  /// The flag's new name, if etcd 3.6 renamed it. Both names are accepted, also as variables and in a config file.
   var laterName: String?
   package var kind: Kind
   /// The default value, as it would be typed.
@@ -112,7 +112,7 @@ package struct ServerFlag: Sendable {
     case .oneOf(let words): return words.contains(text) ? nil : "invalid value"
     case .features: return FeatureGates.problem(with: text)
     case .urls, .origins:
-      if text.isEmpty || kind == .origins && text == "*" { return nil }
+      if text.isEmpty || (kind == .origins && text == "*") { return nil }
       do throws(EtcdError) {
         _ = try EtcdURL.list(text)
         return nil

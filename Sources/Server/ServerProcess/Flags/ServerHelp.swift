@@ -44,6 +44,6 @@ struct ServerHelp {
 
   /// Breaks the text between words into lines of up to 76 characters, which leaves room for the indent in 80 columns.
   private static func wrapped(_ text: String, indent: String) -> String {
-    text.matches(of: /(\S.{0,75}|\S+)(?:\ |$)/).map { "\(indent)\($0.1)\n" }.joined()
+    text.matches(of: /(?<line>\S.{0,75}|\S+)(?:\ |$)/).map { "\(indent)\($0.line)\n" }.joined()
   }
 }

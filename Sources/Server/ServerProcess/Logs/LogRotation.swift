@@ -3,7 +3,7 @@ import DiskIO
 
 /// etcd's `--log-rotation-config-json`. A full `etcd.log` becomes `etcd-2021-11-24T16-07-19.123.log`.
 struct LogRotation: Decodable, Sendable {
-  /// As in etcd, 0 means 100 megabytes, and no limit for the others.
+  // As in etcd, a size of 0 means 100 megabytes, and an age or count of 0 means no limit.
   private var megabytes: UInt32?
   private var days: UInt16?
   private var fileCount: UInt32?
@@ -19,29 +19,30 @@ struct LogRotation: Decodable, Sendable {
   }
 
   init?(json: String) {
-    // Go reads the names in any case.
+    // Lowercase the text, because Go matches JSON keys case-insensitively.
     guard let rotation = try? JSONDecoder().decode(Self.self, from: Data(json.lowercased().utf8)) else { return nil }
     self = rotation
   }
 
-  /// In bytes.
-  var maxSize: Int { (megabytes.flatMap { $0 == 0 ? nil : Int($0) } ?? 100) << 20 }
+  /// The size in bytes at which a log file is rotated.
+  var maxSize: Int { if let megabytes, megabytes > 0 { Int(megabytes) << 20 } else { 100 << 20 } }
 
   /// Renames a full file, and removes the earlier ones that are too many or too old.
   /// - Returns: whether the file was renamed.
   func setAside(_ path: String, at time: WallTime) -> Bool {
-    let (disk, folder) = (PosixDisk(), PosixDisk.folder(of: path))
+    let disk = PosixDisk()
+    let folder = PosixDisk.folder(of: path)
     let name = path.split(separator: "/").last ?? ""
     let dot = name.lastIndex(of: ".") ?? name.endIndex
     func rotatedName(_ time: WallTime) -> String {
-      "\(name[..<dot])-\(time.inFileName(isLocal: usesLocalTime == true))\(name[dot...])"
+      "\(name[..<dot])-\(time.inFileName(isLocal: usesLocalTime ?? false))\(name[dot...])"
     }
-    func shape(_ name: String) -> [Character] { name.map { $0.isNumber ? "0" : $0 } }
+    func maskingDigits(_ name: String) -> [Character] { name.map { $0.isNumber ? "0" : $0 } }
     let newest = rotatedName(time)
     guard (try? disk.rename(path, to: "\(folder)/\(newest)")) != nil else { return false }
 
     let rotated = ((try? disk.list(folder)) ?? []).filter {
-      $0.hasPrefix(name[..<dot]) && $0.hasSuffix(name[dot...]) && shape($0) == shape(newest)
+      $0.hasPrefix(name[..<dot]) && $0.hasSuffix(name[dot...]) && maskingDigits($0) == maskingDigits(newest)
     }
     var kept = rotated[...]
     if let fileCount, fileCount > 0 { kept = kept.suffix(Int(fileCount)) }

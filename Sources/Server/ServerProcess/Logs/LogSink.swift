@@ -40,7 +40,7 @@ final class LogSink: Sendable {
     open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, mode)
   }
 
-  /// A log that can't be written or rotated must not stop the server.
+  /// Writes a line to every output. Errors are ignored, because a failing log must not stop the server.
   func write(_ line: [UInt8]) {
     outputs.withLock { outputs in
       for index in outputs.indices {
@@ -52,7 +52,7 @@ final class LogSink: Sendable {
 
   private func rotate(_ output: inout Output, toFit count: Int) {
     var status = stat()
-    // A device, or a link such as /dev/stderr, must keep its name.
+    // Rotate only regular files: a device, or a link such as /dev/stderr, must not be renamed.
     guard let rotation, let path = output.path, lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
       Int(status.st_size) + count > rotation.maxSize, rotation.setAside(path, at: .now)
     else { return }

@@ -1,9 +1,8 @@
-// Logs are read by more people than the server's flags are.
-
+/// Keeps passwords out of the log.
 extension ServerFlag {
   private var isSecret: Bool { name.hasSuffix("password") }
 
-  /// A value for the log.
+  /// The flag's value as it may be logged.
   func logged(_ text: String) -> String { isSecret && !text.isEmpty ? "(hidden)" : text }
 
   /// A command line for the log, without passwords.

@@ -15,7 +15,8 @@ struct WallTime {
   var text: String {
     let parts = parts(isLocal: true)
     let minutes = Int32(parts.tm_gmtoff / 60)
-    let zone = minutes == 0 ? "Z" : "\(minutes < 0 ? "-" : "+")\(two(abs(minutes) / 60))\(two(abs(minutes) % 60))"
+    let sign = minutes < 0 ? "-" : "+"
+    let zone = minutes == 0 ? "Z" : sign + twoDigits(abs(minutes) / 60) + twoDigits(abs(minutes) % 60)
     return text(parts, separator: ":") + zone
   }
 
@@ -30,10 +31,11 @@ struct WallTime {
   }
 
   private func text(_ parts: tm, separator: String) -> String {
-    let date = "\(parts.tm_year + 1900)-\(two(parts.tm_mon + 1))-\(two(parts.tm_mday))"
-    let clock = [parts.tm_hour, parts.tm_min, parts.tm_sec].map(two).joined(separator: separator)
-    return "\(date)T\(clock).\(String(1000 + milliseconds % 1000).dropFirst())"
+    let date = "\(parts.tm_year + 1900)-\(twoDigits(parts.tm_mon + 1))-\(twoDigits(parts.tm_mday))"
+    let clock = [parts.tm_hour, parts.tm_min, parts.tm_sec].map(twoDigits).joined(separator: separator)
+    let zeroPaddedMilliseconds = String(1000 + milliseconds % 1000).dropFirst()
+    return "\(date)T\(clock).\(zeroPaddedMilliseconds)"
   }
 
-  private func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
+  private func twoDigits(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
 }

@@ -2,8 +2,8 @@ import Logging
 
 /// Writes log lines in the format of etcd's logger, so that tools for etcd's logs can read them.
 ///
-///     json     {"level":"info","ts":"2021-11-24T16:07:19.123Z","caller":"EtcdServer/EtcdNode.swift:12","msg":"…","key":…}
-///     console  2021-11-24T16:07:19.123Z	info	EtcdServer/EtcdNode.swift:12	…	{"key":…}
+///     json     {"level":"info","ts":"2021-11-24T16:07:19.123Z","caller":"Module/File.swift:12","msg":"…","key":…}
+///     console  2021-11-24T16:07:19.123Z	info	Module/File.swift:12	…	{"key":…}
 ///
 /// Keys are sorted, because `Logger.Metadata` has no order.
 public struct ZapLogHandler: LogHandler {
