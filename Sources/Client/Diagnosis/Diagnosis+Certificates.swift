@@ -3,7 +3,7 @@ import Essentials
 extension Diagnosis {
   /// When one of the certificates that were checked expires.
   package struct CertificateExpiry: Sendable {
-    /// Nil for this client's own files.
+    /// The member that presents the certificate; nil for this client's own files.
     package let member: String?
     /// `server`, `peer`, `client` or `authority`.
     package let use: String
@@ -11,7 +11,7 @@ extension Diagnosis {
     package let time: Date
   }
 
-  /// The soonest first.
+  /// The expiry of each certificate, soonest first.
   package var certificateExpiries: [CertificateExpiry] {
     sortedCertificates.map {
       CertificateExpiry(

@@ -9,7 +9,7 @@ extension Diagnosis {
       return nil
     }
     let areAllVotersWorking = observation.voters?.working == observation.voterCount
-    // Members and links that are out of reach may be broken.
+    // The best case is only an upper bound if some members or links could not be checked.
     let bound = faultTolerance == nil ? "at most " : ""
     return switch bestCase {
     case 0 where observation.isLoneMemberOnNetwork && observation.host == nil:
@@ -52,10 +52,10 @@ extension Diagnosis {
       lines.append("  \(text)")
       lines += finding.evidence.map { "    \($0)" }
       // Several members with the same problem share the advice that follows the last of them.
-      if remaining.first?.hasSameAdvice(as: finding) == true { continue }
+      if let next = remaining.first, next.hasSameAdvice(as: finding) { continue }
       lines += finding.advice(formatter: formatter).map { "    \($0)" }
     }
-    // Where members are out of reach, so are their certificates.
+    // `scopeText` reports unchecked peers, and an unchecked member implies that its certificates are unchecked too.
     let implied: [Omission.Check] = omissions.contains { $0.check == .member } ? [.peers, .certificates] : [.peers]
     lines += omissions.filter { !implied.contains($0.check) }.sentences.map { "  \($0)" }
     return lines.joined(separator: "\n")

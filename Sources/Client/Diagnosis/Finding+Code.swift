@@ -1,5 +1,5 @@
 extension Finding {
-  /// Programs depend on these names. The order is that of a report: causes before their effects.
+  /// The kind of a finding. Scripts depend on the raw values. Cases are in report order: causes before their effects.
   package enum Code: String, Sendable, CaseIterable {
     case certificateExpired = "certificate-expired"
     case certificateUnfit = "certificate-unfit"

@@ -47,15 +47,15 @@ package struct Finding: Sendable, Equatable {
 
   package var code: Code
   package var severity: Severity
-  /// Nil if the finding concerns the whole cluster.
+  /// The name of the affected member; nil if the finding concerns the whole cluster.
   package var member: String?
-  /// Names need not be unique, so safety checks go by this. Nil if the rule knows only the name.
+  /// The member's ID, which safety checks prefer because names need not be unique; nil if only the name is known.
   private var memberID: UInt64?
   package let text: String
-  /// The wording for an error. `cluster-health` fails with it if its lines about the members don't explain the verdict.
-  /// Scripts may match that error, so a clearer ``text`` for such a finding is passed as `plainly`.
+  /// The wording that `cluster-health` uses when it fails with this finding. Scripts may match it, so it must stay
+  /// stable. Reports show ``text``, which is the same unless the initializer is given a `plainly` argument.
   package let message: String
-  /// What the machines show, line by line.
+  /// Supporting lines, such as log excerpts, that a report prints below the text.
   package var evidence: [String] = []
   package var measure: Measure?
   package var remedy: String?

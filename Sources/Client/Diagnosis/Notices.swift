@@ -29,7 +29,7 @@ package struct Notices {
   /// A normal election can leave a single poll without a leader, which isn't worth a notice.
   private static let leaderlessPollsBeforeNotice = 2
 
-  /// By endpoint.
+  /// When each endpoint that is down was first seen to be down.
   private var downSince: [String: ContinuousClock.Instant] = [:]
   private var leadership: SamplingWindow.Leadership?
   /// The number of consecutive polls without a leader.

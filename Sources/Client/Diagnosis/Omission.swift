@@ -1,6 +1,6 @@
 /// A check that could not be run.
 package struct Omission: Sendable, Equatable {
-  /// Programs depend on these names.
+  /// The kind of check. Scripts depend on the raw values.
   package enum Check: String, Sendable {
     case member, status, alarms, quota, metrics, certificates, hashes, leases, contents, churn, peers
   }

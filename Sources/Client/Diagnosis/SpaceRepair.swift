@@ -7,7 +7,7 @@ package struct SpaceRepair: Sendable {
   package static let timeout = Duration.seconds(600)
   package static let timeoutFlag = "--command-timeout 10m"
   static let command: SuggestedCommand = "fix nospace"
-  /// etcd's default limit. With a small quota, one such request can raise the alarm long before the database is full.
+  /// etcd's default request size limit. With a small quota, one such request can raise the alarm on its own.
   private static let requestSizeMax: Int64 = 1536 << 10
 
   package let revision: Int64
@@ -92,9 +92,9 @@ package struct SpaceRepair: Sendable {
       .failedPrecondition, "cannot make room", plainly: "cannot free database space", cause: cause, remedy: remedy)
   }
 
-  /// Includes the learners whose size or quota is unknown.
+  /// The learners whose database is nearly full, or whose size or quota is unknown.
   static func fullLearners(_ observation: Observation) -> [Member] {
-    observation.reached.filter { $0.isLearner && $0.quotaUsage ?? 1 >= Limits.quotaCritical }.compactMap(\.member)
+    observation.reached.filter { $0.isLearner && ($0.quotaUsage ?? 1) >= Limits.quotaCritical }.compactMap(\.member)
   }
 
   static func learnerRemedy(_ learner: Member, _ observation: Observation) -> String {
@@ -115,24 +115,24 @@ package struct SpaceRepair: Sendable {
     return "restart the members with a larger --quota-backend-bytes; `du` shows how much space the keys use"
   }
 
-  /// Nil unless giving all members the same quota would solve the problem without discarding any data.
+  /// Advice to give all members the largest quota; nil if that would not solve the problem.
   static func quotaRemedy(_ observation: Observation) -> String? {
     guard let (names, quota) = observation.undersizedQuotas else { return nil }
-    var remedy = """
+    let order = names.count > 1 ? ", one at a time" : ""
+    let nextStep = observation.isRaised(.nospace) ? ", and then run `fix nospace` to disarm the alarm" : ""
+    return """
       the members' quotas differ, and the data fits in the largest (\(sizeText(quota))). Restart \(proseList(names)) \
-      with `--quota-backend-bytes \(quota)`
+      with `--quota-backend-bytes \(quota)`\(order)\(nextStep)
       """
-    if names.count > 1 { remedy += ", one at a time" }
-    if observation.isRaised(.nospace) { remedy += ", and then run `fix nospace` to disarm the alarm" }
-    return remedy
   }
 
   /// The remedy for a database that is filled by current keys rather than by history.
   package static func keysRemedy(_ contents: Contents?) -> String {
-    let largest = contents?.largest.map { " (\($0))" } ?? " (see `du`)"
+    let detail = contents?.largest ?? "see `du`"
     return """
-      most of the space is used by current keys\(largest). Delete keys that you no longer need and run `fix nospace`, \
-      or restart the members with a larger --quota-backend-bytes. Deletes work even while the NOSPACE alarm is raised
+      most of the space is used by current keys (\(detail)). Delete keys that you no longer need and run \
+      `fix nospace`, or restart the members with a larger --quota-backend-bytes. Deletes work even while the NOSPACE \
+      alarm is raised
       """
   }
 }

@@ -78,7 +78,7 @@ extension Examiner {
     return Double(last - first) > busyWritesPerSecond * window.seconds
   }
 
-  /// Hashes are comparable only if they cover the same revisions. A mismatch counts once it has been seen twice.
+  /// Hashes each voter's data, retrying until the hashes cover the same revisions. A mismatch must be seen twice.
   func hashes(of voters: [Probe], bytesMax: Int64) async throws(EtcdError) -> SamplingWindow.Hashes {
     // Revision 0 asks each member to hash up to its current revision.
     var revision = voters.compactMap(\.revision).min() ?? 0
@@ -99,7 +99,7 @@ extension Examiner {
         }
       } catch {
         guard error.is(.compacted) else { throw error }
-        // etcd rejects the revision of the last compaction, even if that is the current revision.
+        // Retry at the current revision. If that is the compacted one, etcd rejects it too, so use revision 0.
         let current = try await read(at: voters[0].endpoint).get().revision ?? 0
         revision = current == revision ? 0 : current
         continue
@@ -115,8 +115,8 @@ extension Examiner {
       }
       let revisions = await askAll(voters) { try? await read(at: $0.endpoint).get().revision }
       let current = revisions.compactMap(\.self).min() ?? 0
-      // For the revision of a compaction, a member returns the hash from before it, unless it has restarted since. An
-      // idle cluster stays at that revision, so only revision 0 gives comparable hashes.
+      // Asked for the revision of a compaction, a member returns the hash that it cached before compacting, unless it
+      // has restarted since. An idle cluster stays at that revision, so only revision 0 gives comparable hashes.
       revision = current == lastRevisions[0] ? 0 : current
     }
     throw EtcdError(.aborted, "the history was compacted while the members' hashes were being compared")

@@ -1,20 +1,20 @@
 import EtcdAPI
 import Keyspace
 
-// Evidence about the members that this client can't reach, as through a forwarded port.
+// Collects evidence about members that this client can't reach, for example because it uses a forwarded port.
 extension Examiner {
   private static let trafficPollInterval = Duration.milliseconds(120)
-  /// One more reading from the leader shows every running member, which is worth a short delay after the deadline.
+  /// The time allowed even after the deadline, because one more reading of the leader shows every running member.
   private static let listeningTimeMin = Duration.seconds(1)
   private static let listeningTimeMax = MetricsPage.heartbeatWindow + .seconds(1)
   private static let failedPollsMax = 3
 
-  /// Attempts to connect to the other members may take seconds to time out. This uses that time to listen for their
-  /// traffic, and to try their ports.
+  /// Runs `discover`, whose connection attempts may take seconds to time out. Meanwhile, polls the metrics for traffic
+  /// from the other members, and tries their ports.
   func overlappingWaits(after given: [Probe], with discover: () async -> Observation) async -> Observation {
     var early = Observation(given: given)
     early.addOtherMetrics(given.compactMap { $0.firstMetricsAttempt?.value })
-    let traffic = Task { [early] in await listening(in: early).traffic }
+    let traffic = Task { [early] in await pollingTraffic(in: early).traffic }
     let silentURLs = Task { [early] in await silentPorts(of: early.members) }
     var observation = await discover()
     traffic.cancel()
@@ -28,7 +28,7 @@ extension Examiner {
 
   func addPeerTraffic(to observation: inout Observation, after earlier: Observation?) async {
     observation.addOtherMetrics(observation.traffic.latestPages)
-    // What was heard earlier says nothing about a member that has stopped responding since.
+    // Reuse the earlier traffic counts only if no member has stopped responding since.
     if let earlier, observation.absentMembers.allSatisfy({ earlier.probe(of: $0) == nil }) {
       observation.traffic = PeerTraffic(continuing: earlier.traffic)
     }
@@ -36,11 +36,11 @@ extension Examiner {
     if let timeLimit, observation.witnesses.contains(where: \.isLeader) {
       listener = limited(to: timeLimit.perRequest, until: max(timeLimit.deadline, .now + Self.listeningTimeMin))
     }
-    observation = await listener.listening(in: observation)
+    observation = await listener.pollingTraffic(in: observation)
   }
 
-  /// Reads the metrics again until they show traffic from each member that has not responded, or until they would have.
-  private func listening(in observation: Observation) async -> Observation {
+  /// Polls the metrics until they show traffic from each absent member, or long enough to conclude that there is none.
+  private func pollingTraffic(in observation: Observation) async -> Observation {
     var observation = observation
     for page in observation.witnesses { observation.traffic.record(page) }
     var urls = Set(observation.witnesses.map(\.url)).sorted()
@@ -68,7 +68,7 @@ extension Observation {
 
   fileprivate func isFromMember(_ page: MetricsPage) -> Bool { members.contains { $0.id == page.memberID } }
 
-  /// Keeps the pages of members that have none yet. A load balancer may return any member's.
+  /// Stores each page whose member has no metrics yet. A load balancer may return the page of any member.
   mutating func addOtherMetrics(_ pages: [MetricsPage]) {
     for page in pages where isFromMember(page) {
       let known = probes.compactMap(\.metrics) + otherMetrics

@@ -1,7 +1,7 @@
 import Essentials
 import Keyspace
 
-// Looks at the machine of `--local`, if its member doesn't serve, has just started or may have split off.
+// Inspects the machine that `--local` refers to, if its member doesn't serve, has just started or may have split off.
 extension Examiner {
   private static let hostTimeout = Duration.seconds(4)
 
@@ -10,22 +10,21 @@ extension Examiner {
     if !observation.servers.isEmpty { observation.configuredMembers = host.otherMembers() }
     let probe = observation.localProbe
     let condition = probe.map(observation.condition) ?? .down
-    // A long check also looks for the cause of a recent start.
+    // A check with a sampling window, such as `health`, also looks for the cause of a recent start.
     let uptime = probe.flatMap(observation.uptime) ?? .infinity
     let mayKeepRestarting = observation.window != nil && uptime < Limits.recentStart
     let mayHaveSplitOff = observation.members.count == 1 || !observation.servers.isEmpty
     guard condition != .serving || mayHaveSplitOff || mayKeepRestarting else { return }
-    let isStopped =
-      !condition.isResponding && condition != .foreign && probe?.mayRespondLater != true
-      && probe?.isInaccessible != true
+    let mayBeListening = probe?.mayRespondLater == true || probe?.isInaccessible == true
+    let isStopped = !condition.isResponding && condition != .foreign && !mayBeListening
     let deadline = ContinuousClock.now + Self.hostTimeout
-    let run: HostInspection.Runner =
-      host.runOverSSH ?? { words in
-        await Self.inspect(until: deadline) {
-          String(decoding: LogSource.output(of: words, until: deadline), as: UTF8.self)
-        }
-          ?? ""
+    let runLocally: HostInspection.Runner = { command in
+      let output = await Self.inspect(until: deadline) {
+        String(decoding: LogSource.output(of: command, until: deadline), as: UTF8.self)
       }
+      return output ?? ""
+    }
+    let run = host.runOverSSH ?? runLocally
     observation.hostInspection = await cancelling(at: deadline) {
       await HostInspection(of: installation, isStopped: isStopped, run: run)
     }

@@ -5,7 +5,7 @@ import Keyspace
 // A sample of the cluster's leases, and of the locks that they hold or wait for.
 extension Examiner {
   private static let leasesSampled = 20
-  /// One lease may have all of the keys, and etcd can only list them in a single response.
+  /// Leases' keys aren't listed in a larger keyspace: one lease may have every key, and etcd can't paginate that list.
   private static let listedKeysMax: Int64 = 100_000
   private static let locksChecked = 3
   private static let lockKeysMax: Int64 = 1000
@@ -14,7 +14,7 @@ extension Examiner {
     let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: probe.endpoint).leases
     var leases = SamplingWindow.Leases(count: all.count)
     let mayBeLeaking = all.count > Limits.leases
-    let looksForLocks = revision != nil && probe.number(.keys) ?? .max <= Self.listedKeysMax
+    let looksForLocks = revision != nil && (probe.number(.keys) ?? .max) <= Self.listedKeysMax
     // The leader lists leases in order of expiry, so the sample includes the one most likely to be overdue.
     let sample = stride(from: 0, to: all.count, by: max(1, all.count / Self.leasesSampled)).map { all[$0].id }
     let responses = await askAll(sample) { id -> LeaseTimeToLiveResponse? in
@@ -38,7 +38,7 @@ extension Examiner {
     return leases
   }
 
-  /// The blocked lock with the longest queue, among those that most of these leases hold or wait for.
+  /// Checks the locks that occur most often among the leases' keys, and returns the blocked lock with the most waiters.
   private func blockedLock(among leases: [LeaseTimeToLiveResponse], since revision: Int64, at endpoint: String) async
     -> SamplingWindow.BlockedLock?
   {
@@ -50,10 +50,10 @@ extension Examiner {
     return locks.compactMap(\.self).max(of: \.waiters)
   }
 
-  /// Nil unless clients have been waiting for the same holder since the revision.
-  private func blockedLock(named name: Data, since revision: Int64, at endpoint: String) async -> SamplingWindow
-    .BlockedLock?
-  {
+  /// Describes the lock if clients have been waiting for the same holder since `revision`; otherwise returns nil.
+  private func blockedLock(
+    named name: Data, since revision: Int64, at endpoint: String
+  ) async -> SamplingWindow.BlockedLock? {
     var request = RangeRequest()
     request.range = KeyRange(prefix: name + Data("/".utf8))
     request.limit = Self.lockKeysMax
@@ -62,7 +62,7 @@ extension Examiner {
     let queue = now.kvs.filter { $0.createRevision <= revision && $0.value.isEmpty }
     request.revision = revision
     guard queue.count > 1, let earlier = try? await etcd.call(RPCs.range, request, at: endpoint),
-      let holder = earlier.kvs.max(of: { -$0.createRevision }), queue.contains(holder)
+      let holder = earlier.kvs.min(by: { $0.createRevision < $1.createRevision }), queue.contains(holder)
     else { return nil }
     return SamplingWindow.BlockedLock(name: name, waiters: queue.count - 1)
   }

@@ -3,9 +3,9 @@ import EtcdClient
 import Keyspace
 
 extension Examiner {
-  /// Asks every known machine about its cluster, if one of them seems to be outside this one. Otherwise empty.
+  /// Asks every known server about its cluster. Returns an empty list unless some server seems to be in another one.
   ///
-  /// The host's configuration is asked too, because a cluster that has split off doesn't list the other side.
+  /// The servers in the host's configuration are included, because a cluster that has split off doesn't list them.
   func surveyServers(around observation: Observation) async -> [ServerSummary] {
     guard let remote, !observation.reached.isEmpty, !observation.isBehindProxy else { return [] }
     func summaries(at urls: [String], dialTimeout: Duration) async -> [ServerSummary] {
@@ -16,7 +16,7 @@ extension Examiner {
     if outsiders.isEmpty, observation.probes(.foreign).isEmpty, observation.separateClusters.count < 2 { return [] }
     let responding = observation.probes.filter(observation.isFromExpectedMember) + observation.probes(.foreign)
     var servers = await summaries(at: responding.map(\.endpoint), dialTimeout: remote.dialTimeout)
-    // The user's login has revealed the members of this cluster.
+    // For servers in this cluster, use the member list that was already fetched with the user's credentials.
     for index in servers.indices where observation.includes(servers[index]) {
       servers[index].members = observation.members
     }

@@ -5,11 +5,11 @@ import Keyspace
 import TransportSecurity
 
 extension Examiner {
-  /// Members that can be reached have usually responded by then.
+  /// How long ``silentPorts(of:)`` waits before it starts. Reachable members usually respond within this time.
   private static let earlyCheckDelay = Duration.milliseconds(500)
   private static let earlyCheckTimeout = Duration.seconds(1)
 
-  /// Firewalls often drop connections from clients to peer ports. That must not delay the check of a healthy cluster.
+  /// A short timeout for port checks, so that a firewall that drops connections to peer ports causes little delay.
   static func briefTimeout(for observation: Observation) -> Duration {
     let roundTrip = observation.reached.compactMap(\.latencyRange?.lowerBound).max() ?? .zero
     let handshakeRoundTrips = 4
@@ -41,13 +41,15 @@ extension Examiner {
       guard let url = mainPeerURL(of: member, in: observation) else { continue }
       ports.append(MemberPort(url: url, use: .peer, member: member.title))
     }
-    return await check(ports, within: timeout, except: timeout <= Self.earlyCheckTimeout ? observation.silentURLs : [])
+    let knownSilentURLs = timeout <= Self.earlyCheckTimeout ? observation.silentURLs : []
+    return await check(ports, within: timeout, except: knownSilentURLs)
   }
 
-  /// Nil for a single member without TLS, whose peer port has neither peers nor a certificate.
+  /// The member's first peer URL; nil for a single member without TLS, which has no peers or certificate to check.
   private func mainPeerURL(of member: Member, in observation: Observation) -> String? {
     guard let url = member.peerUrls.first else { return nil }
-    return remote?.usesTLS(at: url) == true || observation.members.count > 1 ? url : nil
+    let isWorthChecking = remote?.usesTLS(at: url) == true || observation.members.count > 1
+    return isWorthChecking ? url : nil
   }
 
   /// Opens a connection to each advertised URL that no other check uses.

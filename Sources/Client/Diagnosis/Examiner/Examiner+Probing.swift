@@ -17,7 +17,7 @@ extension Examiner {
     // A member whose database is locked can't report its status, but can still list the members.
     async let list = member == nil ? memberList(at: endpoint) : nil
     var probe = await probe(endpoint, as: member, depth)
-    // A learner rejects that request with a code that makes the client keep retrying, so don't wait for it.
+    // Don't wait for a learner's member list: it rejects the request with a code that makes the client keep retrying.
     if !probe.isLearner, let list = await list { probe.record(list) }
     probe.firstMetricsAttempt = await page
     return probe
@@ -32,7 +32,7 @@ extension Examiner {
       probe.status = status
       probe.header = status.header
     case .failure(let error):
-      // A member that is cut off waits to learn of the login, and reports that timeout as an invalid token.
+      // A partitioned member times out while it waits to apply the login, and reports that as an invalid token.
       let hasTimedOut = error.code == .unauthenticated && .now - start > .seconds(2 * Limits.longestWait)
       probe.failure = hasTimedOut ? .timeout : error
       if case .otherCluster(let id) = error.connectionProblem { probe.header = .with { $0.clusterID = id } }
@@ -42,7 +42,7 @@ extension Examiner {
     // A learner rejects the remaining requests.
     if probe.isLearner { return probe }
     let shouldRead = depth != .statusOnly && !probe.lacksLeader
-    // Embedded nodes have no disk that could hang, so their Raft index is left unchanged except during sampling.
+    // A test write advances the Raft index. Embedded nodes have no disk that could hang, so only sampling tests them.
     let isSampling = timeLimit != nil
     let shouldWrite = shouldRead && depth != .readOnly && (remote != nil || isSampling)
     let needsHeader = probe.header == nil && !probe.isGiven
@@ -106,6 +106,7 @@ extension Examiner {
     }
   }
 
+  /// Times a write without changing any key, by listing the alarms. That request goes through the Raft log.
   func write(at endpoint: String) async -> Result<Duration, EtcdError> {
     let start = ContinuousClock.now
     return await alarms(at: endpoint).map { _ in .now - start }
@@ -123,7 +124,7 @@ extension Examiner {
     let threshold = Duration.seconds(Limits.singleRequestLatency)
     let isUneven = range.upperBound - range.lowerBound > .seconds(Limits.excessLatency)
     guard isUneven || range.lowerBound > threshold else { return probe }
-    // A throttled member is still awake just after it has responded.
+    // Pause first, because a CPU-throttled member looks fast just after it has responded.
     try? await Task.sleep(for: .milliseconds(50))
     guard let latency = await write(at: probe.endpoint).value else { return probe }
     let networkAllowance = min(range.lowerBound, threshold)

@@ -38,11 +38,11 @@ extension Examiner {
   func loggedWarnings(of processes: [UInt64: MemberProcess], until deadline: ContinuousClock.Instant) async
     -> [UInt64: [LoggedWarning]]
   {
-    let logs = processes.mapValues(\.logs).filter { !$1.isEmpty }
+    let logs = processes.mapValues(\.logs).filter { !$0.value.isEmpty }
     if logs.isEmpty { return [:] }
     let end = min(deadline, .now + Self.inspectionTimeout)
     let warnings = await Self.inspect(until: end) {
-      // journalctl must be stopped before the thread is left behind.
+      // Stop journalctl slightly early, because `inspect` abandons this thread at `end`.
       logs.mapValues { sources in
         sources.flatMap { $0.warnings(since: .now - Limits.recentLog, until: end - .milliseconds(200)) }
           .sorted { $0.time < $1.time }
@@ -51,7 +51,7 @@ extension Examiner {
     return warnings ?? [:]
   }
 
-  /// A hung disk can block a system call forever, so this uses a thread that can be left behind.
+  /// Runs `read` on a thread that is abandoned at the deadline, because a hung disk can block a system call forever.
   static func inspect<Value: Sendable>(
     until deadline: ContinuousClock.Instant, _ read: @escaping @Sendable () -> Value?
   ) async -> Value? {

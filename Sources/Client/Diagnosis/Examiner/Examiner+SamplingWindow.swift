@@ -18,7 +18,7 @@ extension Examiner {
   private static let overtimeMin = Duration.seconds(5)
   /// Held back from the deadline, because the client needs half a second after a timeout to find its cause.
   private static let reserve = Duration.milliseconds(1500)
-  /// The parts of the reserve that the last two steps may use.
+  /// How much of the reserve the port retries and the data checks may use.
   private static let portRetryTimeout = Duration.milliseconds(300)
   private static let dataCheckOvertime = Duration.milliseconds(900)
   /// How often the whole cluster is observed during a long window.
@@ -57,7 +57,7 @@ extension Examiner {
     async let servers = surveyServers(around: first)
     // Leave time for sampling even if the first observation was slow.
     let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
-    // Heartbeats are counted from the first metrics, so the time for fetching those must not shorten the window.
+    // Heartbeats are counted from the first metrics pages, so start the window after those pages have arrived.
     let windowStart = first.canCountHeartbeats ? min(.now, start + Self.windowShiftMax) : start
     let end = max(windowStart + duration * Self.windowStretch, earliestEnd)
     let tick = min(max(duration / Self.ticksPerWindow, .milliseconds(20)), .seconds(1))

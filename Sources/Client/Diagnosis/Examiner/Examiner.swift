@@ -23,10 +23,10 @@ package struct Examiner: Sendable {
     case preliminary
   }
 
-  /// An election takes a second or two.
+  /// How long to wait for an election, which usually takes a second or two.
   private static let settlingTime = Duration.milliseconds(2500)
   static let settlingPollInterval = Duration.milliseconds(300)
-  /// The time for a healthy member to respond before the metrics pages fill the link.
+  /// How long metrics requests are delayed on a slow link, so that their large pages don't hold up other responses.
   private static let headStartOnSlowLink = Duration.milliseconds(400)
   /// A request gets this much time even after the deadline.
   private static let timeoutMin = Duration.milliseconds(200)
@@ -43,7 +43,7 @@ package struct Examiner: Sendable {
   package var isAtPrompt = false
   package var host: LocalHost?
   private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
-  /// Until then, a metrics page that is arriving may exceed the time limit for one request.
+  /// The time until which a metrics page that is still downloading may exceed the time limit for one request.
   private(set) var pageDeadline: ContinuousClock.Instant?
 
   /// - Parameters:
@@ -100,20 +100,21 @@ package struct Examiner: Sendable {
 
   /// Asks each member for its status, without waiting long for members that don't respond.
   ///
-  /// - Parameter mayBeForwarded: true if nothing suggests that the advertised URLs work from here. Unless one of them
-  ///   works promptly, the other members then stay unknown.
+  /// - Parameter mayBeForwarded: true if the endpoints may be forwarded ports. The advertised URLs then get only a
+  ///   short timeout, and the other members stay unknown if none of those URLs responds.
   package func observeBriefly(mayBeForwarded: Bool) async -> Observation {
     let start = ContinuousClock.now
-    let patient = limited(to: .seconds(2), until: start + .seconds(5))
-    guard mayBeForwarded else { return await patient.observe(.statusOnly) }
-    let given = await askAll(givenEndpoints) { await patient.probe($0, as: nil, .statusOnly, readsMetrics: true) }
-    // Each of those probes has made a new connection, and waited for the status.
-    let timeout = Self.timeoutMin + ((given.map(\.time).max() ?? start) - start) * 2
+    let examiner = limited(to: .seconds(2), until: start + .seconds(5))
+    guard mayBeForwarded else { return await examiner.observe(.statusOnly) }
+    let given = await askAll(givenEndpoints) { await examiner.probe($0, as: nil, .statusOnly, readsMetrics: true) }
+    // Allow the other members twice the time that the given endpoints took to connect and report their status.
+    let lastResponseTime = given.map(\.time).max() ?? start
+    let timeout = Self.timeoutMin + (lastResponseTime - start) * 2
     var observation = await limited(to: timeout, until: .now + timeout)
       .discoverCluster(from: given, .statusOnly, reusing: [], readsMetrics: false)
     let isAnyInReach = observation.canReachAdvertisedURLs || observation.probes.contains(where: \.mayRespondLater)
-    if isAnyInReach, !observation.absentMembers.isEmpty { return await patient.observe(.statusOnly) }
-    await patient.addMetrics(to: &observation)
+    if isAnyInReach, !observation.absentMembers.isEmpty { return await examiner.observe(.statusOnly) }
+    await examiner.addMetrics(to: &observation)
     return observation
   }
 
@@ -147,7 +148,7 @@ package struct Examiner: Sendable {
 
   /// Probes all members of an earlier observation in parallel.
   ///
-  /// - Parameter responsiveEndpoints: those that have responded since. Endpoints that never responded are skipped.
+  /// - Parameter responsiveEndpoints: the endpoints that responded after `earlier`. Always silent ones are skipped.
   func refresh(_ earlier: Observation, responsiveEndpoints: Set<String>) async -> Observation {
     let metricsDelay = earlier.hasSlowDownload ? Self.headStartOnSlowLink : .zero
     let probes = await askAll(earlier.probes) { old in
@@ -240,7 +241,7 @@ package struct Examiner: Sendable {
   private func compareIndexes(in observation: inout Observation) async {
     // A follower learns of the last test write a moment after the leader.
     for pause in [Duration.zero, .milliseconds(25)] {
-      guard observation.probes(.serving).contains(where: { observation.lag(of: $0) ?? 0 > 0 }) else { return }
+      guard observation.probes(.serving).contains(where: { (observation.lag(of: $0) ?? 0) > 0 }) else { return }
       try? await Task.sleep(for: pause)
       observation.probes = await askAll(observation.probes) { [observation] probe in
         observation.condition(of: probe) == .serving ? await refreshingIndexes(of: probe) : probe
@@ -289,9 +290,9 @@ extension Observation {
   fileprivate init(given probes: [Probe], members: [Member], of clusterID: UInt64) {
     self.init(probes: probes, members: members, clusterID: clusterID)
     for (index, probe) in probes.enumerated() {
-      // Single members with default peer URLs have the same ID, but not the same name.
-      let isTwin = members.count == 1 && probe.members.map(\.id) == members.map(\.id)
-      self.probes[index].member = (isTwin ? probe.members : members).first { member in
+      // Single-member clusters with the default peer URL share a member ID, so take the name from the probe's own list.
+      let sharesMemberID = members.count == 1 && probe.members.map(\.id) == members.map(\.id)
+      self.probes[index].member = (sharesMemberID ? probe.members : members).first { member in
         if let header = probe.header, header.clusterID == clusterID, !member.isProxy {
           return header.memberID == member.id
         }

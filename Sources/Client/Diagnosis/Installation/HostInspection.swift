@@ -1,7 +1,7 @@
 import EtcdAPI
 import GoText
 
-/// What a member's machine shows about a member that doesn't serve. A check whose program is missing is skipped.
+/// The results of checking a member's machine for why the member doesn't serve. Checks that lack a program are skipped.
 struct HostInspection: Sendable {
   /// systemd's view of the member's unit.
   struct UnitState {
@@ -21,7 +21,7 @@ struct HostInspection: Sendable {
 
   /// True if the member has exited because it lacks data that it once had. That data may be intact elsewhere.
   ///
-  /// etcd also takes a WAL that it may not read for a missing one, so "already been bootstrapped" alone proves nothing.
+  /// "already been bootstrapped" alone proves nothing, because etcd also logs it if the WAL is unreadable.
   var showsMissingData: Bool {
     log.showsLostEntries || (lacksData && log.fatalEntry?.text.hasSuffix("has already been bootstrapped") == true)
   }
@@ -50,17 +50,17 @@ extension HostInspection {
       }
     }
     problems += Self.addressProblems(urls, addresses: await run(["ip", "-o", "address"]))
-    // In a crash loop, the member itself has its ports for a moment.
+    // A member in a crash loop holds its own ports briefly, so ignore etcd and etch unless the log shows a conflict.
     let isPortTaken = log.fatalEntry?.text.contains("address already in use") == true
     problems += Self.portProblems(
       urls, listeners: await run(["ss", "-Hltnp"]), ignoring: isPortTaken ? [] : ["etcd", "etch"])
     problems += await Self.missingFiles(among: installation.tlsFiles, run).map { "\($0) does not exist" }
   }
 
-  /// Nil if systemd isn't running.
+  /// Asks systemd for the state of a unit. Returns nil if systemd isn't running.
   private static func state(ofUnit name: String, _ run: Runner) async -> UnitState? {
-    let lines = await run(["systemctl", "show", "--property=ActiveState,SubState,Result,MainPID", name]).split(
-      separator: "\n")
+    let output = await run(["systemctl", "show", "--property=ActiveState,SubState,Result,MainPID", name])
+    let lines = output.split(separator: "\n")
     func value(of property: String) -> Substring? {
       lines.first { $0.hasPrefix("\(property)=") }?.dropFirst(property.count + 1)
     }
@@ -74,7 +74,7 @@ extension HostInspection {
     func available(_ flag: String) async -> Int64? {
       let fields =
         await run(["df", flag, directory]).split(whereSeparator: \.isNewline).last?.split(separator: " ") ?? []
-      // A file system without a limit reports a total of 0.
+      // The fields start with the name, total, used and available. A file system without a limit has a total of 0.
       return fields.count >= 6 && fields[1] != "0" ? Int64(fields[3]) : nil
     }
     if let kibibytes = await available("-Pk"), kibibytes < Limits.freeDiskSpace / 1024 {
@@ -83,7 +83,7 @@ extension HostInspection {
     return await available("-Pi") == 0 ? ["the disk of \(directory) has no free inodes"] : []
   }
 
-  /// Goes by the error message, because a file that this user may not see isn't missing.
+  /// The paths for which `ls` reports "No such file". Other errors, such as a denied permission, don't count.
   private static func missingFiles(among paths: [String], _ run: Runner) async -> [String] {
     if paths.isEmpty { return [] }
     let lines = await run(["env", "LC_ALL=C", "ls", "-dL", "--"] + paths).split(whereSeparator: \.isNewline)
@@ -92,14 +92,13 @@ extension HostInspection {
 
   private static func addressProblems(_ urls: [EtcdURL], addresses: String) -> [String] {
     guard addresses.contains(" inet") else { return [] }
-    // Only IPv4 addresses have a single spelling.
+    // Check only IPv4 addresses, which have a single spelling and so can be compared as text.
     let hosts = urls.map(\.host).filter {
       $0.wholeMatch(of: /[0-9.]+/) != nil && $0 != "0.0.0.0" && !$0.hasPrefix("127.")
     }
-    return Set(hosts).sorted().filter { !addresses.contains(" inet \($0)/") && !addresses.contains(" inet \($0) ") }.map
-    {
-      "the member is configured to listen on \($0), which is not an address of its machine"
-    }
+    return Set(hosts).sorted()
+      .filter { !addresses.contains(" inet \($0)/") && !addresses.contains(" inet \($0) ") }
+      .map { "the member is configured to listen on \($0), which is not an address of its machine" }
   }
 
   /// - Parameter listeners: lines such as `LISTEN 0 4096 10.0.0.1:2380 0.0.0.0:* users:(("nginx",pid=7,fd=3))`.

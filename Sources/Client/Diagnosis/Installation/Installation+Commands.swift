@@ -3,7 +3,7 @@ import EtcdAPI
 // The commands that control a member. There are none if the installation doesn't reveal them, or if a distribution
 // manages the member.
 extension Installation {
-  /// A sibling of the directory of manifests. It holds those of stopped pods, where `--local` still finds them.
+  /// The directory, next to the kubelet's manifests, to which a manifest is moved to stop its pod. `--local` reads it.
   package static let stoppedManifestsDirectory = "stopped"
   private static let controlPlaneManifests = "kube-{apiserver,controller-manager,scheduler}.yaml"
 
@@ -12,7 +12,7 @@ extension Installation {
     return systemctl("stop")
   }
 
-  /// These don't wait, because a member becomes ready only when it has quorum.
+  /// The commands that start the member. They don't wait, because a member becomes ready only when it has quorum.
   package var startCommands: [SuggestedCommand] {
     if let manifests { return manifests.start(manifests.etcd) }
     return systemctl("start --no-block")
@@ -23,7 +23,7 @@ extension Installation {
   /// True if the kubelet starts the member whenever it exits.
   package var isKeptRunning: Bool { manifests != nil && !isPodStopped }
 
-  /// Also stops the Kubernetes components that keep a copy of the member's data in memory.
+  /// The commands that stop the member, and the Kubernetes components that cache its data.
   package var stopCommandsForRestore: [SuggestedCommand] {
     guard servesKubernetes, let manifests else { return stopCommands }
     return manifests.stop("{\(manifests.etcd),\(syntax: Self.controlPlaneManifests)}")
@@ -55,7 +55,7 @@ extension Installation {
     return ["sh", "-c", "\(files) | xargs -r tail -qn \(MemberLog.linesMax)", root]
   }
 
-  /// Nil if the certificates are managed in some unknown way.
+  /// The kubeadm command that renews a certificate; nil if kubeadm doesn't manage that certificate.
   func renewalCommand(for use: Certificate.Use) -> SuggestedCommand? {
     guard isKubeadm else { return nil }
     let names: [Certificate.Use: String] = [
@@ -72,7 +72,8 @@ extension Installation {
   private var unit: String? { if case .systemd(let unit) = manager { unit } else { nil } }
 
   private func systemctl(_ verb: SuggestedCommand) -> [SuggestedCommand] {
-    unit.map { [.asRoot("systemctl \(verb) \($0)")] } ?? []
+    guard let unit else { return [] }
+    return [.asRoot("systemctl \(verb) \(unit)")]
   }
 
   private var manifests: Manifests? {
@@ -81,7 +82,7 @@ extension Installation {
   }
 }
 
-/// The kubelet runs a pod for each file in its directory of manifests.
+/// Stops and starts static pods by moving their manifests out of and into the directory that the kubelet watches.
 private struct Manifests {
   let etcd: SuggestedCommand
   private let running: String

@@ -7,7 +7,7 @@ import Keyspace
 package struct Installation: Sendable, Equatable {
   /// What starts and stops the member.
   package enum Manager: Sendable, Equatable {
-    /// The manifest is where the kubelet looks for it; nil if the user has moved it to an unknown place.
+    /// A static pod, with the path at which the kubelet expects its manifest; nil if that path is unknown.
     case staticPod(manifest: String?)
     case systemd(unit: String)
     case distribution(Distribution)
@@ -23,7 +23,7 @@ package struct Installation: Sendable, Equatable {
     private let restorePage: String
     private let membersPage: String
 
-    /// The pages are titles in the distribution's own documentation.
+    /// `restorePage` and `membersPage` are titles of pages in the distribution's own documentation.
     package init(_ name: String, unit: String? = nil, restorePage: String, membersPage: String) {
       self.name = name
       self.unit = unit
@@ -56,14 +56,14 @@ package struct Installation: Sendable, Equatable {
     }
   }
 
-  /// Begins the names of the directories, inside the data directory, into which etch moves old data.
+  /// The name prefix of the directories, inside the data directory, into which etch moves old data.
   package static let oldDataPrefix = "old-data-"
 
   package var manager: Manager
   /// The directory that stands for `/`.
   package var root = ""
   package var name: String?
-  /// Nil if it is unknown, or if the WAL is kept elsewhere.
+  /// The member's data directory; nil if it is unknown, or if the WAL is kept elsewhere.
   package var dataDirectory: String?
   package var peerURLs: [String] = []
   /// The URLs of the client, peer and metrics ports.
@@ -74,7 +74,8 @@ package struct Installation: Sendable, Equatable {
   package var settingsFile: SettingsFile?
   /// etcd's settings as they are written, by the name of the flag.
   package var settings: [String: String] = [:]
-  /// The settings that are flags although the file has variables, or the reverse. etcd refuses to get one in both ways.
+  /// The settings that are given as flags while ``settingsFile`` uses environment variables, or the reverse. etcd
+  /// rejects a setting that is given in both ways.
   package var settingsElsewhere: Set<String> = []
   /// The account that runs the member, if its unit names one.
   package var user: String?
@@ -86,9 +87,9 @@ package struct Installation: Sendable, Equatable {
   package var duplicateManifests: [String] = []
   /// True if a Kubernetes API server on the same machine uses the member.
   package var servesKubernetes = false
-  /// True if the manifest of the member's pod is among those of stopped pods.
+  /// True if the manifest of the member's pod has been moved to ``stoppedManifestsDirectory``.
   package var isPodStopped = false
-  /// The same for the API server, which only a restore stops.
+  /// True if the API server's manifest has been moved to ``stoppedManifestsDirectory``, as it is during a restore.
   package var isControlPlaneStopped = false
 
   package init(_ manager: Manager) { self.manager = manager }
@@ -97,12 +98,12 @@ package struct Installation: Sendable, Equatable {
     if case .distribution(let distribution) = manager { distribution } else { nil }
   }
 
-  /// Goes by the address too, because a snapshot may lack a member's name.
+  /// True if the name or a peer URL is this member's. The URLs are compared because a snapshot may lack the name.
   package func describes(name: String, peerURLs: [String]) -> Bool {
     name == self.name || hasAddress(among: peerURLs)
   }
 
-  /// Loopback addresses don't count, because every machine has them.
+  /// True if `urls` has one of this member's peer URLs. Loopback addresses don't count, as every machine has them.
   package func hasAddress(among urls: [String]) -> Bool {
     peerURLs.contains { urls.contains($0) && !ClusterIdentity.isLocal($0) }
   }

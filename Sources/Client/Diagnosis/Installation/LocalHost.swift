@@ -4,23 +4,23 @@ import TransportSecurity
 
 /// The machine whose configuration `--local` has read. It may be an SSH host.
 package struct LocalHost: Sendable {
-  /// Nil if the machine has only a client of the cluster.
+  /// How the host runs its member; nil if the host has only a client of the cluster.
   let installation: Installation?
   let clientURLs: [String]
-  /// The other members in the configuration, and in data that was moved aside.
+  /// Returns the other members that the host's configuration or its old data directories list.
   package var otherMembers: @Sendable () -> [InitialMember] = { [] }
-  /// Their likely client URLs.
+  /// Returns the client URLs that the other members probably use.
   package var otherMemberURLs: @Sendable () -> [String] = { [] }
-  /// Those URLs that failed to respond after the host's own member had. A healthy member may listen elsewhere.
+  /// The errors of the guessed URLs, which are tried if the host's member fails. A healthy member may listen elsewhere.
   package var failedGuesses: [String: EtcdError] = [:]
-  /// True if the host's member has failed to respond, and its database lists no other.
+  /// True if the host's member has failed to respond, and is the only member in its database.
   package var storesOneMember = false
   /// True if etch uses another member, because the host's own has failed to respond.
   package var isBypassed = false
   /// Runs a program, and returns its output and errors. Nil for the machine that etch runs on.
   package var runOverSSH: (@Sendable ([String]) async -> String)?
   package var clientCertificateFile: String?
-  /// The certificate that the host's own clients use, if etch had to choose another.
+  /// The expired certificate that the host's own clients use, if etch had to connect with a different one.
   package var expiredCertificate: (file: String, certificate: ParsedCertificate)?
 
   package init(_ installation: Installation?, clientURLs: [String]) {
@@ -34,7 +34,7 @@ package struct LocalHost: Sendable {
 }
 
 extension Observation {
-  /// One for each row of a report. No verdict may rest on the guessed addresses among them.
+  /// The probes that a report lists. They include guessed addresses, which must not affect the verdict.
   package var shownProbes: [Probe] { probes + failedGuesses }
 
   var failedGuesses: [Probe] {

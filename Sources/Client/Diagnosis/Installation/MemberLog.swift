@@ -1,7 +1,7 @@
 import Essentials
 import GoText
 
-/// The end of a member's log, which may cover several attempts to run it. Only the latest tells its present state.
+/// The end of a member's log. It may cover several attempts to run the member, of which the latest shows its state.
 struct MemberLog: Sendable {
   static let linesMax = 2000
   private static let quotedLinesMax = 4
@@ -11,18 +11,18 @@ struct MemberLog: Sendable {
     "panic: ", "fatal error: ", "unexpected fault address", "flag provided but not defined", "invalid value ",
     "invalid boolean value ", "exec ", "failed to verify flags", "error verifying flags",
   ]
-  /// etcd exits after logging this as a mere warning.
+  /// The message of a removed member. etcd logs it as a warning, but then exits.
   static let removal = "the member has been permanently removed"
   private static let shutdownMessages = [
     "received signal; shutting down", "received terminated signal, shutting down...",
     "received interrupt signal, shutting down...",
   ]
   private static let readyMessage = "ready to serve client requests"
-  /// In seconds. An attempt that is younger may not have reached the cause of a crash loop yet.
+  /// The seconds that a new attempt may need to reach the failure that ended the previous attempt.
   private static let startupTime = 2.0
-  /// In seconds. etcd retries a peer every five, so the problem behind an older warning has ended.
+  /// The seconds after which a warning that has not recurred counts as resolved. etcd retries a peer every 5 seconds.
   private static let retryInterval = 7.0
-  /// One of these is among the first lines of each run.
+  /// The beginnings of the messages that mark the start of an attempt.
   private static let startPrefixes = ["Running: ", "etcd Version: ", "flag provided but", "invalid value "]
   /// The errors with which etcd rejects damaged or incomplete data.
   private static let damagePrefixes = [
@@ -54,7 +54,7 @@ struct MemberLog: Sendable {
     return entries[(entries.lastIndex(where: isStart) ?? entries.startIndex)...]
   }
 
-  /// The message with which the member has exited. Later ones are only its effects, as are those after a signal.
+  /// The first fatal entry of the latest attempt. Entries after a shutdown signal are ignored, as mere effects of it.
   var fatalEntry: LogEntry? { latestAttempt.prefix { !Self.isShutdown($0) }.first(where: Self.isFatal) }
 
   /// The message about the signal that stopped the member.
@@ -79,8 +79,8 @@ struct MemberLog: Sendable {
       }
   }
 
-  /// Go joins the errors that caused a failure with colons, or puts them in parentheses. Matching each from its start
-  /// keeps names and paths out.
+  /// True if the fatal error, or an error that it wraps, starts with one of the prefixes. Go wraps errors with colons
+  /// or parentheses. Matching only the start of each error avoids false matches in names and paths.
   private func hasFatalError(startingWith prefixes: [String]) -> Bool {
     guard let message = fatalEntry?.text else { return false }
     let errors = message.split(separator: ": ") + message.split(separator: " (")
@@ -95,9 +95,11 @@ struct MemberLog: Sendable {
       return warning.time >= end - Limits.recentLog && !warning.isFromPortCheck
     }
     // Repetitions differ in their ports, IDs and times.
-    let groups = Dictionary(grouping: warnings) { $0.text.filter { !$0.isHexDigit } }.sorted { $0.key < $1.key }
-    let recurring = groups.map(\.value).filter {
-      Double($0.count) >= Limits.repeatedEvents && ($0.last?.time ?? end) >= end - Self.retryInterval
+    let byPattern = Dictionary(grouping: warnings) { entry in entry.text.filter { !$0.isHexDigit } }
+    let groups = byPattern.sorted { $0.key < $1.key }.map(\.value)
+    let recurring = groups.filter { group in
+      let lastTime = group.last?.time ?? end
+      return Double(group.count) >= Limits.repeatedEvents && lastTime >= end - Self.retryInterval
     }
     // A warning without an error, such as one about a slow request, is usually an effect.
     guard let most = recurring.preferring({ $0[0].error != nil }).max(of: \.count), let last = most.last else {
@@ -124,7 +126,7 @@ struct MemberLog: Sendable {
     return failures.reversed()
   }
 
-  /// Keeps the end too, because Go's errors end with their cause.
+  /// Shortens a long message by cutting out its middle. The end is kept because Go's errors end with their cause.
   static func excerpt(_ message: String) -> String {
     let text = message.filter { $0.unicodeScalars.allSatisfy(\.isPrintable) }
     if text.count <= 2 * excerptEndLength { return text }

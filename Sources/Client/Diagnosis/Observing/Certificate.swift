@@ -7,7 +7,7 @@ struct Certificate: Sendable {
   enum Use: String { case server, peer, client, authority }
 
   var use: Use
-  /// Nil for this client's own files.
+  /// The member that presents the certificate; nil for this client's own files.
   var member: String?
   var subject: String
   var issuer = ""
@@ -20,7 +20,7 @@ struct Certificate: Sendable {
   var missingUsage: CertificateUsage?
   /// True for a CA in the chain of a server, peer or client certificate.
   var isIssuer = false
-  /// For a client certificate that `--local` has found.
+  /// The path of a client certificate that `--local` has found.
   var file: String?
 }
 
@@ -41,8 +41,8 @@ extension Certificate {
   static func all(at port: MemberPort, in observation: Observation) -> [Certificate] {
     guard let chain = port.chain else { return [] }
     var issuers = chain.intermediates
-    // A CA from --cacert is reported once for all ports. After it expires, it also keeps each member from rejoining.
-    // If no member was reached, however, it may be only this client's copy that is out of date.
+    // A CA from --cacert is normally reported once, not per port. An expired CA is also listed for each peer port, as
+    // it keeps that member from rejoining. But if no member was reached, only this client's copy may have expired.
     if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < observation.time, !observation.reached.isEmpty,
       anchor != chain.leaf
     {

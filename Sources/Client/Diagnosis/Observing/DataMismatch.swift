@@ -12,7 +12,7 @@ struct DataMismatch {
   let evidence: String
   private let quorum: Int?
 
-  /// Nil if no difference was observed.
+  /// Compares the members' hashes and revisions. Returns nil if they show no difference.
   init?(_ observation: Observation) {
     quorum = observation.voters?.quorum
     // Hashes come first, because concurrent writes can hide which members have the same revision.
@@ -41,7 +41,7 @@ struct DataMismatch {
     return fingerprints.filter { $0.value != majority.key }.map(\.probe)
   }
 
-  /// Nil if the member was not compared.
+  /// The member's hash or revision; nil if the member was not compared.
   func fingerprint(of member: Member) -> Int64? { fingerprints.first { $0.probe.id == member.id }?.value }
 
   private static func text(of fingerprints: [Fingerprint]) -> String {

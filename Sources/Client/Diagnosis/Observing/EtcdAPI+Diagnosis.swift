@@ -7,7 +7,7 @@ extension Member {
 
   var hasOnlyLocalPeerURLs: Bool { peerUrls.allSatisfy(ClusterIdentity.isLocal) }
 
-  /// An embedded cluster's endpoints are its members' names.
+  /// True if the endpoint is one of the member's client URLs, or its name, which embedded clusters use as an endpoint.
   package func hasAddress(_ endpoint: String) -> Bool {
     let address = ClusterIdentity.address(endpoint)
     return name == endpoint || clientUrls.contains { ClusterIdentity.address($0) == address }
@@ -33,7 +33,7 @@ extension EtcdError {
   /// The most specific description: `connection refused` rather than `cannot reach etcd`.
   package var reason: String { cause ?? message }
 
-  /// Matches etcd's messages, because etcd doesn't always use gRPC's code for a denied permission.
+  /// True if permission was denied. This matches the message, because etcd doesn't always use gRPC's code for that.
   package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
 
   var shortReason: String { isDenial ? "this check requires the root role" : reason }

@@ -1,7 +1,7 @@
 import Keyspace
 
 extension Kine {
-  /// Replaces all other findings, which would mistake the lack of a leader for an outage.
+  /// The only finding for kine, an etcd API on top of SQL. The usual rules would report its lack of a leader.
   static var finding: Finding { Finding(.behindProxy, .unknown, "\(description); \(limits)", remedy: remedy) }
 }
 

@@ -7,7 +7,7 @@ struct LogEntry: Sendable {
 
   var time: Date?
   var level = Level.info
-  /// For a line in an unknown format, the whole line.
+  /// The text of the message, or the whole line if its format is unknown.
   var message: String
   var error: String?
   /// The address of the other end of a connection, as `HOST:PORT`.
@@ -42,13 +42,13 @@ struct LogEntry: Sendable {
 
     init(from decoder: any Decoder) throws { values = try decoder.container(keyedBy: CodingKeys.self) }
 
-    /// Nil for a field of another type, which must not make the rest of the line unreadable.
+    /// The value of a string field; nil if the field is missing or has another type.
     subscript(key: CodingKeys) -> String? { try? values.decodeIfPresent(String.self, forKey: key) }
 
-    /// Before its logger is configured, etcd may write the time in seconds.
+    /// The timestamp: ISO 8601 text, or the Unix time that etcd may write before its logger is configured.
     var time: Date? {
       if let text = self[.time] {
-        // On macOS 15, each style accepts only its own form.
+        // On macOS 15, a format style either requires or rejects fractional seconds, so try both.
         let precise = try? Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(text)
         return precise ?? (try? Date.ISO8601FormatStyle().parse(text))
       }
@@ -75,8 +75,8 @@ struct LogEntry: Sendable {
       guard level == .fatal, fields[.message] != nil,
         let all = try? JSONDecoder().decode([String: Detail].self, from: Data(line.utf8))
       else { return }
-      details = all.compactMapValues(\.text).filter { !Self.standardFields.contains($0.key) }.map { "\($0)=\($1)" }
-        .sorted()
+      let otherFields = all.compactMapValues(\.text).filter { !Self.standardFields.contains($0.key) }
+      details = otherFields.map { "\($0.key)=\($0.value)" }.sorted()
       return
     }
     let words = line.split(separator: " ", maxSplits: 3, omittingEmptySubsequences: false)
@@ -98,7 +98,7 @@ struct LogEntry: Sendable {
     } else if let line = fields[.journalLine] {
       self = LogEntry(line)
       attemptID = fields[.describedAttemptID] ?? fields[.ownAttemptID]
-      // A unit that has not run since boot has no ID. Remarks on the syntax of its file are not about an attempt.
+      // A unit that has not run since boot has no attempt ID. Skip systemd's complaints about the unit file's syntax.
       isFromSystemd = fields[.describedAttemptID] != nil || (fields[.describedUnit] != nil && fields[.unitFile] == nil)
       // Under systemd, etcd 3.4 leaves the time and the level to the journal.
       guard time == nil, let priority = Int32(fields[.priority] ?? "") else { return }

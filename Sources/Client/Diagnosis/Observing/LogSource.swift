@@ -8,7 +8,7 @@ enum LogSource {
 
   private static let bytesMax = 1 << 20
 
-  /// Every candidate, because the process may also hold the log of another program, as k3s holds containerd's.
+  /// Every possible log of the process. It may also have another program's log open, as k3s has containerd's.
   static func all(of process: ProcessDirectory) -> [LogSource] {
     let files = process.openFiles
     let standardError = files.first { $0.descriptor == STDERR_FILENO }
@@ -22,7 +22,7 @@ enum LogSource {
     return sources + [container(withControlGroups: groups, logsIn: "/var/log/containers")].compactMap(\.self)
   }
 
-  /// The name of a container's control group, and that of its log file, both contain the container's ID.
+  /// Finds a container's log file by the container ID, which is in the names of both the file and the control group.
   static func container(withControlGroups groups: String, logsIn directory: String) -> LogSource? {
     let idLength = 64
     let words: [Substring] = groups.split { !$0.isHexDigit }
@@ -48,10 +48,11 @@ enum LogSource {
     return all.filter { $0.time <= end }.sorted { $0.time < $1.time }
   }
 
-  /// Nil for a pipe or a terminal: reading one would take the data away from its reader.
+  /// The size of a regular file; nil for a pipe or a terminal, where reading would take data from the real reader.
   private static func size(ofRegularFile path: String) -> Int? {
     var status = stat()
-    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? Int(status.st_size) : nil
+    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+    return Int(status.st_size)
   }
 
   private static func end(ofFile path: String) -> [UInt8] {
@@ -78,7 +79,7 @@ enum LogSource {
     guard pipe(&ends) == 0 else { return [] }
     defer { close(ends[0]) }
     var spawner = ProcessSpawner()
-    // Its error messages are not records, so they are ignored with any other text.
+    // Error messages go to the same pipe as the output.
     spawner.redirections = [
       (STDIN_FILENO, .emptyInput), (STDOUT_FILENO, .descriptor(ends[1])), (STDERR_FILENO, .descriptor(ends[1])),
     ]

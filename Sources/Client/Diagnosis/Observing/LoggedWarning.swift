@@ -10,7 +10,7 @@ struct LoggedWarning: Sendable, Equatable {
 
   var isRejectedConnection: Bool { message.hasPrefix("rejected connection") }
 
-  /// Port checks, such as etch's own or a load balancer's, send no certificate and close the connection.
+  /// True if a port check by etch or a load balancer caused the warning by disconnecting without a certificate.
   var isFromPortCheck: Bool {
     guard isRejectedConnection else { return false }
     guard let error else { return true }
@@ -21,7 +21,7 @@ struct LoggedWarning: Sendable, Equatable {
 }
 
 extension LoggedWarning {
-  /// Nil for any other entry.
+  /// Returns nil unless the entry has a time, and is a warning or a rejected connection.
   init?(_ entry: LogEntry) {
     guard let time = entry.time else { return nil }
     if entry.isStructured {
@@ -53,5 +53,4 @@ extension LoggedWarning {
       return nil
     }
   }
-
 }

@@ -7,7 +7,7 @@ struct MemberFlags: Sendable {
 
   init(commandLine: [String]) { values = GoValue.flags(in: commandLine) }
 
-  /// etcd ignores all other flags if it has a configuration file.
+  /// False if the member has a configuration file, which makes etcd ignore all other flags.
   var areInEffect: Bool { values["config-file", default: ""].isEmpty }
 
   func isEnabled(_ name: String) -> Bool { values[name].flatMap(GoValue.bool) == true }

@@ -28,7 +28,7 @@ extension MemberStorage {
     } else if let directory = configuredDirectory, access("\(directory)/member/snap/db", F_OK) == 0,
       !hasOpenDatabase(in: directory)
     {
-      // A container keeps seeing a directory that was replaced as a whole.
+      // If the host's directory was replaced, a container still sees the old one, so the first check misses it.
       replacedDirectory = directory
     }
     freeForDatabase = databases.first?.freeBytes

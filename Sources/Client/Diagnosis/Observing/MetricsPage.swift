@@ -9,12 +9,12 @@ package struct MetricsPage: Sendable {
   package struct Histogram {
     package var count: Double
     var sum: Double
-    /// Cumulative, as in Prometheus.
+    /// The number of samples at or below each bound, as in Prometheus.
     fileprivate var buckets: [(bound: Double, count: Double)]
 
     package var mean: Double { sum / count }
 
-    /// The fraction of the samples that are known to be longer than this.
+    /// The fraction of the samples that are known to be longer than `seconds`.
     func share(above seconds: Double) -> Double {
       guard let countWithin = buckets.filter({ $0.bound >= seconds }).map(\.count).min() else { return 0 }
       return 1 - countWithin / count
@@ -27,19 +27,19 @@ package struct MetricsPage: Sendable {
   private static let names = Set(Metric.allCases.map(\.rawValue))
   private static let suffixes = ["", "_bucket", "_sum", "_count"]
   private static let wanted = Set(names.flatMap { name in suffixes.map { name + $0 } })
-  /// In seconds. A process's reported start time shifts when the system clock is adjusted.
+  /// The seconds by which a process's reported start time may shift when the system clock is adjusted.
   private static let startTimeTolerance = 2.0
 
   private var series: [String: [Labels: Double]] = [:]
-  /// The member produced the page between the request and this time.
+  /// When the page was received. The member produced it between ``requestTime`` and this time.
   let time: ContinuousClock.Instant
   var requestTime: ContinuousClock.Instant
   var downloadTime = Duration.zero
-  /// Where to get the next page.
+  /// The URL from which the page was fetched.
   var url = ""
   /// In the result of ``growth(since:)``, the time between the two pages.
   var seconds = 0.0
-  /// Nil if the page came without a date.
+  /// The offset of the member's clock; nil if the response had no `Date` header.
   var clock: ServerClock?
 
   /// Parses Prometheus's text format.
@@ -121,7 +121,7 @@ package struct MetricsPage: Sendable {
     series[name, default: [:]].filter { isCounted($0.key) }.values.reduce(0, +)
   }
 
-  /// Nil if the histogram has no samples.
+  /// The histogram over the matching labels; nil if it has no samples.
   package func histogram(_ metric: Metric, where isCounted: (Labels) -> Bool = { _ in true }) -> Histogram? {
     let count = sum(metric.rawValue + "_count", isCounted)
     guard count > 0 else { return nil }

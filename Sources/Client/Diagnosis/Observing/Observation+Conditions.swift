@@ -2,9 +2,9 @@ import EtcdAPI
 import EtcdClient
 import Keyspace
 
-// Decides whether a member is up, down or unknown. Every verdict, count of members and preflight goes by this.
+// Decides whether a member is up, down or unknown. Verdicts, member counts and safety checks all use these conditions.
 extension Observation {
-  /// Programs depend on these names.
+  /// The state of a member as seen from this client. Scripts depend on the raw values.
   package enum Condition: String, Sendable {
     /// The member responds, and completed a read and a write if they were tried.
     case serving
@@ -54,7 +54,7 @@ extension Observation {
   }
 
   private func condition(ofUnresponsive probe: Probe) -> Condition {
-    // The peers' metrics don't depend on this machine's link.
+    // This client's own downloads may explain the silence, unless the peers' metrics also show the member as silent.
     if mayBeDelayedByMetrics(probe), isHeardByPeers(probe.member) != false { return .unknown }
     if probe.isGiven || probe.mayRespondLater { return .down }
     if host?.isBypassed == true, isOfLocalMember(probe) { return .down }
@@ -72,7 +72,7 @@ extension Observation {
     let own = probes.filter { $0.member?.id == member.id }
     let conditions = own.map(condition(of:))
     if conditions.contains(.serving) { return .serving }
-    // A given endpoint without a route is a fault, but the member behind it still votes.
+    // If only this client lacks a route to the member and its peers still hear from it, it counts as a running voter.
     let lacksRoute = own.allSatisfy { $0.failure?.connectionProblem == .network }
     if conditions.first == .down, lacksRoute, isHeardByPeers(member) == true { return .unreachable }
     return conditions.preferring(\.isResponding).first ?? .unknown
@@ -91,7 +91,7 @@ extension Observation {
   /// True if the member is serving, or if this client can't reach it but its peers can.
   package func works(_ member: Member) -> Bool { [.serving, .unreachable].contains(condition(of: member)) }
 
-  /// The rest of a sentence that begins with the member's name.
+  /// Describes the member's condition as a phrase to follow its name, such as `is up, but has no leader`.
   package func state(of member: Member) -> String {
     switch condition(of: member) {
     case .foreign: "cannot be reached, because a member of another cluster is using its address"

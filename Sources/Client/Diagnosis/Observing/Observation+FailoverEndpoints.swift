@@ -8,8 +8,8 @@ extension KnownCluster {
 }
 
 extension Observation {
-  /// Lists a member that is down only once, at the given endpoint where it used to respond, such as 127.0.0.1. If the
-  /// member may be running, both probes stay, because then only the endpoint has failed.
+  /// Merges the two probes of a member that is down: one of a given endpoint, such as 127.0.0.1, and one of its
+  /// advertised URL. Only the first is kept. If the member may be running, both stay, as only the endpoint has failed.
   mutating func mergeAddressesOfDownMembers(in cluster: KnownCluster) {
     var merged: Set<UInt64?> = []
     for (index, probe) in probes.enumerated() where probe.member == nil && condition(of: probe) == .down {

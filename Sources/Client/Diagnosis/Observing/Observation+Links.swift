@@ -17,7 +17,7 @@ extension Observation {
   /// The links that at least one end reports as disconnected.
   var closedLinks: [Link] { links.filter { connectionReports(on: $0).contains(false) } }
 
-  /// The links for which neither end has metrics. The fault lab has none, because it reports its own faults.
+  /// The links for which neither end has metrics. Empty for an embedded cluster, whose injected faults are known.
   var uncheckedLinks: [Link] {
     if isLab { return [] }
     return links.filter { connectionReports(on: $0).isEmpty }
@@ -75,7 +75,7 @@ extension MetricsPage {
   /// etcd keeps two streams open to each peer, and sends a heartbeat on each three times in five seconds.
   private static let streamsPerPeer = 2.0
   static let heartbeatPeriod = 5.0 / 3
-  /// In seconds. A page is slightly older than the time at which it was received.
+  /// The seconds by which a page may be older than the time at which it was received.
   static let timingMargin = 0.15
   /// Pages must be this far apart to include three heartbeats. With two, a silent peer looks like a late one.
   static let heartbeatWindow = Duration.seconds(3 * heartbeatPeriod + timingMargin) + .milliseconds(10)

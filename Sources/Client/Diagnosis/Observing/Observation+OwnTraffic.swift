@@ -3,7 +3,7 @@ import EtcdClient
 
 // On a slow link, etch's own downloads delay the responses that it measures. Those delays say nothing about a member.
 extension Observation {
-  /// True if a metrics page was given up. The rest of it can occupy the link for several more seconds.
+  /// True if the download of a metrics page timed out. The data in flight can occupy the link for several more seconds.
   var hasAbandonedDownload: Bool { allProbes.contains { $0.metricsFailure?.connectionProblem == .slowPage } }
 
   /// True if the metrics pages fill the link for long enough to make other requests time out.
@@ -15,7 +15,7 @@ extension Observation {
   /// True if a member's silence may be due to an abandoned download.
   func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
     guard let failure = probe.failure, hasAbandonedDownload else { return false }
-    // The first request to a given endpoint leaves before any page arrives, so silence from the start counts.
+    // A given endpoint gets its first request before any download starts, so a download can't explain that silence.
     if probe.isGiven, !hasRespondedAtFirst(probe) { return false }
     if wasSilentWhileOthersResponded(probe) { return false }
     return failure.isFrozenServer || failure.connectionProblem == .network

@@ -23,7 +23,7 @@ package struct Voters: Sendable, Equatable {
 }
 
 extension Observation {
-  /// Nil if no endpoint returned the member list.
+  /// The number of voters in each state; nil if no endpoint returned the member list.
   package var voters: Voters? { voters(without: nil) }
 
   var voterCount: Int { members.count { !$0.isLearner } }
@@ -40,9 +40,8 @@ extension Observation {
 
   /// True if so many voters are out of reach that this machine may be the one that is cut off from a working cluster.
   var mayHaveQuorumElsewhere: Bool {
-    let outOfReach = probes.filter { $0.failure?.connectionProblem == .network && !$0.isLearner }.compactMap(
-      \.member?.id)
-    return Set(outOfReach).count > voterCount / 2
+    let outOfReach = probes.filter { $0.failure?.connectionProblem == .network && !$0.isLearner }
+    return Set(outOfReach.compactMap(\.member?.id)).count > voterCount / 2
   }
 
   /// Why writes might fail while this member is stopped or busy; nil if they are known to continue.
@@ -64,7 +63,7 @@ extension Observation {
     return reconnectionProblems.first { !$0.concerns(member) }?.text
   }
 
-  /// Nil unless the quorum without this member needs a voter that is only known to be running.
+  /// A warning if quorum without this member depends on a voter that is running, but is not known to vote.
   package func doubt(aboutStopping member: Member) -> String? {
     guard let voters, let evidence = unverifiedVotersText else { return nil }
     let others = workingVoters.filter { $0.id != member.id }

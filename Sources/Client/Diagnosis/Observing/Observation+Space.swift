@@ -7,7 +7,8 @@ extension Observation {
     return reached.first { $0.quotaUsage == highest }
   }
 
-  /// The members whose quotas are below the largest one; nil unless that quota would suffice for every database.
+  /// The members with a clearly smaller quota than the largest, and that largest quota. Nil if there are no such
+  /// members, or if even the largest quota is nearly used up.
   var undersizedQuotas: (names: [String], sufficient: Int64)? {
     guard let largest = reached.compactMap(\.quota).max(), let size = reached.compactMap(\.size).max(),
       Double(size) < Double(largest) * Limits.quotaWarning
@@ -55,9 +56,9 @@ extension Observation {
     return Double(quota - size) / Double(size - initialSize) * window.seconds
   }
 
-  /// Nil if the history has been compacted before, as Kubernetes does by itself.
+  /// Advice to enable automatic compaction; nil if something, such as Kubernetes, has already compacted the history.
   package var compactionAdvice: String? {
-    if reached.contains(where: { $0.number(.compactedRevision) ?? 0 > 0 }) { return nil }
+    if reached.contains(where: { ($0.number(.compactedRevision) ?? 0) > 0 }) { return nil }
     return "set --auto-compaction-retention on every member, or the history will fill the database again"
   }
 }

@@ -10,11 +10,11 @@ package struct Observation: Sendable {
   /// Empty if no endpoint returned the member list.
   package var members: [Member] = []
   package var clusterID: UInt64 = 0
-  /// Nil if they are unknown.
+  /// The active alarms; nil if they are unknown.
   package var alarms: [AlarmMember]?
-  /// Set only for an embedded cluster, whose members still report a leader for a moment after losing quorum.
+  /// The true quorum of an embedded cluster, whose members still report a leader for a moment after losing quorum.
   var labQuorum: LabQuorum?
-  /// Known only for embedded nodes.
+  /// The storage failures of embedded nodes. Always empty for a remote cluster.
   var storageFailures: [StorageFailure] = []
   /// Metrics that a load balancer returned from members that were not reached otherwise.
   var otherMetrics: [MetricsPage] = []
@@ -23,28 +23,28 @@ package struct Observation: Sendable {
   var identityWatches: IdentityWatchLog?
   /// True if a member that was given by a different address also responds at its advertised URL.
   var hasReachedAdvertisedURL = false
-  /// At a prompt, a lost connection may only mean that a port forward ended. For scripts and monitors, it is a failure.
+  /// True at a prompt, where a lost connection may only mean that a port forward ended. For scripts, it is a failure.
   var isAtPrompt = false
   /// See ``Examiner/knowsOnlyOneMember``.
   var knowsOnlyOneMember = false
   /// See ``Examiner/addedNames``.
   var addedNames: [UInt64: String] = [:]
   var ports: [MemberPort] = []
-  /// The ports that were already tried in vain while waiting for the members.
+  /// The URLs whose ports did not respond during discovery, so that the port check need not wait for them again.
   var silentURLs: [String] = []
   /// Every server that could be asked, if they don't all belong to this cluster. Otherwise empty.
   var servers: [ServerSummary] = []
-  /// See ``LocalHost/otherMembers``. Empty if ``servers`` is.
+  /// The members in ``LocalHost/otherMembers``. They are read only if ``servers`` is not empty.
   var configuredMembers: [InitialMember] = []
   var certificates: [Certificate] = []
-  /// By member ID. Empty unless the processes were inspected.
+  /// The members' processes, by member ID. Empty unless the processes were inspected.
   var processes: [UInt64: MemberProcess] = [:]
   var host: LocalHost?
-  /// Nil unless the host's member doesn't serve, has just started, or may have split off.
+  /// The checks of the host, which run only if its member doesn't serve, has just started, or may have split off.
   var hostInspection: HostInspection?
-  /// Nil unless the cluster was sampled over time.
+  /// The results of sampling the cluster over time; nil for a quick check.
   var window: SamplingWindow?
-  /// Measured only if the database is short of space.
+  /// The size of the keys by directory. It is measured only if the database has a space problem.
   package var contents: Contents?
   var time = Date()
 
@@ -140,12 +140,12 @@ package struct Observation: Sendable {
     guard let member = probe.member else { return true }
     return member.id == header.memberID || member.isProxy
   }
-
 }
 
 extension [Probe] {
   fileprivate var onePerMember: [Probe] {
-    var ids: Set<UInt64?> = []
-    return filter { ids.insert($0.id).inserted }
+    var unique: [Probe] = []
+    for probe in self where !unique.contains(where: { $0.id == probe.id }) { unique.append(probe) }
+    return unique
   }
 }

@@ -3,20 +3,21 @@ import EtcdAPI
 /// What members received from their peers during a check. It is the only evidence that a member is running if this
 /// client can't reach it: etcd reports a peer as connected until TCP times out, minutes after a loss of power.
 struct PeerTraffic: Sendable {
-  /// A leader hears from every member ten times a second, and a member without a leader asks for votes every second
-  /// or two.
+  /// The silence after which a peer counts as stopped. A leader hears from every member ten times a second, and a
+  /// member without a leader asks for votes every second or two.
   private static let raftSilenceMax = Duration.milliseconds(2500)
-  /// Long enough to span the default sampling window.
+  /// How long a follower's metrics page is kept. This spans the default sampling window.
   private static let pageAgeMax = Duration.seconds(8)
 
-  /// The members from which traffic has arrived. Once the leader's metrics are known, only these count.
+  /// The members from which traffic has arrived. Once the leader's metrics are known, only traffic to it counts.
   var heardIDs: Set<UInt64> = []
   /// Successive metrics, by the member that reported them.
   private var pages: [UInt64?: [MetricsPage]] = [:]
 
-  /// Keeps the recent metrics of followers, because they take seconds to reveal their other peers.
+  /// Carries over the followers' recent metrics, because heartbeats between followers take seconds to show up.
   init(continuing earlier: PeerTraffic? = nil) {
-    for page in (earlier?.pages ?? [:]).values.joined() where !page.isLeader && .now - page.time < Self.pageAgeMax {
+    guard let earlier else { return }
+    for page in earlier.pages.values.joined() where !page.isLeader && .now - page.time < Self.pageAgeMax {
       pages[page.memberID, default: []].append(page)
     }
   }
@@ -31,10 +32,12 @@ struct PeerTraffic: Sendable {
     if knowsLeader, !page.isLeader { return }
     let history = pages[page.memberID, default: []]
     guard let growth = page.growth(since: history[0]) else { return }
-    let named = page.connectedPeers.filter { growth.sum(.bytesFromPeers, of: $0) > 0 }
-    heardIDs.formUnion(named)
-    // A follower that sends the leader nothing but stream heartbeats takes no part in writes.
-    if !page.isLeader, Self.hasHeartbeatsOfAllPeers(history, besides: named) { heardIDs.formUnion(page.connectedPeers) }
+    let raftSenders = page.connectedPeers.filter { growth.sum(.bytesFromPeers, of: $0) > 0 }
+    heardIDs.formUnion(raftSenders)
+    // Stream heartbeats count only at a follower. A peer that sends the leader nothing else takes no part in writes.
+    if !page.isLeader, Self.hasHeartbeatsOfAllPeers(history, besides: raftSenders) {
+      heardIDs.formUnion(page.connectedPeers)
+    }
   }
 
   /// True if this member's metrics were watched for long enough to have shown all of its running peers.
@@ -44,16 +47,16 @@ struct PeerTraffic: Sendable {
     return last.requestTime - first.time >= (isFollower ? MetricsPage.heartbeatWindow : Self.raftSilenceMax)
   }
 
-  /// Followers exchange only stream heartbeats, which etcd counts without their sender. All peers are running if more
-  /// heartbeats have arrived in some interval than all but one of them could have sent. Every estimate errs towards no.
-  private static func hasHeartbeatsOfAllPeers(_ history: [MetricsPage], besides named: Set<UInt64>) -> Bool {
+  /// True if more heartbeats arrived in some interval than all peers but one could have sent, so that all are running.
+  /// Followers exchange only stream heartbeats, which etcd counts without their sender. Rounding favors `false`.
+  private static func hasHeartbeatsOfAllPeers(_ history: [MetricsPage], besides raftSenders: Set<UInt64>) -> Bool {
     guard let peers = history.last?.connectedPeers else { return false }
     let period = Duration.seconds(MetricsPage.heartbeatPeriod)
     let margin = Duration.seconds(MetricsPage.timingMargin)
     let readings = history.filter { $0.connectedPeers == peers }.map { page in
       (
         earliest: page.requestTime, latest: page.time,
-        sent: peers.subtracting(named).map { page.sum(.bytesToPeers, of: $0) },
+        sent: peers.subtracting(raftSenders).map { page.sum(.bytesToPeers, of: $0) },
         received: page.sum(.bytesFromPeers, of: MetricsPage.heartbeatSender)
       )
     }
@@ -85,16 +88,17 @@ extension Observation {
     if witnesses.isEmpty { return nil }
     guard witnesses.contains(where: { $0.isConnected(to: member.id) }) else { return false }
     if traffic.heardIDs.contains(member.id) { return true }
-    return witnesses.contains { $0.isLeader && traffic.hasListenedEnough(to: $0) } ? false : nil
+    let isSilenceConclusive = witnesses.contains { $0.isLeader && traffic.hasListenedEnough(to: $0) }
+    return isSilenceConclusive ? false : nil
   }
 
-  /// True if a load balancer has returned the member's own metrics, or if it has led a read through another member.
+  /// True if a load balancer returned the member's metrics, or if the member confirmed another's read as the leader.
   private func hasResponded(indirectly member: Member) -> Bool {
     witnesses.contains { $0.memberID == member.id && $0[.hasLeader] == 1 }
       || reached.contains { $0.confirmedLeaderID == member.id }
   }
 
-  /// The voters that count as working only because a follower hears them. It also does if they have lost the leader.
+  /// The voters that count as working only because a follower hears from them. They may be cut off from the leader.
   var unverifiedVoters: [Member] {
     if witnesses.contains(where: \.isLeader) { return [] }
     return workingVoters.filter { condition(of: $0) == .unreachable && !hasResponded(indirectly: $0) }
@@ -103,7 +107,7 @@ extension Observation {
   var unverifiedVotersText: String? {
     let names = unverifiedVoters.map(\.title).sorted()
     if names.isEmpty { return nil }
-    return
-      "\(proseList(names)) \(names.count == 1 ? "is" : "are") running, but only the leader can tell who still votes"
+    let verb = names.count == 1 ? "is" : "are"
+    return "\(proseList(names)) \(verb) running, but only the leader can tell who still votes"
   }
 }

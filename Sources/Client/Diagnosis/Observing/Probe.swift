@@ -6,7 +6,7 @@ package struct Probe: Sendable {
   /// A linearizable read, which succeeds only if the member has a leader with quorum.
   struct Read: Sendable {
     var latency: Duration
-    /// Nil if etcd didn't reveal it.
+    /// The store's revision; nil if etcd rejected the request without returning it.
     var revision: Int64?
     var term: UInt64?
     /// True if the member contacted the leader, and then denied this user access to the key.
@@ -25,11 +25,11 @@ package struct Probe: Sendable {
   package var failure: EtcdError?
   /// The member list that this endpoint returned, if it was asked for one.
   var members: [Member] = []
-  /// Nil if no read was tried.
+  /// The result of a linearizable read; nil if none was tried.
   var read: Result<Read, EtcdError>?
   /// The latency of a request that goes through the Raft log; nil if none was tried.
   var write: Result<Duration, EtcdError>?
-  /// From the fastest request to the slowest, not counting the estimated time for connecting.
+  /// The latencies of the fastest and the slowest request, not counting the estimated time for connecting.
   var latencyRange: ClosedRange<Duration>?
   /// The latency of a second write, if both that write and the probe itself were slow.
   var confirmedSlowWrite: Duration?
@@ -61,13 +61,13 @@ package struct Probe: Sendable {
     [.certificate, .protocolMismatch, .unverified, .tunnel].contains(failure?.connectionProblem)
   }
 
-  /// True if no metrics page even began to arrive.
+  /// True if the metrics request failed before any page began to arrive, which suggests a separate metrics port.
   package var mayServeMetricsElsewhere: Bool {
     guard let metricsFailure else { return false }
     return ![.slowPage, .brokenPage].contains(metricsFailure.connectionProblem)
   }
 
-  // Recent releases show their status only to root, but their metrics to everyone.
+  // These properties fall back on the metrics, because recent releases show their status only to root.
 
   package var isLearner: Bool { status?.isLearner ?? member?.isLearner ?? false }
   package var isLeader: Bool? {
@@ -79,7 +79,7 @@ package struct Probe: Sendable {
   package var version: String? { status?.version ?? metrics?.version }
   package var size: Int64? { status?.dbSize ?? number(.size) }
   package var sizeInUse: Int64? { status?.dbSizeInUse ?? number(.sizeInUse) }
-  /// Before etcd 3.6, only the metrics have it.
+  /// The database quota in bytes. Before etcd 3.6, only the metrics report it.
   package var quota: Int64? { [status?.dbSizeQuota, number(.quota)].compactMap(\.self).first { $0 > 0 } }
   /// The fraction of the quota that the database uses.
   package var quotaUsage: Double? {
@@ -113,22 +113,22 @@ package struct Probe: Sendable {
     // The start time is derived from the boot time, which moves by a whole second when the clock is adjusted.
     let shift = abs(startTime - earlierStartTime)
     let roundingError = 0.005
-    return shift > roundingError && abs(shift - 1) > roundingError
+    let isClockAdjustment = abs(shift - 1) <= roundingError
+    return shift > roundingError && !isClockAdjustment
   }
 
   /// True if the two responses can't have come from one cluster, whatever its ID.
   func contradicts(_ other: Probe) -> Bool {
     if id == other.id, let startTime, let otherStartTime = other.startTime, startTime != otherStartTime { return true }
-    if let status, let otherStatus = other.status, status.raftTerm == otherStatus.raftTerm,
-      Set([status.leader, otherStatus.leader]).subtracting([0]).count > 1
-    {
-      return true
+    if let status, let otherStatus = other.status, status.raftTerm == otherStatus.raftTerm {
+      let bothHaveLeaders = status.leader != 0 && otherStatus.leader != 0
+      if bothHaveLeaders, status.leader != otherStatus.leader { return true }
     }
-    return disowns(other) || other.disowns(self)
+    return memberListExcludes(other) || other.memberListExcludes(self)
   }
 
   /// True if this endpoint's member list lacks the other server, or has a different one under its ID.
-  private func disowns(_ other: Probe) -> Bool {
+  private func memberListExcludes(_ other: Probe) -> Bool {
     if members.isEmpty { return false }
     if id == other.id, members.count == 1, other.members.count == 1 { return members != other.members }
     return !members.contains { $0.id == other.id }

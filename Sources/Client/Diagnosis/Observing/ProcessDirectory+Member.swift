@@ -5,7 +5,7 @@ extension ProcessDirectory {
   /// etcd derives its start time from a boot time in whole seconds.
   private static let startTimeTolerance = 1.1
 
-  /// Nil unless a process on this machine is that member, and this user may inspect the process.
+  /// Finds the process of a member on this machine. Returns nil if there is none, or if this user may not inspect it.
   static func member(_ memberID: UInt64, inCluster clusterID: UInt64, startTime: Double) -> ProcessDirectory? {
     allIDs.map(ProcessDirectory.init(id:)).filter { process in
       guard let time = process.startTime, abs(time - startTime) < startTimeTolerance else { return false }
@@ -15,10 +15,10 @@ extension ProcessDirectory {
 
   /// True if a running member would use this directory after a restart, even if its open files have been moved.
   ///
-  /// - Parameter name: the member that is configured to use the directory. In a container, it keeps seeing the original
-  ///   after the directory has been replaced.
+  /// - Parameter name: the member that is configured to use the directory. The name identifies a member in a container,
+  ///   which keeps seeing the original directory after it has been replaced on the host.
   package static func hasMember(using directory: String, named name: String?) -> Bool {
-    // The WAL comes last, because the directory of a process that has just exited also seems to be gone.
+    // Check for an open WAL last, to rule out a process that exited meanwhile and whose directory merely seems gone.
     allIDs.map(ProcessDirectory.init(id:)).contains {
       $0.isConfigured(toUse: directory, named: name) && $0.openFiles.contains(where: \.mayBeWAL)
     }
@@ -56,10 +56,9 @@ func isSameFile(_ path: String, _ otherPath: String) -> Bool {
 }
 
 extension ProcessDirectory.OpenFile {
-
   var isWAL: Bool { path.hasSuffix(".wal") }
 
-  /// Linux has no path for a file that was moved out of the directory through which a container opened it.
+  /// True if the file was moved out of the container's mounted directory. Linux then reports its path as `/`.
   var hasLeftContainer: Bool { path == "/" }
 
   fileprivate var mayBeWAL: Bool { isWAL || hasLeftContainer }

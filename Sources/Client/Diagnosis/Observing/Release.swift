@@ -5,7 +5,7 @@ struct Release: Comparable, Hashable, CustomStringConvertible {
   init(_ text: String) { numbers = text.split { !$0.isNumber }.prefix(3).compactMap { Int($0) } }
 
   var isComplete: Bool { numbers.count == 3 }
-  /// `3.5`
+  /// The release series, such as `3.5`.
   var minor: String { numbers.prefix(2).map(String.init).joined(separator: ".") }
   var description: String { numbers.map(String.init).joined(separator: ".") }
 

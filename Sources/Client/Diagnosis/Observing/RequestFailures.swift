@@ -1,12 +1,12 @@
 /// The requests of one gRPC method that ended with one error code.
 struct RequestFailures {
-  /// Monitoring tools send these, often without permission. This client notices by itself if they fail.
+  /// Methods whose failures are ignored. Monitoring tools often call them without permission, and etch tests them too.
   private static let monitoringMethods: Set = [
     "Alarm", "AuthStatus", "HashKV", "LeaseLeases", "LeaseTimeToLive", "MemberList", "Status",
   ]
-  /// These wait until the client gives up, as streams do.
+  /// Methods that may block until the client gives up, as streams do.
   private static let blockingMethods: Set = ["Lock", "Campaign"]
-  /// These are rare and important, so even one failure is worth knowing about, whichever side caused it.
+  /// Methods that are so rare and important that even one failure is reported, whichever side caused it.
   private static let maintenanceMethods: Set = ["Defragment", "Snapshot"]
   /// Depending on the release, etcd records one of these when a client stops waiting.
   private static let abandonmentCodes: Set = ["Canceled", "DeadlineExceeded", "Unavailable", "Unknown"]
@@ -27,10 +27,10 @@ struct RequestFailures {
 
   var areMaintenance: Bool { Self.maintenanceMethods.contains(method) }
 
-  /// Health checks by users without the root role end like this. A request without a user gets InvalidArgument.
+  /// True for reads that were denied, as unprivileged health checks are. A request without a user gets InvalidArgument.
   var areDeniedReads: Bool { method == "Range" && ["PermissionDenied", "InvalidArgument"].contains(code) }
 
-  /// Health checks end like this while a member waits for quorum after its start.
+  /// True for reads that the client stopped waiting for, as health checks do while a starting member lacks quorum.
   var areAbandonedReads: Bool { method == "Range" && Self.abandonmentCodes.contains(code) }
 
   /// The failures that are not part of normal operation, most frequent first.
@@ -44,7 +44,10 @@ struct RequestFailures {
       if waitsForClient, abandonmentCodes.contains(code), !maintenanceMethods.contains(method) { return nil }
       return RequestFailures(method: method, code: code, count: count, total: total)
     }
-    return failures.sorted { (-$0.count, $0.method, $0.code) < (-$1.count, $1.method, $1.code) }
+    return failures.sorted { first, second in
+      if first.count != second.count { return first.count > second.count }
+      return (first.method, first.code) < (second.method, second.code)
+    }
   }
 }
 
@@ -59,7 +62,8 @@ extension Observation {
     return RequestFailures.all(in: growth).compactMap { failures in
       guard failures.method == "Range" else { return failures }
       var failures = failures
-      if failures.areDeniedReads, probe.successfulRead?.wasDenied != false {
+      let mayDenyOwnReads = probe.successfulRead?.wasDenied ?? true
+      if failures.areDeniedReads, mayDenyOwnReads {
         if failures.count <= ownReadsMax { return nil }
         failures.count -= sampledReads
       } else if failures.areAbandonedReads {

@@ -60,13 +60,13 @@ package struct RequestLatencies: Sendable {
 }
 
 extension Observation {
-  /// Nil if the member's latencies weren't sampled.
+  /// The member's request latencies; nil if they weren't sampled.
   package func latencies(at probe: Probe) -> RequestLatencies? { window?.latencies[probe.endpoint] }
 
   /// The seconds that the slowest read or write took; nil if the member's latencies weren't sampled.
   package func longestWait(at probe: Probe) -> Double? {
     guard let latencies = latencies(at: probe) else { return nil }
-    // The first observation waits for a stall that is already in progress, so the sampling doesn't see that stall.
+    // Include the first observation's write: it absorbs a stall that was already in progress, which sampling misses.
     let initialWrite = window?.initialProbe(for: probe)?.write?.value.map { $0 / Duration.seconds(1) }
     return [latencies.read.maximum, latencies.write.maximum, initialWrite].compactMap(\.self).max()
   }

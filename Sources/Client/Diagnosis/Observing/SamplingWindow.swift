@@ -13,7 +13,7 @@ struct SamplingWindow: Sendable {
     var sampled = 0
     /// How many of the sampled leases have no keys.
     var withoutKeys = 0
-    /// Among the sampled leases, in seconds. It is -1 for a revoked lease, and lower for one that is overdue.
+    /// The lowest TTL among the sampled leases, in seconds. It is -1 for a revoked lease, and lower for an overdue one.
     var lowestTTL: Int64?
     var blockedLock: BlockedLock?
   }
@@ -42,7 +42,7 @@ struct SamplingWindow: Sendable {
     var byMember: [UInt64: UInt32]
   }
 
-  /// This client has to be scheduled to send, to receive, and to read the clock.
+  /// How often a request waits for this client to be scheduled: to send, to receive, and to read the clock.
   static let wakeupsPerRequest = 3.0
 
   var seconds: Double
@@ -51,23 +51,23 @@ struct SamplingWindow: Sendable {
   var initialProbes: [Probe] = []
   /// The members that were down when the window began.
   var initiallyDown: Set<UInt64> = []
-  /// By endpoint.
+  /// The request latencies of each endpoint.
   var latencies: [String: RequestLatencies] = [:]
   /// How late the requests were sent. This machine is assumed to be equally late in handling the responses.
   var schedulingDelay = RequestLatencies.Samples()
   /// The endpoints that have responded since the last observation.
   var responsiveEndpoints: Set<String> = []
   var slowestResponse = Duration.zero
-  /// In order of term.
+  /// The leaders that were seen during the window, in order of term.
   var leaders: [Leadership] = []
   /// The advertised URLs that neither the probes nor ``Observation/ports`` cover.
   var otherPorts: [MemberPort] = []
-  /// By member ID. They may be from before the window.
+  /// The recent warnings in each member's log. They may be from before the window.
   var loggedWarnings: [UInt64: [LoggedWarning]] = [:]
   var hashes: Hashes?
   var leases: Leases?
   var churn: Churn?
-  /// Newest first.
+  /// The number of keys at some recent revisions, newest first.
   var keyCounts: [KeyCount] = []
   var omissions: [Omission] = []
 

@@ -5,7 +5,7 @@ import Platform
 struct ServerClock: Sendable {
   private static let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
 
-  /// In seconds. The header has only whole seconds, and may have been written at any time during the request.
+  /// The possible offsets in seconds. The header has only whole seconds, and is written at any time during the request.
   var offset: ClosedRange<Double>
 
   /// - Parameter header: such as `Tue, 29 Dec 2026 01:10:35 GMT`.

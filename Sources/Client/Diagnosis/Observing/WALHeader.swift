@@ -1,7 +1,7 @@
 import Platform
 import ProtobufWire
 
-/// The IDs in the second record of each WAL file.
+/// The member ID and cluster ID of a WAL file. They are in its metadata record, which follows the initial CRC record.
 package struct WALHeader {
   private static let size = 80
   private static let lengthFieldSize = 8
@@ -16,10 +16,13 @@ package struct WALHeader {
     defer { close(file) }
     var bytes = [UInt8](repeating: 0, count: Self.size)
     guard pread(file, &bytes, Self.size, 0) == Self.size else { return nil }
-    // Both records are so short that their length is in the first byte. Each is padded to a multiple of eight bytes.
-    let second = bytes.dropFirst(Self.lengthFieldSize + (Int(bytes[0]) + 7) / 8 * 8)
+    // Each record has a little-endian length field, and is padded to a multiple of 8 bytes. These two records are so
+    // short that the first byte of that field holds the whole length.
+    let paddedFirstLength = (Int(bytes[0]) + 7) / 8 * 8
+    let second = bytes.dropFirst(Self.lengthFieldSize + paddedFirstLength)
     let record = second.dropFirst(Self.lengthFieldSize).prefix(Int(second.first ?? 0))
-    guard let metadata = ProtobufFields(record)?[3]?.bytes.flatMap(ProtobufFields.init),
+    let dataField = ProtobufFields(record)?[3]
+    guard let metadata = dataField?.bytes.flatMap(ProtobufFields.init),
       let member = metadata[1]?.number, let cluster = metadata[2]?.number
     else { return nil }
     memberID = member

@@ -9,7 +9,7 @@ package struct DefragmentationPlan: Sendable {
   /// A few writes can grow a database by this many bytes.
   private static let negligibleSize: Int64 = 1 << 20
 
-  /// The leader is last.
+  /// The members to defragment, in order, with the leader last.
   package let members: [Member]
   /// Members with a small file and no free pages, as after an interrupted run. etcd's count of free pages can be out of
   /// date, so they are skipped only if they turn out to be as small as a freshly defragmented member.
@@ -22,7 +22,9 @@ package struct DefragmentationPlan: Sendable {
     let largest = observation.serving.compactMap(\.size).max() ?? 0
     let compact = observation.serving.filter { probe in
       guard let size = probe.size, let used = probe.sizeInUse else { return false }
-      return Self.isAsSmall(size, as: used) && !Self.isAsSmall(largest, as: size)
+      let hasFewFreePages = Self.isAsSmall(size, as: used)
+      let isWellBelowLargest = !Self.isAsSmall(largest, as: size)
+      return hasFewFreePages && isWellBelowLargest
     }.compactMap(\.member)
     let serving = observation.serving.compactMap(\.member)
     members = observation.inRollingOrder(serving.filter { !compact.contains($0) })

@@ -1,7 +1,7 @@
 import EtcdAPI
 import GoText
 
-// The check that keeps a rolling restart from spreading a faulty configuration with which a member still runs.
+// Stops a rolling restart from spreading a faulty configuration that doesn't prevent a member from starting.
 extension Diagnosis {
   /// A serious problem that a member didn't have before its restart, or a quota that is still too small.
   package func regression(of member: Member, since earlier: Diagnosis) -> Finding? {
@@ -15,7 +15,8 @@ extension Diagnosis {
     }
   }
 
-  /// Compares quotas instead of findings, which name only the fullest member and also appear when a database grows.
+  /// A finding if the member's quota is too small after its restart. This compares the quotas directly, because the
+  /// usual quota findings name only the fullest member, and also appear when a database grows.
   private func spaceRegression(of member: Member, since earlier: Observation) -> Finding? {
     guard let probe = observation.probe(of: member), let quota = probe.quota, let size = probe.size else {
       return earlier.isRaised(.nospace) ? nil : findings.first { $0.code == .noSpaceAlarm }
@@ -27,7 +28,7 @@ extension Diagnosis {
         "its quota is now \(sizeText(quota)) instead of \(sizeText(oldQuota)), "
         + "and its database uses \(sizeText(size))"
     } else if let problem = quotaProblem(of: member) {
-      // A resumed restart begins with the member whose quota was already lowered.
+      // If an interrupted rolling restart is resumed, the quota was already lowered before the earlier observation.
       text = problem
     } else {
       return nil
@@ -37,14 +38,14 @@ extension Diagnosis {
     return Finding(.quota, .degraded, of: member, text, remedy: remedy)
   }
 
-  /// For the plan of a rolling restart.
+  /// The warnings, for the plan of a rolling restart, about members whose database exceeds their quota.
   package func quotaWarnings(forRestarting members: [Member]) -> [String] {
     members.compactMap(quotaProblem).map {
       "\($0); etch will stop after this member unless its restart raises the quota"
     }
   }
 
-  /// Nil unless the member's database exceeds its quota, and another member has a larger quota.
+  /// Describes the problem if the member's database exceeds its quota while another member has a larger quota.
   private func quotaProblem(of member: Member) -> String? {
     guard let probe = observation.probe(of: member), let quota = probe.quota, let size = probe.size, size >= quota,
       let largest = observation.reached.compactMap(\.quota).max(), quota < largest

@@ -24,7 +24,9 @@ extension Observation {
 
   /// True if the CORRUPT alarm names the member, or if its data differs from that of the majority.
   func hasSuspectData(_ member: Member) -> Bool {
-    corruptMembers.contains(member) || DataMismatch(self)?.minority?.contains { $0.id == member.id } == true
+    if corruptMembers.contains(member) { return true }
+    guard let minority = DataMismatch(self)?.minority else { return false }
+    return minority.contains { $0.id == member.id }
   }
 
   /// True if the members' data differ, and nothing indicates that a new member would receive the correct version.
@@ -33,7 +35,7 @@ extension Observation {
     var source = leader?.member
     if let old, leads(old) { source = nextLeader(after: old, preferring: []) ?? old }
     if let minority = mismatch.minority { return minority.contains { $0.id == source?.id } }
-    // Without a majority, replacing a member that differs from the leader is how an operator chooses between them.
+    // Without a majority, the operator picks the correct data by replacing a member that differs from the source.
     guard let old, let discarded = mismatch.fingerprint(of: old) else { return true }
     return discarded == source.flatMap(mismatch.fingerprint(of:))
   }

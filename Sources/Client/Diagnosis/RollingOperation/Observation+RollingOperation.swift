@@ -3,7 +3,8 @@ import EtcdAPI
 
 // The decisions of a rolling operation: which member is next, who takes over leadership, and when a member is back.
 extension Observation {
-  /// A member connects to its peers before it has caught up, so that is enough only if its client URL can't be checked.
+  /// True if a restarted member is ready. Peer traffic starts before the member has caught up, so it counts as evidence
+  /// only if this client can't reach the advertised client URLs.
   package func isBack(_ member: Member) -> Bool {
     switch condition(of: member) {
     case .serving: true
@@ -12,7 +13,7 @@ extension Observation {
     }
   }
 
-  /// A new member connects to its peers and receives their data before it publishes its name.
+  /// True if a new member has published its name, or is exchanging traffic with its peers, which happens earlier.
   package func hasJoined(_ member: Member) -> Bool { !member.name.isEmpty || isHeardByPeers(member) == true }
 
   /// The expected members that the member list lacks. Empty without quorum, because the list may then be out of date.
@@ -73,7 +74,7 @@ extension Observation {
     return list(unavailable.map { "\($0.title) \(state(of: $0))" })
   }
 
-  /// `up for 3 days`; nil without metrics.
+  /// The member's uptime as text, such as `up for 3 days`; nil without metrics.
   package func uptime(of member: Member) -> String? {
     guard let startTime = probe(of: member)?.startTime else { return nil }
     return "up for \(durationText(time.timeIntervalSince1970 - startTime))"

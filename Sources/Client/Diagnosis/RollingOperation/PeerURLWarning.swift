@@ -26,9 +26,10 @@ package struct PeerURLWarning: Sendable {
   }
 
   private static func loopbackWarnings(_ urls: [String], _ members: [Member]) -> [PeerURLWarning] {
-    let local = members.filter { $0.peerUrls.allSatisfy(ClusterIdentity.isLocal) }
-    guard urls.allSatisfy(ClusterIdentity.isLocal) else { return local.map(loopbackWarning(about:)) }
-    guard local.isEmpty else { return [] }
+    let localMembers = members.filter(\.hasOnlyLocalPeerURLs)
+    let isNewURLLocal = urls.allSatisfy(ClusterIdentity.isLocal)
+    guard isNewURLLocal else { return localMembers.map(loopbackWarning(about:)) }
+    guard localMembers.isEmpty else { return [] }
     return [PeerURLWarning(text: "members on other machines cannot reach the new peer URL \(list(urls))")]
   }
 

@@ -49,7 +49,7 @@ extension Diagnosis {
   package var rollingWarnings: [Finding] {
     findings.filter { finding in
       if finding.code.has(.alwaysWarns) { return true }
-      // A restart doesn't help a member that was left out of a restore.
+      // Of the members that are down, warn only about one that was left out of a restore, which a restart won't help.
       if finding.code == .memberDown {
         return observation.members.contains { $0.isAbsentInitialMember && finding.concerns($0) }
       }
@@ -61,7 +61,8 @@ extension Diagnosis {
     if finding.code == .twoLeaders { return .refuse }
     switch step {
     case .add(let old):
-      return finding.code == .dataDiffers && observation.wouldCopySuspectData(replacing: old) ? .refuse : nil
+      let copiesSuspectData = finding.code == .dataDiffers && observation.wouldCopySuspectData(replacing: old)
+      return copiesSuspectData ? .refuse : nil
     case .compact:
       return [.backupRunning, .defragmenting].contains(finding.code) ? .wait : nil
     case .defragment(let member):
@@ -74,7 +75,8 @@ extension Diagnosis {
       return isDisrupted(finding, byStopping: member) ? .postpone : nil
     case .remove(let member):
       // The data of a member that is being removed is discarded, so its own recovery isn't worth waiting for.
-      return observation.works(member) && isDisrupted(finding, byStopping: member) ? .postpone : nil
+      guard observation.works(member) else { return nil }
+      return isDisrupted(finding, byStopping: member) ? .postpone : nil
     }
   }
 

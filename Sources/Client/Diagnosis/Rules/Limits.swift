@@ -33,7 +33,7 @@ package enum Limits {
   static let excessLatency = 0.1
   /// Jitter and scheduling delays below this don't distort the measurements.
   static let negligibleDelay = excessLatency / 4
-  /// Higher than ``excessLatency``, because `status` has only two requests to judge by.
+  /// The limit for one request. It is higher than ``excessLatency``, because `status` sends only two requests.
   static let singleRequestLatency = 0.25
   /// How much longer than usual a single request may take. This is etcd's default election timeout.
   static let longestWait = 1.0
@@ -43,15 +43,15 @@ package enum Limits {
   static let noticeableWait = 0.2
   /// The fraction of the requests that may be delayed.
   static let delayedRequestShare = 0.2
-  /// The leader's heartbeat interval. Heartbeats wait for its fsyncs.
+  /// The limit for a WAL fsync. It equals the leader's heartbeat interval, because heartbeats wait for fsyncs.
   static let fsync = 0.1
   /// The limit that etcd's FAQ recommends.
   static let fsyncRecommended = 0.01
   /// The limit for the 99th percentile, as in etcd's alert.
   static let fsyncTail = 0.5
-  /// For a backend commit, as in etcd's alert.
+  /// The limit for a backend commit, as in etcd's alert.
   static let commit = 0.25
-  /// Between two members, as in etcd's alert.
+  /// The limit for a round trip between two members, as in etcd's alert.
   static let roundTrip = 0.15
 
   // MARK: Raft
@@ -70,7 +70,7 @@ package enum Limits {
   static func recurrences(in uptime: Double) -> Double { recurrences * max(1, uptime / recurrencePeriod) }
   /// Members that start within this many seconds of each other are considered to have started together.
   static let simultaneousStart = 1.5
-  /// In seconds. etcd logs a warning about a larger difference.
+  /// The seconds by which the members' clocks may differ. etcd logs a warning about a larger difference.
   static let clockDifference = 1.0
   /// The memory that etcd is expected to use at most: a fixed number of bytes, plus a multiple of its database size.
   static let baseMemory = 500e6
@@ -86,9 +86,9 @@ package enum Limits {
   static let activeLinkBytes = 500.0
   /// Below this rate, a link carries at most the heartbeats of its streams.
   static let idleLinkBytesPerSecond = 30.0
-  /// A member is responding to a peer if it sends one byte for every so many that it receives.
+  /// A member is responding to a peer if the ratio of bytes received to bytes sent is below this.
   static let respondingPeerRatio = 3.0
-  /// A follower is silent if the leader receives less than one byte for every so many that it sends.
+  /// A follower is silent if the leader's ratio of bytes sent to bytes received is above this.
   static let silentPeerRatio = 20.0
 
   // MARK: Clients
@@ -107,7 +107,7 @@ package enum Limits {
   /// Fractions of the limit on open files. etcd logs a warning at the first.
   static let openFilesWarning = 0.8
   static let openFilesCritical = 0.95
-  /// The limit on open files is often so high that leaked connections exhaust the memory first.
+  /// The number of connections that suggests a leak, which may exhaust memory long before the limit on open files.
   static let connections = 2000.0
   /// A mass deletion removes at least this many keys, and this fraction of all keys.
   static let deletedKeys: Int64 = 100
@@ -117,7 +117,7 @@ package enum Limits {
   /// Bytes in the average response.
   static let readSize = 1e6
   static let largeReadsMin = 3.0
-  /// Per member. Each login takes about 70 ms of CPU.
+  /// The login rate that one member tolerates. Each login takes about 70 ms of CPU.
   static let loginsPerSecond = 5.0
   /// The fraction of recent changes that makes a key hot, and the number of changes needed to judge that.
   static let hotKeyShare = 0.5
@@ -125,7 +125,7 @@ package enum Limits {
   static let leases = 1000
   /// The fraction of leases without keys that indicates a leak.
   static let unusedLeaseShare = 0.75
-  /// In seconds. The leader looks for expired leases twice a second.
+  /// The seconds that an expired lease may stay unrevoked. The leader looks for expired leases twice a second.
   static let leaseOverdue = 5.0
   /// A Kubernetes API server asks its watches for their progress before it serves a list from its cache.
   static let progressRequestsPerSecond = 3.0
@@ -137,8 +137,8 @@ package enum Limits {
 
   // MARK: Certificates
 
-  /// Automatic renewal commonly happens 30 days before expiry, so by now it has failed.
+  /// The days before expiry at which a warning starts. Automatic renewal commonly happens earlier, at 30 days.
   static let certificateDays = 21.0
-  /// The equivalent for a short-lived certificate, as a fraction of its lifetime. Those are renewed with a third left.
+  /// The remaining fraction of a short lifetime at which a warning starts. Renewal commonly happens at one third.
   static let certificateShare = 0.25
 }

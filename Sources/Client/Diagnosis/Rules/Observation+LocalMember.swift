@@ -1,8 +1,7 @@
 import EtcdAPI
 
-// Why the member on the machine of `--local` doesn't serve, and what to do about it.
+// Explains why the member on the machine that `--local` refers to doesn't serve, and what to do about it.
 extension Observation {
-
   var remedyForRemovedMember: String {
     let urls = installation?.peerURLs.joined(separator: ",") ?? ""
     let command: SuggestedCommand = "member add \(installation?.name ?? "NAME") \(urls.isEmpty ? "URL" : urls) --wait"
@@ -12,22 +11,20 @@ extension Observation {
       """
   }
 
-  /// Puts what the host shows about a member that doesn't serve at the top, whichever rule has noticed the problem.
+  /// If the local member doesn't serve, moves its finding to the top, and adds evidence and advice from the host.
   func explainingLocalMember(in findings: [Finding]) -> [Finding] {
-    guard let inspection = hostInspection, let name = localProbe?.name ?? installation?.name,
-      ![.serving, .refusing].contains(localProbe.map(condition)),
-      let index = findings.indices.filter({ findings[$0].severity > .warning }).preferring({
-        findings[$0].member == name
-      }).first
-    else { return findings }
+    guard let inspection = hostInspection, let name = localProbe?.name ?? installation?.name else { return findings }
+    if let localProbe, [.serving, .refusing].contains(condition(of: localProbe)) { return findings }
+    let failureIndices = findings.indices.filter { findings[$0].severity > .warning }
+    guard let index = failureIndices.preferring({ findings[$0].member == name }).first else { return findings }
     var others = findings
     var finding = others.remove(at: index)
     finding.evidence = inspection.evidence(about: finding.member == name ? "it" : "the local member")
     let isUnexplained = [.noAnswer, .memberDown, .memberUnknown, .memberUnstarted].contains(finding.code)
-    if let probe = localProbe, finding.concerns(probe), inspection.hasExited || (isUnexplained && !probe.isInaccessible)
-    {
-      advise(on: probe, after: inspection, in: &finding)
-    } else if localProbe == nil, inspection.log.fatalEntry?.text.contains(MemberLog.removal) == false {
+    if let probe = localProbe {
+      let needsAdvice = inspection.hasExited || (isUnexplained && !probe.isInaccessible)
+      if finding.concerns(probe), needsAdvice { advise(on: probe, after: inspection, in: &finding) }
+    } else if let fatalEntry = inspection.log.fatalEntry, !fatalEntry.text.contains(MemberLog.removal) {
       finding.remedy = Self.remedyForFailure
     }
     return [finding] + others
@@ -47,18 +44,21 @@ extension Observation {
   private func advise(on probe: Probe, after inspection: HostInspection, in finding: inout Finding) {
     let log = inspection.log
     // A member that is new, or was left out of a restore, already has the remedy that fits it.
-    let isJoining = probe.member.map { $0.name.isEmpty || $0.isAbsentInitialMember } == true
+    let isUnstarted = probe.member?.name == ""
+    let isJoining = isUnstarted || probe.member?.isAbsentInitialMember == true
     let hasUnusableData = log.showsDamagedData || inspection.showsMissingData
     let missingData = "data is missing, so \(Self.checksForMissingData)"
     if let distribution = installation?.distribution, hasUnusableData || inspection.lacksData {
       finding.remedy = "\(log.showsDamagedData ? Self.damagedData : missingData). \(distribution.membersAdvice)"
-    } else if log.fatalEntry?.text.contains(MemberLog.removal) == true {
+    } else if let fatalEntry = log.fatalEntry, fatalEntry.text.contains(MemberLog.removal) {
       if !isJoining { adviseOnLoggedRemoval(of: probe, in: &finding) }
     } else if hasUnusableData {
-      // The replacement has already begun.
-      if probe.member?.name == "" { return }
-      finding.remedy = log.showsDamagedData ? "\(Self.damagedData), so" : "\(missingData). If the data is lost,"
-      suggestReplacement(of: probe, in: &finding)
+      // If the member is listed as unstarted, its replacement has already begun.
+      if isUnstarted { return }
+      let action = recoveryAction(for: probe)
+      finding.remedy =
+        log.showsDamagedData ? "\(Self.damagedData), so \(action)" : "\(missingData). If the data is lost, \(action)"
+      setReplacementCommands(for: probe, in: &finding)
     } else if log.fatalEntry != nil || !log.systemdMessages.isEmpty {
       finding.remedy =
         inspection.lacksData
@@ -73,23 +73,23 @@ extension Observation {
       let restore = serving.isEmpty ? ", unless you are restoring the whole cluster" : ""
       finding.remedy = """
         unless the member is new, don't start it without data, because it may form a separate, empty cluster. First \
-        \(Self.checksForMissingData). If you have moved the data aside, move it back\(restore). If the data is lost,
+        \(Self.checksForMissingData). If you have moved the data aside, move it back\(restore). If the data is lost, \
+        \(recoveryAction(for: probe))
         """
-      suggestReplacement(of: probe, in: &finding)
+      setReplacementCommands(for: probe, in: &finding)
     } else if probe.mayRespondLater, !inspection.hasExited {
       if log.showsClusterIDMismatch, isHeardByPeers(probe.member) != true {
         if !isJoining { adviseOnClusterIDMismatch(of: probe, in: &finding) }
       } else {
         finding.remedy = remedyForSilentMember(isLogging: log.frequentWarning != nil)
       }
-    } else if !isJoining, inspection.unit?.hasProcess != true,
-      inspection.hasExited || isHeardByPeers(probe.member) != true
-    {
-      installation?.suggestStart(in: &finding)
+    } else if !isJoining, inspection.unit?.hasProcess != true {
+      let seemsStopped = inspection.hasExited || isHeardByPeers(probe.member) != true
+      if seemsStopped { installation?.suggestStart(in: &finding) }
     }
   }
 
-  /// etcd takes any HTTP status 403 from a peer's address for its removal, so the member list decides.
+  /// Checks a logged removal against the member list, because etcd logs one for any HTTP 403 from a peer's address.
   private func adviseOnLoggedRemoval(of probe: Probe, in finding: inout Finding) {
     if serving.isEmpty {
       finding.remedy = "\(Self.checkForProxy). If the member is no longer listed, \(remedyForRemovedMember)"
@@ -104,7 +104,7 @@ extension Observation {
     }
   }
 
-  /// The log doesn't show which side has the right data.
+  /// Gives only conditional advice, because the log doesn't show whether the member or its peer has the right data.
   private func adviseOnClusterIDMismatch(of probe: Probe, in finding: inout Finding) {
     if serving.isEmpty {
       finding.remedy = """
@@ -115,9 +115,9 @@ extension Observation {
     }
     finding.remedy = """
       the member and a peer belong to different clusters. Check that the member has started with its current data \
-      directory. If that is lost, and the other members have the data that you need,
+      directory. If that is lost, and the other members have the data that you need, \(recoveryAction(for: probe))
       """
-    suggestReplacement(of: probe, in: &finding)
+    setReplacementCommands(for: probe, in: &finding)
   }
 
   /// - Parameter isLogging: true if the member keeps repeating a warning, which a frozen process can't do.
@@ -133,19 +133,18 @@ extension Observation {
     return "check that the process is not frozen, and that it can connect to its peers"
   }
 
-  /// Ends the remedy's last sentence.
-  private func suggestReplacement(of probe: Probe, in finding: inout Finding) {
-    if isSoleMember {
-      finding.remedy? += " see `help recovery`"
-      return
-    }
-    finding.commands = probe.member.map(replacementCommands) ?? []
-    finding.remedy? += " replace the member"
-    guard finding.commands.isEmpty else { return }
-    finding.remedy? += """
-       by running `member replace \(installation?.name ?? "NAME")` on another node. If the other members have no \
-      quorum, see `help recovery`
+  /// What the user should do if the member's data is lost.
+  private func recoveryAction(for probe: Probe) -> String {
+    if isSoleMember { return "see `help recovery`" }
+    if let member = probe.member, !replacementCommands(for: member).isEmpty { return "replace the member" }
+    return """
+      replace the member by running `member replace \(installation?.name ?? "NAME")` on another node. If the other \
+      members have no quorum, see `help recovery`
       """
+  }
+
+  private func setReplacementCommands(for probe: Probe, in finding: inout Finding) {
+    if !isSoleMember { finding.commands = probe.member.map(replacementCommands) ?? [] }
   }
 }
 
@@ -171,19 +170,20 @@ extension HostInspection {
 }
 
 extension Installation {
-  /// Unless its data was seen, the member might start as an empty cluster.
+  /// The start commands, if they are needed and safe. A member whose data wasn't checked might form an empty cluster.
   fileprivate var safeStartCommands: [SuggestedCommand] {
-    dataDirectory == nil || isKeptRunning || isControlPlaneStopped ? [] : startCommands
+    if dataDirectory == nil || isKeptRunning || isControlPlaneStopped { return [] }
+    return startCommands
   }
 
-  /// For a member that can start once the remedy has been followed.
+  /// Adds a sentence and the commands for starting the member after the remedy has been followed.
   fileprivate func appendStart(to finding: inout Finding) {
     if safeStartCommands.isEmpty { return }
     finding.remedy? += ". Then start the member"
     finding.commands = safeStartCommands
   }
 
-  /// For a member that has logged no failure.
+  /// Sets the remedy and commands for a member that is stopped, but has logged no failure.
   fileprivate func suggestStart(in finding: inout Finding) {
     finding.commands = safeStartCommands
     if isKeptRunning {

@@ -9,20 +9,20 @@ extension Observation {
     return memberText(member.id)
   }
 
-  /// Removes the faults that were injected in the lab; empty for a real cluster.
+  /// The command that removes the faults injected into an embedded cluster; empty for a real cluster.
   var labHealCommands: [SuggestedCommand] { isLab ? ["lab heal"] : [] }
 
-  /// Runs a more thorough check; empty if this observation comes from that check.
+  /// The command for a more thorough check; empty if this observation comes from that check.
   var healthCommands: [SuggestedCommand] { window == nil ? ["health"] : [] }
 
-  /// Empty unless every member can be reached, and can safely be taken down.
+  /// The command that defragments the cluster; empty unless every member is serving and can safely be taken down.
   var defragmentationCommands: [SuggestedCommand] {
     guard members.allSatisfy({ condition(of: $0) == .serving }), probesSendingBackups.isEmpty else { return [] }
     guard needsEveryVoter || members.allSatisfy({ objection(toStopping: $0) == nil }) else { return [] }
     return ["defrag --rolling"]
   }
 
-  /// Empty unless all other members are healthy, connected to each other, and enough for quorum.
+  /// The command that replaces a member; empty unless the others are healthy, connected, and enough for quorum.
   func replacementCommands(for member: Member) -> [SuggestedCommand] {
     let others = members.filter { $0.id != member.id }
     guard keepsQuorum(afterRemoving: member), others.allSatisfy(works),

@@ -71,16 +71,16 @@ extension Rules {
     let ports = (observation.ports + window.otherPorts).filter { $0.use == .peer }
     let isSingle = observation.members.count == 1
     return observation.membersWithAddresses.compactMap { member in
-      var remedy = """
-        if the URL is wrong, correct it with `member update \(observation.commandArgument(for: member)) --peer-urls URL`
-        """
-      if isSingle { remedy += " before you add a member" }
+      let command = "member update \(observation.commandArgument(for: member)) --peer-urls URL"
+      let timing = isSingle ? " before you add a member" : ""
+      let remedy = "if the URL is wrong, correct it with `\(command)`\(timing)"
       func finding(_ text: String) -> Finding {
         // A single member doesn't use its peer URL.
         Finding(.advertisedURL, isSingle ? .note : .warning, of: member, text, remedy: remedy)
       }
       let isOnNetwork = isSingle && !member.clientUrls.allSatisfy(ClusterIdentity.isLocal)
-      if member.hasOnlyLocalPeerURLs, isOnNetwork || !observation.members.allSatisfy(\.hasOnlyLocalPeerURLs) {
+      let hasRemotePeers = observation.members.contains { !$0.hasOnlyLocalPeerURLs }
+      if member.hasOnlyLocalPeerURLs, isOnNetwork || hasRemotePeers {
         return finding(
           "\(member.title) has the peer URL \(list(member.peerUrls)), which members on other machines cannot reach")
       }
@@ -98,7 +98,7 @@ extension Rules {
       guard let warning = PeerURLWarning.clientURLWarnings(member.peerUrls, observation.members).first else {
         return nil
       }
-      // The client URL may be the wrong one instead. A peer port also serves gRPC, but it has no metrics.
+      // Either URL may be the wrong one. An address that serves metrics is a client port, as peer ports have none.
       let clientAddresses = observation.reached.filter { $0.metrics != nil }.map {
         ClusterIdentity.address($0.endpoint)
       }
@@ -150,7 +150,7 @@ extension Observation {
 }
 
 extension MemberPort {
-  /// Nil if the port is open, or if this machine is too busy for a timeout to mean anything.
+  /// Why the port doesn't work; nil if it is open, or if this machine is too busy for a timeout to mean anything.
   fileprivate func problem(during window: SamplingWindow) -> String? {
     switch state {
     case .open: nil

@@ -28,13 +28,13 @@ extension Rules {
   }
 
   private static func expired(_ certificate: Certificate, secondsLeft: Double, _ observation: Observation) -> Finding {
-    let predicate = "expired on \(certificate.expiryDate), so \(certificate.impact)"
+    let verbPhrase = "expired on \(certificate.expiryDate), so \(certificate.impact)"
     var finding = Finding(
       .certificateExpired, severity(ofInvalid: certificate, observation), of: certificate.member,
       "\(certificate.titleInErrors) expired on \(certificate.expiryDate), so \(certificate.use.impactInErrors)",
-      plainly: "\(certificate.title) \(predicate)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
+      plainly: "\(certificate.title) \(verbPhrase)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
       remedy: certificate.expiryRemedy(observation))
-    finding.groupText = certificate.groupText(predicate)
+    finding.groupText = certificate.groupText(verbPhrase)
     return finding
   }
 
@@ -87,7 +87,7 @@ extension Certificate {
     return min(Limits.certificateDays, lifetimeDays * Limits.certificateShare)
   }
 
-  /// A configured certificate is also that of other clients, such as the API server.
+  /// What fails if the certificate is invalid. One from the host's configuration also affects its other clients.
   fileprivate var impact: String { file == nil ? use.impact : "clients that use it can't connect" }
 
   var expiryDate: String { notAfter.formatted(.iso8601.year().month().day()) }
@@ -113,9 +113,9 @@ extension Certificate {
     return "the \(use) certificates of "
   }
 
-  fileprivate func groupText(_ predicate: String) -> Finding.GroupText? {
+  fileprivate func groupText(_ verbPhrase: String) -> Finding.GroupText? {
     guard member != nil else { return nil }
-    return Finding.GroupText(beforeNames: titleBeforeMembers, afterNames: " \(predicate)")
+    return Finding.GroupText(beforeNames: titleBeforeMembers, afterNames: " \(verbPhrase)")
   }
 
   fileprivate func expiryRemedy(_ observation: Observation) -> String {

@@ -3,7 +3,7 @@ import EtcdAPI
 
 // Rules about certificates that were issued or installed incorrectly.
 extension Rules {
-  /// etcd reads its certificates for each handshake, so a failed renewal affects only new connections.
+  /// Reports ports that abort TLS handshakes. After a faulty renewal, existing connections work but new ones fail.
   static func failedHandshakes(_ observation: Observation) -> [Finding] {
     let severity: Finding.Severity = observation.reached.isEmpty ? .unhealthy : .degraded
     return observation.ports.compactMap { port in
@@ -24,27 +24,34 @@ extension Rules {
     // A cluster of one member never uses its peer certificate.
     guard observation.members.count > 1 else { return [] }
     return observation.certificates.compactMap { certificate in
-      func finding(_ severity: Finding.Severity, _ problem: String, plainly plainProblem: String) -> Finding {
+      func finding(_ severity: Finding.Severity, _ message: String, plainly text: String) -> Finding {
         Finding(
-          .certificateUnfit, severity, of: certificate.member,
-          "\(certificate.title) \(problem) \(certificate.use.impactInErrors)",
-          plainly: "\(certificate.title) \(plainProblem) \(certificate.use.impact)",
+          .certificateUnfit, severity, of: certificate.member, message, plainly: text,
           remedy: """
             reissue the certificate with a SAN for the host in the member's peer URL, and with the extended key usages \
             serverAuth and clientAuth
             """)
       }
+      let title = certificate.title
+      let use = certificate.use
       if let host = certificate.missingHost {
-        return finding(.degraded, "lacks the name \(host), so", plainly: "has no SAN for \(host), so")
+        return finding(
+          .degraded, "\(title) lacks the name \(host), so \(use.impactInErrors)",
+          plainly: "\(title) has no SAN for \(host), so \(use.impact)")
       }
       if certificate.missingUsage == .serverAuth {
-        return finding(.degraded, "lacks the usage serverAuth, so", plainly: "lacks the serverAuth key usage, so")
+        return finding(
+          .degraded, "\(title) lacks the usage serverAuth, so \(use.impactInErrors)",
+          plainly: "\(title) lacks the serverAuth key usage, so \(use.impact)")
       }
       guard certificate.missingUsage == .clientAuth else { return nil }
       return finding(
         severity(ofMissingClientAuth: certificate, observation),
-        "lacks the usage clientAuth; unless it has another in --peer-client-cert-file,",
-        plainly: "lacks the clientAuth key usage; unless --peer-client-cert-file provides a separate certificate,")
+        "\(title) lacks the usage clientAuth; unless it has another in --peer-client-cert-file, \(use.impactInErrors)",
+        plainly: """
+          \(title) lacks the clientAuth key usage; unless --peer-client-cert-file provides a separate certificate, \
+          \(use.impact)
+          """)
     }
   }
 
@@ -58,7 +65,7 @@ extension Rules {
     return .warning
   }
 
-  /// Only a warning, because other clients may have the intermediate in their CA bundles.
+  /// Reports servers that omit their intermediate CA. This is only a warning, as other clients may have that CA.
   static func incompleteChains(_ observation: Observation) -> [Finding] {
     let servers = observation.certificates.filter { $0.use == .server }
     let intermediates = servers.filter(\.isIssuer)
@@ -78,7 +85,8 @@ extension Rules {
   /// Members may trust several CAs, so a different CA is a problem only if the member also has trouble connecting.
   static func differingCAs(_ observation: Observation) -> [Finding] {
     let peers = observation.certificates.filter { $0.use == .peer && !$0.isIssuer && $0.issuer != $0.subject }
-    guard let usual = peers.first(where: { peers.count(where: $0.hasSameCA(as:)) > peers.count / 2 }) else { return [] }
+    let fromMajorityCA = peers.first { peer in peers.count(where: peer.hasSameCA(as:)) > peers.count / 2 }
+    guard let usual = fromMajorityCA else { return [] }
     let outliers = peers.filter { !$0.hasSameCA(as: usual) }
     return outliers.sorted { $0.memberName < $1.memberName }.map {
       differingCA(of: $0, usual: usual.issuer, observation)

@@ -42,15 +42,15 @@ extension Rules {
     return max(reported, observed) - transfers
   }
 
-  /// The counter doesn't say when the elections happened, so it matters only if it is high for the member's uptime.
-  private static func excessiveElections(sinceStartOf probe: Probe, _ observation: Observation) -> (
-    measure: Finding.Measure, uptime: Double
-  )? {
+  /// The unplanned elections since the member started, if there were too many for its uptime.
+  private static func excessiveElections(
+    sinceStartOf probe: Probe, _ observation: Observation
+  ) -> (measure: Finding.Measure, uptime: Double)? {
     guard let leaderChanges = probe.metrics?[.leaderChanges], let startTime = probe.startTime,
       let uptime = observation.uptime(of: probe)
     else { return nil }
     let initialElection = 1.0
-    // A leader transfers leadership when it shuts down, and loses its own count of transfers.
+    // Count each later restart as a planned election: a leader that shuts down transfers leadership first.
     let restarts = observation.reached.compactMap(\.startTime).count { $0 > startTime + Limits.simultaneousStart }
     let transfers = observation.members.compactMap { observation.metrics(of: $0.id)?.leadershipTransfers }.reduce(0, +)
     let unplanned = leaderChanges - initialElection - Double(restarts) - transfers

@@ -6,7 +6,7 @@ extension Rules {
 
   static func failedRequests(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.compactMap { probe in
-      // These often describe the same failures, so only the first of the most severe is reported.
+      // These rules often describe the same failures, so report only the most severe finding.
       let findings = [
         failedClientRequests(at: probe, observation, window), failedProposals(at: probe, window),
         failedTestRequests(at: probe, observation, window), failedHealthProbes(at: probe, window),
@@ -57,7 +57,7 @@ extension Rules {
       .init(rate, limit: Limits.failedProposalsPerSecond, "proposals per second"), remedy: "check the member's log")
   }
 
-  /// Needs no metrics, and also finds requests that fail before they reach the member.
+  /// Reports failures of etch's own requests. This needs no metrics, and covers requests that never reach the member.
   private static func failedTestRequests(at probe: Probe, _ observation: Observation, _ window: SamplingWindow)
     -> Finding?
   {
@@ -73,7 +73,8 @@ extension Rules {
   }
 
   private static func failedHealthProbes(at probe: Probe, _ window: SamplingWindow) -> Finding? {
-    guard probe.successfulRead != nil, probe.status?.errors.isEmpty != false,
+    let statusErrors = probe.status?.errors ?? []
+    guard probe.successfulRead != nil, statusErrors.isEmpty,
       let count = window.growth(of: probe)?[.healthFailures], count >= Limits.repeatedEvents
     else { return nil }
     return Finding(
@@ -96,7 +97,7 @@ extension RequestFailures {
     return count >= Limits.repeatedEvents || share > Limits.mostRequests
   }
 
-  /// The metrics have only the code, so this lists the errors that etcd reports with it.
+  /// Advice for the usual causes of this gRPC code. The metrics don't include the error message.
   fileprivate func remedy(at probe: Probe) -> String {
     switch code {
     case "Unavailable" where probe.isLearner, "FailedPrecondition" where probe.isLearner:

@@ -44,7 +44,7 @@ extension Rules {
     }
   }
 
-  /// The limit applies to each connection, and the metrics don't show how the streams are spread over connections.
+  /// Reports members that may have reached their per-connection stream limit. The metrics show only the total.
   static func streamLimits(_ observation: Observation) -> [Finding] {
     observation.knownFlags.compactMap { probe, flags in
       guard let limit = flags.number("max-concurrent-streams"), limit > 0, let metrics = probe.metrics else {

@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 
-// Rules about the member on the machine of `--local`: whether it runs as its configuration intends.
+// Rules that check whether the member that `--local` refers to runs as its configuration intends.
 extension Rules {
   /// What a member logs when a member of another cluster, or of an earlier state of its own, contacts it.
   private static let unknownPeerMessages = ["cluster ID mismatch", "failed to find remote peer", "; ID mismatch"]
@@ -9,7 +9,7 @@ extension Rules {
   private static let peerRetrySeconds = 10.0
 
   /// True if the log of this member shows that another cluster still expects it.
-  static func isCalledByStrangers(_ probe: Probe, _ observation: Observation) -> Bool {
+  static func isContactedByUnknownPeers(_ probe: Probe, _ observation: Observation) -> Bool {
     let start = observation.time - peerRetrySeconds
     let log = observation.localProbe == nil ? nil : observation.hostInspection?.log
     let warnings = log?.warnings(since: start) ?? []
@@ -19,9 +19,10 @@ extension Rules {
     return Double(calls.count) >= Limits.repeatedEvents
   }
 
-  /// A member that starts without its data, and lists only itself in `--initial-cluster`, forms a working cluster.
+  /// Reports a member that has formed its own cluster, as after a start without data or other initial members.
   static func splitOffMember(_ observation: Observation) -> [Finding] {
-    guard observation.members.count == 1, let probe = observation.serving.first, isCalledByStrangers(probe, observation)
+    guard observation.members.count == 1, let probe = observation.serving.first,
+      isContactedByUnknownPeers(probe, observation)
     else { return [] }
     return [
       Finding(
@@ -34,7 +35,8 @@ extension Rules {
     ]
   }
 
-  /// etcd reads `--initial-cluster` only at its first start, which a package may have caused before it was configured.
+  /// Reports a single-member cluster whose configuration lists more members. etcd reads `--initial-cluster` only at its
+  /// first start, and installing a package may start etcd before it has been configured.
   static func missingConfiguredMembers(_ observation: Observation) -> [Finding] {
     guard let installation = observation.installation, installation.initialMembers.count > 1,
       let member = observation.members.only, observation.localProbe?.member == member, !observation.isBehindProxy
@@ -51,7 +53,8 @@ extension Rules {
     return [Finding(.configuration, .note, of: member, text, remedy: remedy)]
   }
 
-  /// A machine that was removed on purpose is silent, or runs a member with another name or peer URL.
+  /// Reports configured members that serve a separate cluster. Their name and peer URL must still match, because a
+  /// machine that was removed on purpose may have been reused.
   static func configuredMembersElsewhere(_ observation: Observation) -> [Finding] {
     let outsiders = observation.servers.filter { $0.hasLeader && observation.isDisjoint(from: $0) }.compactMap(\.member)
     let names = outsiders.filter { member in
@@ -92,7 +95,7 @@ extension Rules {
     return findings
   }
 
-  /// A member that stops again and again looks healthy in between.
+  /// Reports a member whose log shows repeated stops, even though it is responding now.
   static func repeatedStops(_ observation: Observation) -> [Finding] {
     guard let probe = observation.localProbe, let log = observation.hostInspection?.log else { return [] }
     let start = observation.time - Limits.recentStart
@@ -100,16 +103,17 @@ extension Rules {
     let count = log.shutdownCount(since: start) + failures.count
     // The kubelet keeps the log of only one earlier run.
     let isPod = observation.installation?.isKeptRunning == true
-    // A restore or a change of settings also stops a member, so only `health` mentions so few.
+    // A single stop may be due to a restore or a change of settings, so only `health` reports it.
     let isNotable = Double(count) >= Limits.repeatedEvents || (isPod && count > 0 && observation.window != nil)
     guard isNotable, observation.condition(of: probe).isResponding else { return [] }
     let times = count == 1 ? "once" : "\(count) times"
     let frequency = "at least \(times) in the last \(durationText(Limits.recentStart))"
     let text =
-      failures.last.map {
-        "\(probe.name) has stopped \(frequency); its latest failure was: \(MemberLog.excerpt($0.text))"
+      if let latest = failures.last {
+        "\(probe.name) has stopped \(frequency); its latest failure was: \(MemberLog.excerpt(latest.text))"
+      } else {
+        "a signal has stopped \(probe.name) \(frequency)"
       }
-      ?? "a signal has stopped \(probe.name) \(frequency)"
     return [
       Finding(
         .memberRestarted, .note, of: probe, text,
@@ -143,7 +147,7 @@ extension Rules {
     ]
   }
 
-  /// The server that answers doesn't list the host's own member.
+  /// Reports that the host's own member is missing from the member list of the cluster that responds.
   static func removedLocalMember(_ observation: Observation) -> [Finding] {
     guard let name = observation.installation?.name, observation.localProbe == nil, !observation.members.isEmpty,
       !observation.isBehindProxy

@@ -101,8 +101,8 @@ extension Rules {
     }
   }
 
-  /// A read waits for a round trip from the leader to a quorum. On a follower, it also waits for a round trip to the
-  /// leader. A busy member delays reads too, but unevenly, so only steady latencies are blamed on a link.
+  /// Finds slow links from read latencies. A read waits for a round trip from the leader to a quorum, and on a follower
+  /// also for one to the leader. Load delays reads too, but unevenly, so only steady latencies count.
   static func slowLinks(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
     guard let window = observation.window, !window.isClientBusy, !window.hasLeaderChange,
       !causes.explainDelaysAtLeader(observation)

@@ -19,7 +19,7 @@ extension Rules {
     }
   }
 
-  /// Needs no sampling, so that rolling operations can warn about it too. Without a leader, any load piles up.
+  /// Reports a backlog of writes, unless a missing leader explains it. Rolling operations use this without sampling.
   static func writeBacklog(_ observation: Observation) -> [Finding] {
     guard observation.leader != nil else { return [] }
     return observation.reached.compactMap { probe in
@@ -32,7 +32,7 @@ extension Rules {
     }
   }
 
-  /// A transaction whose comparison fails returns OK. It shows only as a Raft entry that creates no revision.
+  /// Estimates how many transactions fail their comparison. They return OK, but their Raft entries create no revision.
   static func transactionConflicts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     guard !window.isBrief, let leader = observation.leader, let last = leader.status,
       let first = window.initialProbe(for: leader)?.status
@@ -120,14 +120,14 @@ extension Observation {
 }
 
 extension MetricsPage {
-  /// etcd has no metric for rejected watches. These requests led to neither a new watcher nor an event.
+  /// The watch requests that led to neither a new watcher nor an event. etcd has no metric for rejected watches.
   private var unproductiveWatchRequests: Double {
     let requests = sum(.messagesReceived) { $0["grpc_method"] == "Watch" }
     // A client that waits for one event sends two requests: one to create the watch, and one to cancel it.
     return requests - abs(sum(.watchers)) - 2 * sum(.watchEvents)
   }
 
-  /// Streams that were closed and opened again. Events for other watchers can't hide these.
+  /// The watch streams that were closed and opened again. Other watchers' events don't distort this count.
   private var reopenedWatchStreams: Double {
     let opened = sum(.requestsStarted) { $0["grpc_method"] == "Watch" }
     return min(opened, requests["Watch"] ?? 0)
@@ -143,7 +143,7 @@ extension MetricsPage {
 /// A metric whose rate of growth shows one kind of load.
 private struct LoadSignal: Sendable {
   var amount: @Sendable (_ growth: MetricsPage, _ ownWatches: Int) -> Double
-  /// Per second.
+  /// The rate per second above which the load is reported.
   var limit: Double
   var unit: String
   var phrase: @Sendable (Int64) -> String
@@ -154,7 +154,7 @@ private struct LoadSignal: Sendable {
       amount: { growth, _ in growth.sum(.requests) }, limit: 1000, unit: "requests",
       phrase: { "handles \($0) requests" },
       advice: "use `top` to see the requests by type"),
-    // A client that pauses for a second between attempts makes slightly less than one per second.
+    // The limit is below 1 so that it catches a client that pauses for a second between attempts.
     LoadSignal(
       amount: { $0.repeatedWatchRequests(apartFrom: $1) }, limit: 0.7, unit: "requests",
       phrase: { "receives \($0) watch \($0 == 1 ? "request" : "requests")" },

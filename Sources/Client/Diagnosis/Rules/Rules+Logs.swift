@@ -3,7 +3,7 @@ import GoText
 
 // Rules about the log messages of etcd members that run on this machine.
 extension Rules {
-  /// Correct clients cause these too. The rules about failed and slow requests know when they matter.
+  /// Warnings that also occur in normal operation. The rules about failed and slow requests decide when they matter.
   private static let messagesCoveredByMetrics: Set = [
     "failed to apply request", "request stats", "apply request took too long", "slow fdatasync",
     "waiting for ReadIndex response took too long, retrying",
@@ -12,7 +12,7 @@ extension Rules {
   private static let remedyForForeignPeer =
     "a member of another cluster keeps contacting this member; see `help incidents split brain`"
 
-  /// etcd has no metric for failed TLS handshakes.
+  /// Reports failed TLS handshakes from the log, because etcd has no metric for them.
   static func rejectedConnections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.flatMap { probe in
       let byCause = Dictionary(grouping: observation.loggedWarnings(of: probe), by: HandshakeFailure.init)
@@ -30,7 +30,7 @@ extension Rules {
     }
   }
 
-  /// Shows trouble that no other rule knows. A known problem would fill the logs with its effects.
+  /// Reports recurring warnings, unless another rule has found a failure, whose effects would fill the logs.
   static func loggedWarnings(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
     guard let window = observation.window, causes.allSatisfy({ $0.severity <= .warning }) else { return [] }
     return observation.reached.compactMap { probe in
@@ -53,7 +53,7 @@ extension Rules {
     }
   }
 
-  /// Quoted, because a client can choose parts of the text.
+  /// Shortens and quotes logged text. Quoting escapes any control characters that a client may have put into it.
   private static func excerpt(_ text: String) -> String {
     let lengthMax = 160
     return GoValue.quoted(text.count > lengthMax ? text.prefix(lengthMax) + "..." : text)
@@ -104,7 +104,7 @@ extension LoggedWarning {
 }
 
 extension [LoggedWarning] {
-  /// True if the warning was repeated, and has not stopped before the window.
+  /// True if the warning was repeated, and occurred at least once during the window.
   fileprivate func areRecurring(in observation: Observation, _ window: SamplingWindow) -> Bool {
     Double(count) >= Limits.repeatedEvents && contains { observation.time.timeIntervalSince($0.time) <= window.seconds }
   }

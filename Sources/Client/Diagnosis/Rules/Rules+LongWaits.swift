@@ -2,7 +2,7 @@ import EtcdAPI
 
 // Rules about intermittent stalls, which leave the typical latency unchanged.
 extension Rules {
-  /// In seconds. Long enough for a periodic stall to repeat.
+  /// The sampling time to suggest, in seconds. It is long enough for a periodic stall to repeat.
   private static let longerWindow = 30
 
   static func longWaits(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
@@ -25,20 +25,21 @@ extension Rules {
       worst.measure, remedy: adviceForLongWaits(at: waits.map(\.probe), longest: worst.longest, observation, window))
     if window.seconds < Double(longerWindow) {
       finding.remedy?.append(". Monitor for longer to see whether the stalls recur")
-      finding.commands = ["health \("\(longerWindow)s")"]
+      let duration = "\(longerWindow)s"
+      finding.commands = ["health \(duration)"]
     }
     if finding.severity == .warning { return [finding] }
     return [finding] + earlierDiskStalls(observation, causes)
   }
 
-  /// Nil unless a defragmentation ended during the window.
+  /// Advice that blames a defragmentation, if one ended during the window.
   static func adviceAfterDefragmentation(_ observation: Observation, _ window: SamplingWindow) -> String? {
     let names = observation.memberNames(in: window) { $0.requests["Defragment"] != nil }
     if names.isEmpty { return nil }
     return "a client defragmented \(proseList(names)), which blocks requests; defragment at a quiet time"
   }
 
-  /// Names whatever else took comparably long during the window.
+  /// Suggests a cause by looking for other operations that took comparably long during the window.
   private static func adviceForLongWaits(
     at probes: [Probe], longest: Double, _ observation: Observation, _ window: SamplingWindow
   ) -> String {
@@ -95,7 +96,7 @@ private struct Waits {
   var measure: Finding.Measure
   var areSevere: Bool
 
-  /// Nil if no request was noticeably delayed.
+  /// Returns nil if no request was noticeably delayed.
   init?(at probe: Probe, _ observation: Observation) {
     guard let window = observation.window, let latencies = observation.latencies(at: probe),
       let longest = observation.longestWait(at: probe),
@@ -132,6 +133,10 @@ extension MetricsPage {
 extension Observation {
   /// The members whose metrics grew in a certain way during the window.
   fileprivate func memberNames(in window: SamplingWindow, where isAffected: (MetricsPage) -> Bool) -> [String] {
-    reached.filter { window.growth(of: $0).map(isAffected) == true }.map(\.name)
+    let affected = reached.filter { probe in
+      guard let growth = window.growth(of: probe) else { return false }
+      return isAffected(growth)
+    }
+    return affected.map(\.name)
   }
 }

@@ -127,8 +127,8 @@ extension Rules {
     return finding(remedy: "\(restart). Use `\(replacement.text)` only if that directory is lost or damaged")
   }
 
-  /// Only the metrics show some faults, such as a broken link. More time would have revealed them, which is not so for a
-  /// member whose metrics are out of reach.
+  /// Makes the verdict unknown if metrics arrived too slowly, because only they show some faults, such as a broken
+  /// link. Metrics that are unavailable altogether count only as an omission, since more time would not help.
   static func slowMetrics(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let slow = (window.initialProbes + observation.probes).filter { $0.metricsFailure?.connectionProblem == .slowPage }
     let names = Set(slow.map(\.name)).sorted()
@@ -151,10 +151,8 @@ extension Rules {
     "allow more time with --command-timeout and --dial-timeout, or run etch closer to the cluster"
 
   private static func unknown(_ probe: Probe, _ observation: Observation) -> Finding {
-    var remedy = "pass a reachable address for \(probe.name) with --endpoints"
-    if observation.witnesses.isEmpty {
-      remedy += ", or pass the metrics URL of any member with --metrics-urls"
-    }
+    let alternative = observation.witnesses.isEmpty ? ", or pass the metrics URL of any member with --metrics-urls" : ""
+    let remedy = "pass a reachable address for \(probe.name) with --endpoints\(alternative)"
     return Finding(
       .memberUnknown, .unknown, of: probe,
       "\(probe.nameAndEndpoint) is either down or unreachable from this machine: \(failureReason(probe, observation))",
@@ -173,7 +171,8 @@ extension Rules {
     if !observation.serving.isEmpty {
       remedy += ". If the member was added by mistake, use `member remove \(probe.name)`"
     }
-    let title = probe.member.flatMap(observation.knownName).map { "\($0) (\(probe.name))" } ?? probe.name
+    var title = probe.name
+    if let member = probe.member, let name = observation.knownName(of: member) { title = "\(name) (\(probe.name))" }
     return Finding(
       .memberUnstarted, .degraded, of: probe,
       "\(title) was added with the peer URL \(list(probe.peerURLs)), but has not started",
@@ -205,7 +204,7 @@ extension Rules {
     }
   }
 
-  /// A status has only the text of each error, which ends with the operating system's message.
+  /// Chooses a remedy by the error's text, which is all that a status response provides.
   private static func remedy(forReported error: String) -> String {
     if error.hasPrefix(StorageFailure.lostDirectory) { return StorageFailure.remedyForLostDirectory }
     guard error.hasSuffix("No space left on device") else { return "check the member's log" }
@@ -214,7 +213,7 @@ extension Rules {
 }
 
 extension EtcdError {
-  /// The remedy, with its commands in the text. Unlike a finding's commands, they aren't meant for healthy endpoints.
+  /// The remedy with its commands quoted inline. A finding's own commands would be redirected to healthy endpoints.
   fileprivate var remedyWithCommands: String? {
     if commands.isEmpty { return remedy }
     let quoted = commands.map { "`\($0.textWithEndpoints)`" }.joined(separator: ", then ")

@@ -2,7 +2,7 @@ import EtcdAPI
 
 // Rules about the number of voters and learners.
 extension Rules {
-  /// etcd keeps no record of its former size that a client can read, so the user's endpoints are the only evidence.
+  /// Warns if a cluster seems to have shrunk to one member. The given endpoints are the only evidence of its old size.
   static func lastMember(_ observation: Observation) -> [Finding] {
     let stale = observation.probes(.down).filter { $0.member == nil }
     guard stale.count >= 2, let member = observation.members.only, observation.works(member),

@@ -98,7 +98,7 @@ extension Rules {
     }
   }
 
-  /// A member in a crash loop may happen to be up when it is probed.
+  /// Reports members that restarted during the window. A member in a crash loop may happen to be up when probed.
   static func restarts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.filter(window.hasRestarted).map { probe in
       Finding(
@@ -111,7 +111,7 @@ extension Rules {
     }
   }
 
-  /// A crash loop may also leave a member up for the whole check. Its short uptime is then the only sign.
+  /// Reports members with a short uptime, which is the only sign of a crash loop that is slower than the window.
   static func recentStarts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     guard let earliest = observation.reached.compactMap(\.startTime).min() else { return [] }
     let now = observation.time.timeIntervalSince1970
@@ -142,7 +142,7 @@ extension Rules {
 }
 
 extension Observation {
-  /// Nil unless the member started recently, and not together with the rest of the cluster.
+  /// The member's uptime in seconds, if it started recently and not together with the rest of the cluster.
   func uptimeAfterRecentStart(of probe: Probe) -> Double? {
     guard let id = probe.id, let seconds = uptime(of: probe), seconds > 0, seconds < Limits.recentStart else {
       return nil
@@ -151,10 +151,11 @@ extension Observation {
       guard let otherSeconds = uptime(of: other), let metrics = other.metrics else { return false }
       // A lost connection shows that this was not the member's first start.
       let wasDisconnected = metrics.sum(.disconnections, of: id) > 0
-      return otherSeconds - seconds > (wasDisconnected ? Limits.simultaneousStart : max(seconds, Limits.startSpread))
+      let minimumGap = wasDisconnected ? Limits.simultaneousStart : max(seconds, Limits.startSpread)
+      return otherSeconds - seconds > minimumGap
     }
     return startedSeparately ? seconds : nil
   }
 
-  var defragmentingProbes: [Probe] { probesWithMetrics.filter { $0.metrics?[.defragmentations] ?? 0 > 0 } }
+  var defragmentingProbes: [Probe] { probesWithMetrics.filter { ($0.metrics?[.defragmentations] ?? 0) > 0 } }
 }

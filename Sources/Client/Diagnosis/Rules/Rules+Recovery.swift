@@ -1,13 +1,12 @@
 import EtcdAPI
 import Keyspace
 
-// Findings that lead through disaster recovery: from the loss of quorum until the last restored member has started.
+// Rules that guide the user through disaster recovery, from the loss of quorum until all restored members have started.
 extension Rules {
   static func lostQuorum(_ text: String, _ voters: Voters, _ observation: Observation) -> Finding {
     let missing = voters.quorum - voters.up
-    let caution =
-      observation.mayHaveQuorumElsewhere || observation.probes.contains(where: \.mayRespondLater)
-      ? " First run `status` on their machines, in case only this side is cut off." : ""
+    let mayBeCutOff = observation.mayHaveQuorumElsewhere || observation.probes.contains(where: \.mayRespondLater)
+    let caution = mayBeCutOff ? " First run `status` on their machines, in case only this side is cut off." : ""
     let restore = observation.adviceToRestoreAlone(observation.reached.first { !$0.isLearner }?.member)
     return Finding(
       .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
@@ -18,13 +17,14 @@ extension Rules {
       run: ["snapshot save survivor.db"])
   }
 
-  /// Every revision takes a Raft entry, and only a restore resets the Raft index.
+  /// Detects a recent restore without `--bump-revision`. Every revision takes a Raft entry, so the revision can exceed
+  /// the Raft index only after a restore has reset that index.
   static func rewoundRevision(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     // The revision is read before the index, so that concurrent writes can't put it ahead.
     guard let leader = observation.leader, let revision = window.initialProbe(for: leader)?.revision,
       let index = leader.status?.raftIndex, index > 0, let compacted = leader.number(.compactedRevision),
       let uptime = observation.reached.compactMap(observation.uptime).max(), uptime < Limits.recentRestore,
-      observation.reached.contains(where: { $0.number(.watchers) ?? 0 > 0 })
+      observation.reached.contains(where: { ($0.number(.watchers) ?? 0) > 0 })
     else { return [] }
     // An embedded node that was loaded from a snapshot had no clients before.
     if leader.isEtch, observation.members.count == 1 || observation.isLab { return [] }
@@ -42,7 +42,7 @@ extension Rules {
     ]
   }
 
-  /// Nil unless the probe is of a member that has never joined its new or restored cluster.
+  /// A finding if the member has never joined its new or restored cluster.
   static func absentInitialMember(_ probe: Probe, _ observation: Observation) -> Finding? {
     guard let member = probe.member, member.isAbsentInitialMember, !observation.isLab,
       observation.isHeardByPeers(member) != true
@@ -59,12 +59,12 @@ extension Rules {
 }
 
 extension Member {
-  /// The members of `--initial-cluster` have names from the start, but publish their client URLs only when they join.
+  /// True for a member of `--initial-cluster` that has never joined: it has a name, but no client URLs yet.
   var isAbsentInitialMember: Bool { !name.isEmpty && clientUrls.isEmpty }
 }
 
 extension Observation {
-  /// What to do with survivor.db. The host's own member is preferred, because its paths are known.
+  /// Explains how to restore survivor.db on one member. It prefers the host's own member, whose paths are known.
   fileprivate func adviceToRestoreAlone(_ survivor: Member?) -> String {
     if let distribution = installation?.distribution { return distribution.restoreAdvice }
     let member = localProbe?.member ?? survivor

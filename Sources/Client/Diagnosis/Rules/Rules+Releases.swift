@@ -49,7 +49,8 @@ extension Rules {
     }
     let etchMembers = observation.reached.filter(\.isEtch)
     // Without its metrics, a member that reports etch's version may run either program.
-    let etcd = releases.last { $0.probes.contains { $0.metrics != nil || $0.version != EtcdRelease.version } }
+    func surelyRunsEtcd(_ probe: Probe) -> Bool { probe.metrics != nil || probe.version != EtcdRelease.version }
+    let etcd = releases.last { $0.probes.contains(where: surelyRunsEtcd) }
     if let etcd, !etchMembers.isEmpty {
       let text = "\(running("etch", etchMembers)), while other members run etcd \(etcd.release)"
       findings.append(Finding(.mixedVersions, .note, of: etchMembers.only, text))

@@ -2,8 +2,8 @@ import EtcdAPI
 import EtcdClient
 import Keyspace
 
-// Rules about machines that belong to different clusters. Nothing shows which side has the data that matters: after a
-// recovery, it is the side with fewer members, and perhaps the lower revision. So no advice favours a side.
+// Rules about machines that belong to different clusters. The advice never favors a side, because the right data may be
+// on either: after a recovery, it is on the side with fewer members, and perhaps with the lower revision.
 extension Rules {
   private static let remedyForSplit = """
     save a snapshot of each cluster, and decide which has the right data before you stop or replace any member; see \
@@ -26,7 +26,7 @@ extension Rules {
           remedy: "if an endpoint is simply wrong, correct it in all clients. Otherwise, \(remedyForSplit)")
       }
       var remedy = remedyForSplit
-      // A member that has started with other data keeps its peer port.
+      // A member that had started with another cluster's data would still listen on its peer port.
       if observation.ports.contains(where: { $0.use == .peer && $0.member == member.title && $0.isRefused }) {
         remedy = """
           nothing listens at the peer URL of \(probe.name), so find out which server has its client address. Keep that \
@@ -37,7 +37,7 @@ extension Rules {
     }
   }
 
-  /// A machine that has left for good may run an unrelated cluster. That one wouldn't list any of these members.
+  /// Reports other clusters that claim one of this cluster's members. An unrelated cluster on a reused machine doesn't.
   static func rivalClusters(_ observation: Observation) -> [Finding] {
     let ownURLs = observation.members.flatMap(\.peerUrls).filter { !ClusterIdentity.isLocal($0) }
     let unlisted = observation.servers.filter { server in
@@ -45,7 +45,8 @@ extension Rules {
     }
     func listsOwnMember(_ server: ServerSummary) -> Bool {
       guard server.members.isEmpty else { return server.members.flatMap(\.peerUrls).contains(where: ownURLs.contains) }
-      return observation.localProbe.map { isCalledByStrangers($0, observation) } == true
+      guard let localProbe = observation.localProbe else { return false }
+      return isContactedByUnknownPeers(localProbe, observation)
     }
     return unlisted.filter { $0.hasLeader && listsOwnMember($0) }.map {
       Finding(.foreignCluster, .unhealthy, "\($0.address) belongs to another cluster", remedy: remedyForSplit)
@@ -70,7 +71,7 @@ extension Rules {
 }
 
 extension Observation {
-  /// Adds each side's state to the findings, in the same words whichever side was asked.
+  /// Adds a description of each separate cluster to the findings. It is the same whichever cluster was examined.
   func showingSeparateClusters(in findings: [Finding]) -> [Finding] {
     let sides = servers.groupedByCluster
     let lines = sides.count > 1 ? sides.flatMap(\.lines) : []
@@ -80,7 +81,7 @@ extension Observation {
       for index in findings.indices {
         if ![.foreignCluster, .twoLeaders, .splitOff].contains(findings[index].code) {
           guard isSplit else { continue }
-          // All other advice assumes that the side which was asked is the one to keep.
+          // Drop the other findings' advice, which assumes that the examined cluster is the one to keep.
           findings[index].remedy = nil
           findings[index].commands = []
         } else if !lines.isEmpty {
@@ -107,7 +108,7 @@ extension Observation {
       }
   }
 
-  /// False if either cluster's members are unknown.
+  /// True if the server's cluster shares no peer URL with this one; false if either member list is unknown.
   func isDisjoint(from server: ServerSummary) -> Bool {
     !members.isEmpty && !server.members.isEmpty
       && Set(members.flatMap(\.peerUrls)).isDisjoint(with: server.members.flatMap(\.peerUrls))
@@ -131,7 +132,7 @@ extension ServerSummary {
 }
 
 extension [ServerSummary] {
-  /// Clusters can share an ID, so their members are compared too.
+  /// The servers, grouped by cluster ID and member list. Separate clusters can have the same ID.
   fileprivate var groupedByCluster: [[ServerSummary]] {
     var groups: [[ServerSummary]] = []
     for server in sorted(by: { $0.address < $1.address }) {
@@ -143,7 +144,7 @@ extension [ServerSummary] {
     return groups
   }
 
-  /// Describes the one cluster of these servers.
+  /// Describes the cluster to which all of these servers belong.
   fileprivate var lines: [String] {
     let addresses = list(Set(map(\.address)).sorted())
     guard let newest = compactMap(\.header).max(of: \.revision) else {

@@ -2,7 +2,7 @@ import EtcdAPI
 
 // Rules about members that work at the moment, but keep dropping out or are drifting away from the others.
 extension Rules {
-  /// A crash loop and an unreliable network look the same to the other members.
+  /// Reports members whose peers often lose their connection, whether from a crash loop or an unreliable network.
   static func disconnections(_ observation: Observation, _: SamplingWindow) -> [Finding] {
     var reportedLinks: Set<Link> = []
     let counts = observation.members.filter(observation.works).map { member in
@@ -10,7 +10,8 @@ extension Rules {
     }
     // Both ends count a lost connection. The member that more of its peers have lost is the likelier cause.
     return counts.sorted { $0.reports.count > $1.reports.count }.compactMap { member, reports in
-      let unreported = reports.filter { reportedLinks.insert($0.link).inserted }
+      let unreported = reports.filter { !reportedLinks.contains($0.link) }
+      reportedLinks.formUnion(unreported.map(\.link))
       guard let worst = unreported.max(of: \.severity) else { return nil }
       var remedy = "check both members' logs for crashes, and any firewall or proxy that closes their connections"
       if let uptime = observation.probe(of: member).flatMap(observation.uptimeAfterRecentStart) {
@@ -41,7 +42,8 @@ extension Rules {
     let clocks = observation.reached.compactMap { probe in
       probe.metrics?.clock.map { (name: probe.name, offset: $0.offset) }
     }
-    guard let ahead = clocks.max(of: \.offset.lowerBound), let behind = clocks.max(of: { -$0.offset.upperBound })
+    guard let ahead = clocks.max(of: \.offset.lowerBound),
+      let behind = clocks.min(by: { $0.offset.upperBound < $1.offset.upperBound })
     else { return [] }
     let difference = ahead.offset.lowerBound - behind.offset.upperBound
     guard difference > Limits.clockDifference else { return [] }
@@ -66,10 +68,12 @@ extension Rules {
         .stateDiffers, .warning, "the members disagree about \(subject): \(values.joined(separator: "; "))",
         remedy: "save a snapshot, and use `member replace NAME` on each member that differs from the majority")
     }
-    let auth = finding("the auth revision (which counts changes to users and roles)") {
-      $0.number(.authRevision).map { "\($0)" }
+    let auth = finding("the auth revision (which counts changes to users and roles)") { probe in
+      probe.number(.authRevision).map { "\($0)" }
     }
-    let compaction = finding("the compacted revision") { $0.number(.compactedRevision).map { "\(max(0, $0))" } }
+    let compaction = finding("the compacted revision") { probe in
+      probe.number(.compactedRevision).map { "\(max(0, $0))" }
+    }
     let membership = finding("the member list") { probe in
       probe.members.isEmpty ? nil : list(probe.members.map { observation.name(of: $0.id) }.sorted())
     }

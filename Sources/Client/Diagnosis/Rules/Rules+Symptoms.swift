@@ -10,7 +10,7 @@ extension Rules {
     if causes.contains(where: { $0.code == .storageFailed && $0.severity == .unhealthy }) { return [] }
     let blocked = observation.probes(.leaderless, .stalled)
     guard observation.serving.isEmpty, !blocked.isEmpty else { return [] }
-    // A sole member needs no peers, so the error that it reports is the whole story.
+    // A single member needs no peers, so the error that it reports already explains the outage.
     if causes.contains(where: { $0.code == .memberError && $0.severity == .unhealthy }) { return [] }
     let lacksLeader = blocked.contains(where: \.lacksLeader)
     var text = lacksLeader ? "there is no leader, so nothing can be written" : "no request completes in time"
@@ -184,7 +184,7 @@ extension Observation {
     return smallest
   }
 
-  /// A read on a follower takes two round trips. Only the leader's own latency shows how long the second one takes.
+  /// The seconds that a read may wait for other members: one round trip on the leader, and two on a follower.
   private func acceptablePeerLatency(at probe: Probe) -> Double {
     guard let leader else { return Limits.excessLatency }
     if leader.id == probe.id { return Limits.roundTrip }

@@ -6,7 +6,8 @@ import EtcdAPI
 enum Rules {
   /// The checks that could not be run because a member, its status or its metrics were unavailable.
   static func omissions(_ observation: Observation) -> [Omission] {
-    let evidence = observation.unverifiedVotersText.map { "; \($0)" } ?? ", but connected to the cluster"
+    var evidence = ", but connected to the cluster"
+    if let doubt = observation.unverifiedVotersText { evidence = "; \(doubt)" }
     var omissions = observation.probes(.unreachable).map { probe in
       var cause = ""
       if let failure = probe.failure, failure.connectionProblem?.serverMayBeRunning == true {
