@@ -10,7 +10,7 @@ final class Authenticator: Sendable {
 
   private enum Token {
     case none
-    /// Empty if the server has authentication disabled.
+    /// The metadata that carries the token; empty if the server has authentication disabled.
     case known(Metadata)
   }
 
@@ -24,12 +24,11 @@ final class Authenticator: Sendable {
   let user: RemoteEtcd.User?
   private let userIsIgnored: @Sendable () -> Void
   private let requiresLeader: @Sendable () -> Bool
-  /// The metadata of calls without a user.
-  private let fixed: Metadata
+  private let metadataWithoutUser: Metadata
   private let state = Mutex(State())
 
   /// - Parameters:
-  ///   - token: one that was issued elsewhere; used if there is no user.
+  ///   - token: a token that was issued elsewhere; used if there is no user.
   ///   - userIsIgnored: called if authentication is disabled.
   ///   - requiresLeader: whether a member without a leader has to refuse at once, because there are others to ask.
   init(
@@ -39,12 +38,12 @@ final class Authenticator: Sendable {
     self.user = user
     self.userIsIgnored = userIsIgnored
     self.requiresLeader = requiresLeader
-    fixed = token.map { [("token", $0)] } ?? []
+    metadataWithoutUser = token.map { [("token", $0)] } ?? []
   }
 
-  /// The metadata for a call, and the number of the token in it; nil if a token must be requested first.
+  /// The metadata for a call, and the generation of its token; nil if a token must be requested first.
   var metadata: (fields: Metadata, generation: Int)? {
-    guard user != nil else { return (fixed, 0) }
+    guard user != nil else { return (metadataWithoutUser, 0) }
     return state.withLock { state in
       if case .known(let fields) = state.token { (fields, state.generation) } else { nil }
     }
@@ -81,9 +80,13 @@ final class Authenticator: Sendable {
     }
     return state.withLock { state in
       state.renewal = nil
-      return fields.map {
-        state.token = .known($0)
+      switch fields {
+      case .success(let metadata):
+        state.token = .known(metadata)
         state.generation += 1
+        return .success(())
+      case .failure(let error):
+        return .failure(error)
       }
     }
   }

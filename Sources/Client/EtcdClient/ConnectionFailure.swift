@@ -162,7 +162,7 @@ extension ConnectionFailure {
       remedy: "check the server's log, or use a different certificate with --cert and --key", kind: .certificate)
   }
 
-  /// Explains the server's alert. Alerts are too vague to go by, so this client verifies its own certificate.
+  /// Explains why the server sent a TLS alert. Alerts are vague, so this client checks its own certificate for a cause.
   private init(refusedWith tls: TLSSetup) {
     guard let own = tls.ownCertificate else {
       self.init(
@@ -170,29 +170,29 @@ extension ConnectionFailure {
         remedy: "use --cert and --key to specify a client certificate signed by a CA that the server trusts")
       return
     }
-    let changed =
-      tls.reloadError.map {
-        "; the TLS files have changed, but reloading them failed: \($0.message): \($0.cause ?? "")"
-      } ?? ""
+    var reloadFailure = ""
+    if let error = tls.reloadError {
+      reloadFailure = "; the TLS files have changed, but reloading them failed: \(error.message): \(error.cause ?? "")"
+    }
     let refused = "the server refused the client certificate '\(own.subject)'"
     switch tls.refusalOfOwnCertificate {
     case nil:
       self.init(
         cause: """
           \(refused): it may be revoked, have a name that the server doesn't allow, or be signed by a CA \
-          ('\(own.issuer)') that the server doesn't trust\(changed)
+          ('\(own.issuer)') that the server doesn't trust\(reloadFailure)
           """,
         remedy: "check the server's log for the reason, or use a different certificate with --cert and --key")
     case let refusal? where refusal.isUntrusted:
       self.init(
-        cause: "\(refused): it is signed by '\(own.issuer)', which the server may not trust" + changed,
+        cause: "\(refused): it is signed by '\(own.issuer)', which the server may not trust" + reloadFailure,
         remedy: """
           use --cert and --key to specify a client certificate signed by a CA that the server trusts. Include any \
           intermediate CAs in the --cert file. The server's log has the exact reason
           """
       )
     case let refusal?:
-      self.init(cause: "the server refused this client: " + refusal.cause + changed, remedy: refusal.remedy)
+      self.init(cause: "the server refused this client: " + refusal.cause + reloadFailure, remedy: refusal.remedy)
     }
   }
 

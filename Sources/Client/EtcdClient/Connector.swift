@@ -5,6 +5,7 @@ import Synchronization
 
 /// Maintains a connection to one of several endpoints, and carries out the decisions of ``EndpointBalancer``.
 final class Connector: Sendable {
+  /// An established connection, with its endpoint and that endpoint's index in the balancer.
   struct Live: Sendable {
     let endpoint: Endpoint
     let index: Int
@@ -15,7 +16,7 @@ final class Connector: Sendable {
   enum WaitPolicy: Sendable {
     /// Until its deadline, because a server that was connected once is expected to return.
     case untilDeadline
-    /// Not at all.
+    /// Only until every endpoint has been tried once.
     case oneRound
   }
 
@@ -100,10 +101,10 @@ final class Connector: Sendable {
     }
     let result = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
-        enter(id, until: deadline, waitPolicy, continuation)
+        addWaiter(id, until: deadline, waitPolicy, continuation)
       }
     } onCancel: {
-      leave(id, with: .cancelled)
+      failWaiter(id, with: .cancelled)
     }
     return try result.get()
   }
@@ -155,7 +156,7 @@ final class Connector: Sendable {
 
   // MARK: Waiters
 
-  private func enter(
+  private func addWaiter(
     _ id: UInt64, until deadline: ContinuousClock.Instant?, _ waitPolicy: WaitPolicy?,
     _ continuation: CheckedContinuation<Result<Live, EtcdError>, Never>
   ) {
@@ -182,24 +183,27 @@ final class Connector: Sendable {
           self.timeOut(id)
         }
       }
-      if let waitObserver, deadline.map({ $0 - now > waitObserver.patience }) ?? true {
-        waiter.report = dialer.loop.scheduleTask(in: TimeAmount(waitObserver.patience)) { self.reportWait(of: id) }
+      if let waitObserver {
+        let mayWaitLongEnough = if let deadline { deadline - now > waitObserver.patience } else { true }
+        if mayWaitLongEnough {
+          waiter.report = dialer.loop.scheduleTask(in: TimeAmount(waitObserver.patience)) { self.reportWait(of: id) }
+        }
       }
       state.waiters[id] = waiter
       return state.balancer.begin(at: now, ignoringBackoff: waiter.waitPolicy == .oneRound)
     }
     perform(steps)
     // If the task was cancelled before the waiter was added, its cancellation handler didn't find it.
-    if Task.isCancelled { leave(id, with: .cancelled) }
+    if Task.isCancelled { failWaiter(id, with: .cancelled) }
   }
 
-  private func leave(_ id: UInt64, with error: EtcdError) {
+  private func failWaiter(_ id: UInt64, with error: EtcdError) {
     if let waiter = state.withLock({ $0.waiters.removeValue(forKey: id) }) { answer(waiter, .failure(error)) }
   }
 
   private func timeOut(_ id: UInt64) {
     let failures = state.withLock { $0.failures }
-    leave(id, with: combined(failures))
+    failWaiter(id, with: combined(failures))
   }
 
   private func reportWait(of id: UInt64) {
@@ -267,7 +271,7 @@ final class Connector: Sendable {
     }
   }
 
-  /// The endpoint has accepted a connection.
+  /// Records that the endpoint has accepted a TCP connection, and the failure to report if it then stays silent.
   private func dialled(_ index: Int, _ timeoutFailure: ConnectionFailure) {
     state.withLock { state in
       if state.live == nil { state.histories[index, default: DialHistory()].dialled(timeoutFailure: timeoutFailure) }

@@ -1,6 +1,6 @@
 /// What the attempts to connect to one endpoint have shown so far.
 struct DialHistory {
-  /// Long enough for the longest backoff and a slow handshake.
+  /// How long a failure stays the reported reason during a retry. It covers the longest backoff and a slow handshake.
   private static let retryDuration = Duration.seconds(3)
 
   private var lastFailure: (reason: ConnectionFailure, time: ContinuousClock.Instant)?
@@ -17,8 +17,8 @@ struct DialHistory {
     timeoutFailure = nil
   }
 
-  /// Why there is no connection. A caller's deadline can fall just after a retry has begun, which doesn't show that
-  /// the server is silent.
+  /// Why there is no connection. A recent failure takes precedence over a timeout, because a caller's deadline may pass
+  /// just after a retry has begun, before the server could have responded.
   func failure(at time: ContinuousClock.Instant) -> ConnectionFailure? {
     if let lastFailure, time - lastFailure.time < Self.retryDuration { return lastFailure.reason }
     return timeoutFailure ?? lastFailure?.reason

@@ -6,18 +6,18 @@ import NIOCore
 struct Dialer: Sendable {
   let loop: any EventLoop
   let executor: EventLoopTaskExecutor
-  /// For the TCP connection.
+  /// The time limit for establishing the TCP connection.
   let timeout: Duration
   let keepAlive: GRPCKeepAlive
   let tls: TLSSetup
   let improveRemedy: RemoteEtcd.Configuration.RemedyImprover
   let identityWatches = IdentityWatchLog()
 
-  /// For TLS and the server's first response, as in gRPC's own clients. Callers wait no longer than for their command.
+  /// The time limit for TLS and the server's first response, as in gRPC's clients. A call's own deadline still applies.
   private static let handshakeTimeout = Duration.seconds(20)
 
-  /// - Parameter whenDialled: called when the endpoint has accepted a TCP connection, with the reason of a failure if
-  ///   it doesn't respond over it.
+  /// - Parameter whenDialled: called when the endpoint has accepted a TCP connection. Its argument is the failure to
+  ///   report if the server then stays silent.
   func connect(
     to endpoint: Endpoint, whenDialled: @escaping @Sendable (ConnectionFailure) -> Void = { _ in }
   ) async throws(ConnectionFailure) -> GRPCConnection {
@@ -50,7 +50,7 @@ struct Dialer: Sendable {
     return ConnectionFailure(error, endpoint, tls)
   }
 
-  /// Whether the endpoint uses TLS, or plain HTTP/2.
+  /// Whether the endpoint speaks the given protocol: TLS if `usesTLS` is true, and plain HTTP/2 otherwise.
   private func accepts(tls usesTLS: Bool, _ endpoint: Endpoint) async -> Bool {
     guard let probe = try? tls.probe(of: endpoint, usingTLS: usesTLS) else { return false }
     do throws(GRPCConnectionError) {

@@ -73,7 +73,7 @@ struct Endpoint: Sendable, Hashable {
       port = authority[authority.index(after: close)...]
       guard port.isEmpty || port.hasPrefix(":") else { throw invalid(text, "']' must be followed by ':' and a port") }
     } else if authority.utf8.count(where: { $0 == UInt8(ascii: ":") }) == 1 {
-      // More than one colon without brackets is an IPv6 address.
+      // Only a single colon separates a port. Several colons without brackets are an IPv6 address.
       let colon = authority.firstIndex(of: ":")!
       host = authority[..<colon]
       port = authority[colon...]

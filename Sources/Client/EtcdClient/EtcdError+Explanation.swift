@@ -53,7 +53,7 @@ extension EtcdError {
       EtcdError(
         code, "\(proxy) got no answer from etcd", plainly: "\(proxy) received no response from etcd",
         cause: "\(cause) (HTTP status \(status))",
-        remedy: facts.adviceBeforeRetry + remedy)
+        remedy: facts.withWriteWarning(remedy))
     }
     return switch status {
     case 502:
@@ -68,7 +68,7 @@ extension EtcdError {
         "the proxy timed out while waiting for etcd",
         "check the members behind the proxy, or increase the proxy's timeout")
     case 413:
-      // The code and the last words are those of etcd's own refusal, by which callers know to send less.
+      // Use the code and the closing words of etcd's own error, so that callers recognize it and send less.
       EtcdError(
         .invalidArgument, "\(proxy) refused the call: request is too large",
         plainly: "\(proxy) rejected the request because it is too large",
@@ -93,8 +93,7 @@ extension EtcdError {
     EtcdError(
       .deadlineExceeded, "no answer from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
       plainly: "no response from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
-      remedy: facts.adviceBeforeRetry
-        + "allow more time with --command-timeout")
+      remedy: facts.withWriteWarning("allow more time with --command-timeout"))
   }
 
   private func explained(_ facts: CallFacts) -> EtcdError {
@@ -140,7 +139,7 @@ extension EtcdError {
           "authentication is enabled, and no client certificate or token identifies a user who has this permission",
         remedy:
           "log in with --user NAME[:PASSWORD], or use a client certificate whose common name (CN) is the user name")
-    // gRPC says "unknown method" or "unknown service". A server that knows the call refuses it in other words.
+    // gRPC says "unknown method" or "unknown service". Other `unimplemented` errors come from a method that exists.
     case _ where code == .unimplemented && message.hasPrefix("unknown "):
       return explained(
         cause: "\(facts.endpoint) does not support \(facts.method.path)",
@@ -245,18 +244,22 @@ extension GRPCStatus {
 }
 
 extension CallFacts {
-  /// The beginning of a remedy.
-  var adviceBeforeRetry: String { isWrite ? "check whether the write was applied before retrying; " : "" }
+  /// Returns the remedy, preceded by a warning against a blind retry if the call was a write.
+  func withWriteWarning(_ remedy: String) -> String {
+    isWrite ? "check whether the write was applied before retrying; \(remedy)" : remedy
+  }
 
   /// Whether repeating the call could do harm.
   var isWrite: Bool { method.effect == .writes && method.service != RPCs.defragment.method.service }
 }
 
 extension Duration {
+  /// The duration as text, such as `5s` or `0.25s`.
   var inSeconds: String {
     let milliseconds = Int64(self / .milliseconds(1))
     let (seconds, rest) = milliseconds.quotientAndRemainder(dividingBy: 1000)
     guard rest != 0 else { return "\(seconds)s" }
+    // Adding 1000 and dropping the leading 1 pads the milliseconds to three digits.
     var digits = String(1000 + rest).dropFirst()
     while digits.last == "0" { digits = digits.dropLast() }
     return "\(seconds).\(digits)s"

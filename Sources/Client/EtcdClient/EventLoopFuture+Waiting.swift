@@ -1,6 +1,6 @@
 import NIOCore
 
-// These stop waiting for a result, but let the work continue.
+// Ways to stop waiting for a future without cancelling the work behind it.
 extension EventLoopFuture where Value: Sendable {
   func getUnlessCancelled() async throws -> Value {
     let outcome = eventLoop.makePromise(of: Value.self)

@@ -12,7 +12,7 @@ struct FailoverEndpoints: Sendable {
     return usable(cluster.candidates.filter(cluster.trusts))
   }
 
-  /// A client that was given TLS never continues without it.
+  /// The endpoints for these URLs, except for given ones and those that would make a TLS client use plain text.
   private func usable(_ urls: [String]) -> [Endpoint] {
     urls.compactMap { try? Endpoint($0) }.filter { endpoint in
       !given.contains { $0.address == endpoint.address } && !dialer.isDowngrade(endpoint)

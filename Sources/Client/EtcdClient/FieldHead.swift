@@ -1,27 +1,30 @@
 import NIOCore
 import ProtobufWire
 
-/// The start of a protobuf field, which tells where the next one begins.
+/// The tag and length at the start of a protobuf field, which show where the next field begins.
 struct FieldHead {
   let tag: UInt64
-  /// The bytes before the content of a string or a message.
+  /// The offset of the content of a string or a message, after the tag and length.
   let contentOffset: Int
-  /// The bytes of the whole field, which need not all be there.
+  /// The size of the whole field, including bytes that have not arrived yet.
   let size: Int
 
-  /// Nil if the head is incomplete or malformed.
+  /// Returns nil if the tag or length is incomplete or malformed.
   init?(_ wire: UnsafeRawBufferPointer) {
     var rest = wire[...]
     guard let tag = rest.popVarint() else { return nil }
     let wireType = tag & 7
-    let length: UInt64? =
-      switch wireType {
-      case 0: rest.popVarint().map { _ in 0 }  // varint
-      case 1: 8  // fixed64
-      case 2: rest.popVarint()  // length-delimited
-      case 5: 4  // fixed32
-      default: nil
-      }
+    let length: UInt64?
+    switch wireType {
+    case 0:
+      // A varint has no length prefix, so its value is skipped here, and no content remains.
+      guard rest.popVarint() != nil else { return nil }
+      length = 0
+    case 1: length = 8  // fixed64
+    case 2: length = rest.popVarint()  // length-delimited
+    case 5: length = 4  // fixed32
+    default: return nil
+    }
     guard let length, length <= Int32.max else { return nil }
     self.tag = tag
     contentOffset = rest.startIndex

@@ -4,7 +4,7 @@ import NIOCore
 extension GRPCConnection {
   private static let uploadCheckInterval = Duration.milliseconds(250)
 
-  /// Makes a unary call that times out only after its request has stopped leaving. The server gets no deadline.
+  /// Makes a unary call whose timeout restarts while the request is still being uploaded. The server gets no deadline.
   func upload(
     path: String, metadata: Authenticator.Metadata, message: ByteBuffer, timeout: Duration
   ) async throws(GRPCStatus) -> ByteBuffer {

@@ -2,7 +2,7 @@ import Synchronization
 
 /// The watches that ``ServerIdentity`` has opened. A member counts them in its metrics like those of any other client.
 package final class IdentityWatchLog: Sendable {
-  /// Far more than a health check opens.
+  /// The number of watches to remember, which is far more than one health check opens.
   private static let watchesMax = 1000
 
   private let watches = Mutex<[(memberID: UInt64, time: ContinuousClock.Instant)]>([])

@@ -4,10 +4,10 @@ import EtcdAPI
 /// to serve as failover endpoints.
 ///
 /// IDs alone are no proof, because clusters that were started with the same flags share them. Behind a port forward,
-/// `localhost` or a private address may lead to such a twin. So an address is trusted only after one of these:
+/// `localhost` or a private address may lead to such a cluster. An address is therefore trusted in only two cases:
 ///
-///     a given endpoint is advertised by its own member     so advertised addresses are valid from this machine
-///     its server was in step with a trusted one            the same term, revision and Raft index at the same time
+/// - A member advertises the endpoint at which the user reached it, so advertised addresses work from this machine.
+/// - The server at the address had the same term, revision and Raft index as a trusted server at the same time.
 package struct KnownCluster: Sendable {
   package let id: UInt64
   package private(set) var members: [Member] = []
@@ -28,9 +28,11 @@ package struct KnownCluster: Sendable {
 
   init(id: UInt64) { self.id = id }
 
+  /// Records a member list.
+  ///
   /// - Parameters:
-  ///   - member: the one that has listed them.
-  ///   - trusted: the address at which it did, if that is trusted.
+  ///   - member: the ID of the member that returned the list.
+  ///   - trusted: the endpoint at which that member was reached; nil if the endpoint is not trusted.
   mutating func learn(_ members: [Member], from member: UInt64, at trusted: Endpoint?) {
     self.members = members.filter { !$0.isProxy }
     source = self.members.first { $0.id == member }
@@ -49,7 +51,7 @@ package struct KnownCluster: Sendable {
 
   package func trusts(_ url: String) -> Bool { trustsAll || proven.contains(url) }
 
-  /// A learner was added to a running cluster, so its ID depends on the time of that, and no twin has it.
+  /// True for a learner. Its ID depends on the time at which it was added, so no other cluster has the same ID.
   func hasUniqueID(_ memberID: UInt64) -> Bool { members.contains { $0.id == memberID && $0.isLearner } }
 
   /// The voters' client URLs; empty for a cluster of one member.
@@ -63,7 +65,7 @@ package struct KnownCluster: Sendable {
   /// its data has the same IDs, but lists only itself.
   package func isListed(_ list: [Member], by header: ResponseHeader) -> Bool {
     let others = members.filter { $0.id != header.memberID }
-    return header.clusterID == id && !list.isEmpty
-      && (others.isEmpty || others.contains { other in list.contains { $0.id == other.id } })
+    guard header.clusterID == id, !list.isEmpty else { return false }
+    return others.isEmpty || others.contains { other in list.contains { $0.id == other.id } }
   }
 }

@@ -15,7 +15,7 @@ final class MemberDialer: Sendable {
   /// A cluster as one trusted server has listed it.
   private struct Listing {
     var cluster: KnownCluster
-    /// Nil for the roster's cluster, which another client may have listed.
+    /// The server that returned the list; nil if the list comes from the roster, which clients share.
     var source: ServerIdentity?
   }
 
@@ -25,7 +25,7 @@ final class MemberDialer: Sendable {
   private let given: [Endpoint]
   private let hasCredentials: Bool
   private let roster: MemberRoster?
-  /// By their source, because the given endpoints may disagree about the members, or belong to different clusters.
+  /// The listing from each endpoint. The endpoints may disagree about the members, or belong to different clusters.
   private let listings = Mutex<[Endpoint: Listing]>([:])
 
   init(_ dialer: Dialer, given: [Endpoint], hasCredentials: Bool, roster: MemberRoster?) {
@@ -57,7 +57,7 @@ final class MemberDialer: Sendable {
   }
 
   /// - Parameters:
-  ///   - cluster: the one that the server must belong to; nil for that of any given endpoint.
+  ///   - cluster: the cluster that the server must belong to; nil to accept the cluster of any given endpoint.
   ///   - progress: called before each wait, with the failure to report if the wait doesn't end.
   func connect(
     to endpoint: Endpoint, in cluster: KnownCluster? = nil, progress: @escaping Progress
@@ -68,7 +68,7 @@ final class MemberDialer: Sendable {
     // A busy member may take long. The calls that wait for this connection have their own deadlines.
     let server = ServerIdentity(endpoint: endpoint, connection: connection, dialer: dialer, timeout: .seconds(600))
     do throws(ConnectionFailure) {
-      let candidates = cluster.map { [Listing(cluster: $0)] } ?? allListings
+      let candidates = if let cluster { [Listing(cluster: cluster)] } else { allListings }
       try await verify(server, among: candidates, needsTrust: hasCredentials, progress: progress)
       return connection
     } catch {
@@ -84,7 +84,7 @@ final class MemberDialer: Sendable {
     }
   }
 
-  /// Runs a check over a connection of its own; false if there is none.
+  /// Runs a check over a temporary connection. Returns false if the connection fails.
   private func examine(_ endpoint: Endpoint, _ check: (ServerIdentity) async -> Bool) async -> Bool {
     guard let connection = try? await dialer.connect(to: endpoint) else { return false }
     defer { connection.close(graceful: false) }
@@ -97,7 +97,7 @@ final class MemberDialer: Sendable {
   }
 
   private var allListings: [Listing] {
-    var all = listings.withLock { $0.sorted { $0.key.text < $1.key.text }.map(\.value) }
+    var all = listings.withLock { listings in listings.sorted { $0.key.text < $1.key.text }.map(\.value) }
     if let cluster = roster?.cluster { all.append(Listing(cluster: cluster)) }
     return all
   }
@@ -108,8 +108,8 @@ final class MemberDialer: Sendable {
     _ server: ServerIdentity, among candidates: [Listing], needsTrust: Bool, progress: Progress
   ) async throws(ConnectionFailure) {
     let (memberID, matches) = try await identify(server, among: candidates)
-    // All single members with default flags have the same IDs and advertise localhost. A true member is always in sync
-    // with itself, so this is checked without credentials too.
+    // Even without credentials, verify a server that claims to be the member that returned the list: all single members
+    // with default flags share their IDs and advertise localhost. The real member always passes this check.
     let claimsToBeSource = matches.contains { $0.source != nil && $0.cluster.source?.id == memberID }
     guard needsTrust || claimsToBeSource else { return }
     let endpoint = server.endpoint
@@ -145,8 +145,8 @@ final class MemberDialer: Sendable {
   private func prove(_ server: ServerIdentity, against listing: Listing) async -> Bool {
     guard let source = listing.source else { return false }
     var isProven = await server.isInSync(with: source)
-    // A member that is behind or cut off is never in sync. But if the source answers at its own advertised address, the
-    // advertised addresses mean here what they mean in the cluster.
+    // A member that is behind or cut off is never in sync. In that case, check that the source responds at its own
+    // advertised address, which shows that the advertised addresses lead to the right servers from this machine.
     for url in listing.cluster.source?.clientUrls ?? [] where !isProven && url != server.endpoint.text {
       guard let own = try? Endpoint(url) else { continue }
       isProven = await examine(own) { await $0.isInSync(with: source) }

@@ -11,7 +11,7 @@ package final class MemberRoster: Sendable, Equatable {
     var verificationBackoff = Duration.zero
   }
 
-  /// Behind a port forward, verification never succeeds.
+  /// The longest pause between verifications, which keep failing if the client is behind a port forward.
   private static let verificationBackoffMax = Duration.seconds(60)
 
   private let state = Mutex(State())
@@ -20,10 +20,10 @@ package final class MemberRoster: Sendable, Equatable {
 
   package static func == (one: MemberRoster, other: MemberRoster) -> Bool { one === other }
 
-  /// Nil until a member has listed the others.
+  /// The discovered cluster; nil until a member has returned the member list.
   package var cluster: KnownCluster? { state.withLock { $0.cluster } }
 
-  /// The given endpoints at which another cluster answers by now. They are not used.
+  /// The given endpoints that now lead to a different cluster. They are not used.
   package var strangers: Set<String> {
     get { state.withLock { $0.strangers } }
     set { state.withLock { $0.strangers = newValue } }

@@ -28,8 +28,8 @@ extension TxnResponse {
   /// Field 3, length-delimited.
   private static let responsesTag: UInt64 = 3 << 3 | 2
 
-  /// The answers to the puts of a transaction have the same bytes, and so have those to its deletions. This decodes only
-  /// the first of each, which saves a sixth of the instructions of an import.
+  /// Decodes a response, reusing the result of an operation whose bytes equal one of the last two distinct results. A
+  /// transaction's puts have identical results, as do its deletions, so this saves a sixth of an import's instructions.
   fileprivate init(_ buffer: ByteBuffer) throws {
     self.init()
     var rest = buffer
@@ -37,7 +37,7 @@ extension TxnResponse {
     while rest.readableBytes > 0 {
       guard let head = rest.withUnsafeReadableBytes(FieldHead.init), let field = rest.readSlice(length: head.size)
       else {
-        // SwiftProtobuf reports what is malformed.
+        // The rest is malformed, so let SwiftProtobuf throw the error.
         try merge(serializedBytes: BufferBytes(rest))
         return
       }

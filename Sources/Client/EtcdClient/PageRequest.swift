@@ -21,9 +21,9 @@ struct PageRequest {
   /// Replaces an earlier ``deadline`` once the page has begun to arrive.
   var extendedDeadline: ContinuousClock.Instant?
 
-  /// Returns the whole page. A part of it would look like a member that lacks peers.
+  /// Fetches the whole page, or throws. A truncated metrics page would wrongly suggest that the member lacks peers.
   ///
-  /// The dial timeout limits the time for connecting, and then each silence.
+  /// The dial timeout limits both the time for connecting and each pause in the response.
   func answer() async throws -> PageResponse {
     let target = try dialer.tls.target(for: endpoint, over: .one)
     let head = HTTPRequestHead(
@@ -120,7 +120,8 @@ struct PageRequest {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-      promise.fail(error is HTTPParserError || page != nil ? malformedResponse : error)
+      let isMalformed = error is HTTPParserError || page != nil
+      promise.fail(isMalformed ? malformedResponse : error)
     }
 
     private func setDeadline(_ deadline: ContinuousClock.Instant, _ context: ChannelHandlerContext) {

@@ -7,9 +7,9 @@ import Platform
 ///
 ///     HTTPS_PROXY   [http://][USER[:PASSWORD]@]HOST[:PORT]   for all endpoints, with or without TLS
 ///     NO_PROXY      exceptions, separated by commas:
-///                     example.com    that name and those below it      10.0.0.1      that address
-///                     .example.com   only those below; also *.         10.0.0.0/8    those addresses
-///                     NAME:PORT      only on that port; also IP:PORT   *             all
+///                     example.com    the domain and its subdomains      10.0.0.1      that address
+///                     .example.com   only subdomains; also with `*.`    10.0.0.0/8    that network
+///                     NAME:PORT      only on that port; also IP:PORT    *             everything
 ///
 /// Socket files, `localhost` and loopback addresses are always reached directly.
 struct ProxyRules: Sendable {
@@ -20,7 +20,8 @@ struct ProxyRules: Sendable {
   init(variable: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
     func value(of name: String) -> String? { [name, name.lowercased()].compactMap(variable).first { !$0.isEmpty } }
     url = value(of: "HTTPS_PROXY")
-    exceptions = (value(of: "NO_PROXY") ?? "").lowercased().split(separator: ",").map { $0.filter { !$0.isWhitespace } }
+    let entries = (value(of: "NO_PROXY") ?? "").lowercased().split(separator: ",")
+    exceptions = entries.map { entry in entry.filter { !$0.isWhitespace } }
   }
 
   /// - Throws: if a proxy is needed, and its URL is invalid.
@@ -30,7 +31,7 @@ struct ProxyRules: Sendable {
     if name == "localhost" || Self.isIn("127.0.0.0/8", name) || Self.isIn("::1/128", name) { return nil }
     if exceptions.contains(where: { Self.exception($0, covers: name, port) }) { return nil }
     guard let proxy = Self.proxy(at: url) else {
-      // Any part of the value may be a password.
+      // Don't quote the value in the error, because any part of it may be a password.
       throw EtcdError(
         .invalidArgument, "HTTPS_PROXY is not the URL of a proxy",
         remedy:
@@ -46,7 +47,7 @@ struct ProxyRules: Sendable {
       let defaultPort = ["http": 80, "https": 443][parts.scheme?.lowercased() ?? ""],
       let host = parts.host?.filter({ $0 != "[" && $0 != "]" }), !host.isEmpty,
       (1...65535).contains(parts.port ?? defaultPort),
-      // After a `/`, `?` or `#` in a password, its beginning would be taken for the port, and be shown.
+      // Reject a password with an unescaped `/`, `?` or `#`. Its start would be parsed as the port, and printed.
       !(parts.path + (parts.query ?? "") + (parts.fragment ?? "")).contains("@")
     else { return nil }
     let credentials = parts.user.map { Data("\($0):\(parts.password ?? "")".utf8).base64EncodedString() }

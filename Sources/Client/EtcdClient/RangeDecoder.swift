@@ -6,7 +6,7 @@ import SwiftProtobuf
 /// Decodes the answer to a read from fragments that may end anywhere, so that a large one is never in memory as a
 /// whole.
 ///
-/// Any run of a protobuf message's fields is a message itself, and messages in a row are one message.
+/// This works because any sequence of whole protobuf fields is a valid message, which can be merged into earlier ones.
 struct RangeDecoder {
   /// Field 1, length-delimited.
   private static let rangeResponseTag: UInt64 = 1 << 3 | 2
@@ -27,7 +27,14 @@ struct RangeDecoder {
   mutating func decode(_ fragment: ByteBuffer) throws -> [KeyValue] {
     bytes.discardReadBytes()
     bytes.writeImmutableBuffer(fragment)
-    while remaining > 0 ? try mergeWholeFields() : passOuterField() {}
+    var madeProgress = true
+    while madeProgress {
+      if remaining > 0 {
+        madeProgress = try mergeWholeFields()
+      } else {
+        madeProgress = readOuterField()
+      }
+    }
     return exchange(&response.kvs, with: [])
   }
 
@@ -39,8 +46,7 @@ struct RangeDecoder {
     return response
   }
 
-  // Each of these returns false if it needs more bytes.
-
+  /// Merges the fields that have fully arrived into the response. Returns false if more bytes are needed.
   private mutating func mergeWholeFields() throws -> Bool {
     let fields = bytes.readWholeFields(limit: remaining)
     try response.merge(serializedBytes: BufferBytes(fields))
@@ -48,8 +54,8 @@ struct RangeDecoder {
     return fields.readableBytes > 0
   }
 
-  /// Enters the next `RangeResponse`, or skips a field that a later release has added beside it.
-  private mutating func passOuterField() -> Bool {
+  /// Enters the next `RangeResponse`, or skips an unknown field beside it. Returns false if more bytes are needed.
+  private mutating func readOuterField() -> Bool {
     guard let field = bytes.withUnsafeReadableBytes(FieldHead.init) else { return false }
     guard field.tag == Self.rangeResponseTag else { return bytes.readSlice(length: field.size) != nil }
     bytes.moveReaderIndex(forwardBy: field.contentOffset)

@@ -27,8 +27,8 @@ extension RemoteEtcd {
     return response
   }
 
-  /// With this, a member without a leader refuses a call before it runs it. Otherwise the call waits there for a
-  /// leader, for longer than any command, although other members may have one.
+  /// Metadata that makes a member without a leader refuse a call at once. Without it, the call would wait for a leader
+  /// until it times out, although other members may have one.
   static let requireLeaderMetadata: Authenticator.Metadata = [("hasleader", "true")]
 
   /// One attempt of a call, with the metadata to send and the time left.
@@ -36,6 +36,8 @@ extension RemoteEtcd {
     _ live: Connector.Live, _ metadata: Authenticator.Metadata, _ timeLeft: Duration
   ) async throws(GRPCStatus) -> Result
 
+  /// Runs `body` until it succeeds or may no longer be retried, connecting and logging in as needed.
+  ///
   /// - Parameters:
   ///   - single: the connector of a specific endpoint; nil for any.
   ///   - needsLeader: whether a member without a leader can't answer.
@@ -54,7 +56,7 @@ extension RemoteEtcd {
     var deadline = callStart + timeout
     var attempts = 0
     var hasRenewedToken = false
-    /// Stays true while a server that starts again accepts connections, but doesn't answer yet.
+    /// True once a connection was refused. It stays true while the restarting server accepts but doesn't answer.
     var wasRefused = false
     /// The server's last error. If the time runs out after it, it explains more than a timeout does.
     var refusal: (status: GRPCStatus, facts: CallFacts)?
@@ -112,12 +114,12 @@ extension RemoteEtcd {
         let decision = method.retryPolicy.decide(
           code: error.isBroken ? .unavailable : EtcdError.Code(rawValue: error.code.rawValue) ?? .unknown,
           message: error.message,
-          isUnsent: lacksLeader || error.isSafeToRetry && error.code == .unavailable,
+          isUnsent: lacksLeader || (error.isSafeToRetry && error.code == .unavailable),
           hasUser: authenticator.user != nil, hasRenewedToken: hasRenewedToken, hasOthers: hasOthers)
-        // The time of an upload doesn't count, and the token may have expired during it.
+        // Restart the timeout, because it excludes upload time, and the token may have expired during the upload.
         if decision == .againWithNewToken, CommandTimeout.excludesUpload { deadline = .now + timeout }
         // An election can take longer than the permitted number of attempts.
-        let isExhausted = deadline <= .now || attempts >= RetryPolicy.attemptsMax && !lacksLeader
+        let isExhausted = deadline <= .now || (attempts >= RetryPolicy.attemptsMax && !lacksLeader)
         switch decision {
         case .againWithNewToken where !isExhausted:
           try await logIn(after: generation, over: live, of: connector, until: deadline)
@@ -157,7 +159,7 @@ extension RemoteEtcd {
 
   private func awaitStartup(of connector: Connector) async throws(EtcdError) {
     guard let deadline = configuration.startupDeadline, !hasConnected.load(ordering: .relaxed), .now < deadline,
-      // One of several members may be down for good.
+      // Don't wait for a specific member among several, because it may be down permanently.
       connector === self.connector || self.connector.given.count == 1
     else { return }
     _ = try await connector.connection(until: deadline, .untilDeadline)
@@ -191,7 +193,7 @@ extension RemoteEtcd {
     let failure = EtcdError(status, facts)
     switch failure.code {
     case .deadlineExceeded:
-      // A wiped cluster doesn't refuse an old token, but waits for the Raft index in it. The next call gets a new one.
+      // Renew the token for the next call: a wiped cluster waits for an old token's Raft index instead of rejecting it.
       if authenticator.hasToken, let generation = authenticator.metadata?.generation {
         Task {
           try await logIn(after: generation, over: live, of: connector, until: .now + configuration.commandTimeout)
@@ -239,7 +241,7 @@ extension RemoteEtcd {
       if error.message == EtcdError.noLeader.message {
         return timeout.explained(
           cause: "the member is up, but its cluster has no leader: too few members are up and connected",
-          remedy: facts.adviceBeforeRetry + EtcdError.quorumRemedy)
+          remedy: facts.withWriteWarning(EtcdError.quorumRemedy))
       }
       if error.origin == .peer {
         return timeout.explained(cause: "the member is up, but didn't complete the request in time")

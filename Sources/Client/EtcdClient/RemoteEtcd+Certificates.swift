@@ -9,13 +9,16 @@ extension RemoteEtcd {
   package var commonName: String? { dialer.tls.ownCertificate?.commonName }
   /// The certificates of `--cacert`.
   package var authorities: [ParsedCertificate] { dialer.tls.authorities }
-  /// One for each part of `--cacert` that was skipped.
+  /// A warning for each certificate in `--cacert` that was skipped.
   package var tlsWarnings: [String] { dialer.tls.warnings }
 
-  package func usesTLS(at url: String) -> Bool { (try? Endpoint(url)).map(dialer.tls.isUsed(for:)) ?? false }
+  package func usesTLS(at url: String) -> Bool {
+    guard let endpoint = try? Endpoint(url) else { return false }
+    return dialer.tls.isUsed(for: endpoint)
+  }
 
   package enum PortState: Sendable {
-    /// With the certificates that it presents, valid or not; nil without TLS.
+    /// The port accepts connections. The chain is what it presents, whether valid or not; nil without TLS.
     case open(CertificateChain?)
     case refused
     /// The server has ended the handshake before it showed a certificate.

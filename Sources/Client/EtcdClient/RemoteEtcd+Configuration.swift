@@ -26,11 +26,11 @@ extension RemoteEtcd {
     public var waitObserver: WaitObserver?
     /// Lets the first call wait until a server has started. Otherwise it fails once all endpoints have failed.
     public var waitsForFirstServer = false
-    /// Until then, a first call waits for a server that is still starting. Its own timeout begins afterwards.
+    /// The time until which the first call waits for a server that is still starting. The call's timeout begins later.
     package var startupDeadline: ContinuousClock.Instant?
     /// Lets the client fail over to other members of the cluster.
     package var roster: MemberRoster?
-    /// Carries every connection, so that addresses mean what they mean on the SSH host.
+    /// The tunnel that carries every connection. Addresses are then resolved on the SSH host.
     package var tunnel: SSHTunnel?
     /// Returns the remedy to show for a failed connection. Called on any thread.
     package var improveRemedy: RemedyImprover = { _, _, remedy in remedy }

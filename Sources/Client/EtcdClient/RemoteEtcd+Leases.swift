@@ -35,7 +35,7 @@ extension RemoteEtcd: LeaseRenewalSource {
         return response
       }.result
     } catch {
-      // The code doesn't tell whether another member can do better: a leader whose disk hangs answers with `unknown`.
+      // Switch endpoints after any error, whatever its code: a leader whose disk hangs responds with `unknown`.
       if let lastUsed, !Task.isCancelled { connector.leave(lastUsed) }
       throw error
     }
@@ -44,8 +44,8 @@ extension RemoteEtcd: LeaseRenewalSource {
   /// etcd waits seven seconds for open streams when it stops, with its default election timeout.
   private static let stopDelayMax = Duration.seconds(10)
 
-  /// A stopping etcd refuses connections, but keeps running for the renewal stream, and so can't be started again. That
-  /// time doesn't count against a call that waits for the restart.
+  /// Extends the deadline of a call that waits for a server to restart. A stopping etcd refuses connections, but keeps
+  /// running while this client's renewal stream is open. That delay must not count against the call.
   ///
   /// - Returns: the deadline of a call that began at `start`, and whose connections were refused; nil for no change.
   func deadlineAfterStop(ofCallAt start: ContinuousClock.Instant, timeout: Duration) -> ContinuousClock.Instant? {
@@ -54,9 +54,14 @@ extension RemoteEtcd: LeaseRenewalSource {
     return min(stream.lastOpen, start + Self.stopDelayMax) + timeout
   }
 
-  private var openRenewalStream: RenewalStream? { renewals.withLock { $0.stream?.isOpen == true ? $0.stream : nil } }
+  private var openRenewalStream: RenewalStream? {
+    renewals.withLock { renewals in
+      guard let stream = renewals.stream, stream.isOpen else { return nil }
+      return stream
+    }
+  }
 
-  /// The server may begin to shut down before the first renewal is due. If this fails, that renewal opens a stream.
+  /// Opens the stream early, in case the server starts to shut down before the first renewal. Failures are ignored.
   private func openStreamInAdvance() async {
     guard openRenewalStream == nil, let live = connector.live, let login = authenticator.metadata else { return }
     let metadata = login.fields + (connector.hasOthers ? Self.requireLeaderMetadata : [])
@@ -104,8 +109,8 @@ extension RemoteEtcd: LeaseRenewalSource {
     }
   }
 
-  /// On a lasting stream, etcd's gRPC proxy answers only when it next renews the lease by itself, which can take longer
-  /// than a renewal may. Its own stream to the member lasts anyway.
+  /// Stops reusing streams if the endpoint is etcd's gRPC proxy. On a reused stream, the proxy responds only when it
+  /// next renews the lease itself, which may be too late. The proxy keeps its own stream to the member open anyway.
   private func stopKeepingStreamsIfProxy(_ live: Connector.Live, _ metadata: Authenticator.Metadata) async throws {
     let list = try await live.connection.unary(
       path: RPCs.memberList.path, metadata: metadata, message: ByteBuffer(), timeout: configuration.commandTimeout)

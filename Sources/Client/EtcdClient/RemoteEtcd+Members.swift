@@ -1,6 +1,6 @@
 import EtcdAPI
 
-// For operations that take the given endpoints' own members down.
+// Lets an operation continue through other members while it takes down the members at the given endpoints.
 extension RemoteEtcd {
   /// Whether an advertised address may take the place of the given endpoints.
   package func trusts(_ url: String) async -> Bool {

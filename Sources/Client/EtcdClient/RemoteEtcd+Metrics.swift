@@ -8,7 +8,7 @@ extension RemoteEtcd: MetricsSource {
     try await metricsResponse(at: text).text
   }
 
-  /// - Parameter extendedDeadline: until then, a page that has begun to arrive may exceed the command timeout.
+  /// - Parameter extendedDeadline: a later deadline that replaces the command timeout once the page begins to arrive.
   package func metricsResponse(at text: String, extendedDeadline: ContinuousClock.Instant? = nil)
     async throws(EtcdError) -> PageResponse
   {

@@ -12,7 +12,7 @@ extension RemoteEtcd {
   }
 
   public func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
-    // etcd 3.7.1 accepts this, but sorts each part by itself, and then repeats some keys and skips others.
+    // Don't stream a read with only a sort target: etcd 3.7.1 sorts each part separately, and repeats or skips keys.
     if request.sortOrder == .none, request.sortTarget != .key { return try await range(request) }
     let parts = try await responses(to: request, of: RPCs.rangeStream, at: nil)
     var pairs: [KeyValue] = []
@@ -57,7 +57,7 @@ extension RemoteEtcd {
         }
       }
     } cancel: {
-      // Without a decoder, this end can't pass for that of the answer.
+      // Drop the decoder, so that the cancellation isn't mistaken for the end of a complete response.
       decoder.withLock { $0 = nil }
       fragments.cancel()
     }
@@ -79,8 +79,8 @@ extension RemoteEtcd {
   /// Opens a stream of responses to a single request.
   ///
   /// - Parameters:
-  ///   - endpoint: the one to call; nil for any that can answer.
-  ///   - timeout: for each response after the first; nil for none.
+  ///   - endpoint: the endpoint to call; nil for any that can answer.
+  ///   - timeout: the time limit for each response after the first; nil for no limit.
   private func open(
     _ method: EtcdMethod, with message: ByteBuffer, at endpoint: String?, expecting size: ResponseSize,
     eachWithin timeout: Duration? = nil

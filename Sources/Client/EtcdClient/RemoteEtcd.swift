@@ -13,14 +13,14 @@ import Synchronization
 /// the configuration says to wait; later it waits for one to return, within its time limit.
 public final class RemoteEtcd: Etcd {
   /// The given endpoints, or the member to which the client has failed over.
-  public var endpoints: [String] { failover.map { [$0] } ?? givenEndpoints }
+  public var endpoints: [String] { if let failover { [failover] } else { givenEndpoints } }
   let configuration: Configuration
   let authenticator: Authenticator
   let dialer: Dialer
   let memberDialer: MemberDialer
   let connector: Connector
   let hasConnected = Atomic(false)
-  /// Kept only with a roster.
+  /// The watches to move when the client fails over. They are tracked only if the client has a roster.
   let openWatches = Mutex<[ResumingWatch.Reference]>([])
   let renewals = Mutex(Renewals())
   /// Connections for calls to a specific endpoint; nil after ``close()``.
@@ -118,10 +118,12 @@ public final class RemoteEtcd: Etcd {
     let endpoint = try Endpoint(text)
     let single = endpointConnectors.withLock { endpointConnectors -> Connector? in
       if let single = endpointConnectors?[text] { return single }
-      let made =
-        connector.given == [endpoint] && roster == nil
-        ? connector : Connector([endpoint], dialer: memberDialer, waitObserver: configuration.waitObserver)
-      endpointConnectors?[text] = made
+      if connector.given == [endpoint], roster == nil {
+        endpointConnectors?[text] = connector
+      } else {
+        let single = Connector([endpoint], dialer: memberDialer, waitObserver: configuration.waitObserver)
+        endpointConnectors?[text] = single
+      }
       return endpointConnectors?[text]
     }
     guard let single else { throw .closedLocally }

@@ -8,7 +8,7 @@ final class RenewalStream: Sendable {
   private typealias Waiter = EventLoopPromise<LeaseKeepAliveResponse>
 
   private struct State {
-    /// By lease ID, in the order of their requests.
+    /// The renewals that await a response, by lease ID, in the order of their requests.
     var waiters: [Int64: [Waiter]] = [:]
     var end: GRPCStatus?
     var endTime: ContinuousClock.Instant?
@@ -32,7 +32,7 @@ final class RenewalStream: Sendable {
   /// The last time at which the stream was open.
   var lastOpen: ContinuousClock.Instant { state.withLock { $0.endTime } ?? .now }
 
-  /// Ends the stream at the deadline, so that a late response can't confirm a later renewal.
+  /// Renews a lease. A timeout ends the whole stream, so that a late response can't confirm a later renewal.
   func renew(
     _ request: LeaseKeepAliveRequest, until deadline: ContinuousClock.Instant
   ) async throws(GRPCStatus) -> LeaseKeepAliveResponse {
@@ -40,7 +40,7 @@ final class RenewalStream: Sendable {
     state.withLock { state in
       if let end = state.end { waiter.fail(end) } else { state.waiters[request.id, default: []].append(waiter) }
     }
-    // Cancelling a send would end the stream for all leases. If the send fails, reading tells why.
+    // Send in a separate task, as cancelling a send would end the stream. `readResponses` reports any failure.
     Task { try? await stream.send(request.encoded()) }
     let response = waiter.futureResult.failing(after: deadline - .now, with: GRPCStatus.deadlineExceeded)
     do {
@@ -87,8 +87,10 @@ final class RenewalStream: Sendable {
   }
 
   private func end(with status: GRPCStatus) {
-    let waiters = state.withLock {
-      exchange(&$0, with: State(end: $0.end ?? status, endTime: $0.endTime ?? .now)).waiters
+    let waiters = state.withLock { state in
+      if state.end == nil { state.end = status }
+      if state.endTime == nil { state.endTime = .now }
+      return exchange(&state.waiters, with: [:])
     }
     for waiter in waiters.values.joined() { waiter.fail(status) }
     stream.cancel()

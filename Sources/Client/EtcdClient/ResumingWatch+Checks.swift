@@ -2,12 +2,12 @@ import EtcdAPI
 import GRPCWire
 import NIOCore
 
-// A stream can stay open although its member has stalled, or a proxy has lost that member. These checks tell such a
-// silence from one in which nothing changes.
+// A stream can stay open although its member has stalled, or a proxy has lost that member. These checks distinguish
+// such a stream from one that is silent because no key changes.
 extension ResumingWatch: RemoteWatch {
-  /// A linearizable read may have to wait for an election.
-  private static let readPatience = Duration.seconds(3)
-  /// Longer than the 100 ms after which etcd sends past events.
+  /// How long a linearizable read may take before the watch is reported as stalled. It allows for an election.
+  private static let stallThreshold = Duration.seconds(3)
+  /// The pause between checks for progress. It exceeds the 100 ms after which etcd sends past events.
   private static let catchUpPause = Duration.milliseconds(150)
   private static let catchUpPausesMax = 20
   private static let stalled = EtcdError(.unavailable, "the server does not respond, or is behind its cluster")
@@ -16,7 +16,7 @@ extension ResumingWatch: RemoteWatch {
   var lastLateRevision: Int64 { state.withLock { $0.lastLateRevision } }
   var confirmsProgress: Bool { state.withLock { $0.supportsProgressRequests } }
 
-  /// Waits beyond the timeout while the response may be queued behind other data, such as that of an earlier watch.
+  /// Waits for a stream's first response. The timeout is extended while other data saturates the connection.
   func firstResponse(
     of stream: GRPCStream, over live: Connector.Live, within timeout: Duration
   ) async throws(GRPCStatus) -> ByteBuffer {
@@ -37,7 +37,7 @@ extension ResumingWatch: RemoteWatch {
     throw GRPCStatus(.unavailable, "the server ended the watch without a response")
   }
 
-  /// Sends one message per interval: a progress request and, while the watch is quiet, a read in turn.
+  /// Starts a task that sends a progress request at each interval, alternating with a read while the watch is quiet.
   ///
   /// Progress keeps the position ahead of compaction, and the stream within a proxy's idle timeout. Only the read shows
   /// that the member is up to date.
@@ -45,11 +45,14 @@ extension ResumingWatch: RemoteWatch {
     let interval = etcd.configuration.watchProgressInterval
     let task = Task { [weak self] in
       var readsNext = false
-      while self?.state.withLock({ $0.suspension.expectWakeUp(after: interval) }) != nil {
+      while self != nil {
+        // Hold no strong reference during the sleep, so that the watch can be released.
+        self?.state.withLock { $0.suspension.expectWakeUp(after: interval) }
         guard (try? await Task.sleep(for: interval)) != nil, let self else { return }
         let shouldRead = state.withLock { state in
           state.suspension.didWakeUp()
-          let isQuiet = !exchange(&state.hasNewEvents, with: false) && state.isEstablished && state.isReaderWaiting
+          let hadNewEvents = exchange(&state.hasNewEvents, with: false)
+          let isQuiet = !hadNewEvents && state.isEstablished && state.isReaderWaiting
           return isQuiet && (readsNext || !state.supportsProgressRequests)
         }
         if shouldRead { await checkMember() } else { await requestOwnProgress() }
@@ -59,11 +62,11 @@ extension ResumingWatch: RemoteWatch {
     state.withLock { $0.poller = task }
   }
 
-  /// Gives a watch that a command waits on something to compare a later history with.
+  /// Records a sample of the data, so that a watch with an observer can later detect that the history was replaced.
   func takeSample() {
     guard observer != nil, state.withLock({ $0.mark.sample == nil }) else { return }
     Task { [weak self] in
-      // A short wait ends before the server has to do anything for this.
+      // Wait briefly, so that a short-lived watch costs the server no extra read.
       try await Task.sleep(for: .milliseconds(100))
       guard let self, let request = state.withLock({ $0.isOver ? nil : $0.position.request }) else { return }
       let sample = try await HistoryMark.Sample(of: request, on: etcd)
@@ -100,7 +103,7 @@ extension ResumingWatch: RemoteWatch {
   private func checkMember() async {
     let stream = state.withLock { $0.stream }
     let isDelayedByLink = Task {
-      try await Task.sleep(for: Self.readPatience)
+      try await Task.sleep(for: Self.stallThreshold)
       if await isLinkSaturated() { return true }
       if outage.reportedReason == nil { outage.note(Self.stalled, reportingAfter: .zero) }
       return false
@@ -108,7 +111,7 @@ extension ResumingWatch: RemoteWatch {
     let read = await outcome(of: readRevision)
     isDelayedByLink.cancel()
     let wasSaturated = (try? await isDelayedByLink.value) == true
-    // On another stream, a download would start again.
+    // Stay on this stream while a large response is arriving, because a new stream would start it over.
     let mustStay = await isDownloading()
     if case .failure(let error) = read, !mustStay {
       if wasSaturated, await isConnectionBusy() { return }
@@ -120,7 +123,7 @@ extension ResumingWatch: RemoteWatch {
   }
 
   private func isConnectionBusy() async -> Bool {
-    await state.withLock { $0.live }?.connection.hasReceivedBulkData(inLast: Self.readPatience) == true
+    await state.withLock { $0.live }?.connection.hasReceivedBulkData(inLast: Self.stallThreshold) == true
   }
 
   private func isDownloading() async -> Bool {
@@ -135,10 +138,10 @@ extension ResumingWatch: RemoteWatch {
     return await isSaturated(live)
   }
 
-  /// A member that is behind its cluster, or a proxy that has lost one member, may send data too. But these answer a
-  /// status request at once.
+  /// True if bulk data is arriving, and a status request gets no response. The status request rules out a lagging
+  /// member and a proxy that has lost a member, both of which may send data but respond at once.
   private func isSaturated(_ live: Connector.Live) async -> Bool {
-    guard await live.connection.hasReceivedBulkData(inLast: Self.readPatience) else { return false }
+    guard await live.connection.hasReceivedBulkData(inLast: Self.stallThreshold) else { return false }
     do {
       try await etcd.requestStatus(over: live)
       return false
@@ -147,7 +150,7 @@ extension ResumingWatch: RemoteWatch {
     }
   }
 
-  /// Makes a linearizable read. If the history went back, it drops the stream, so that the reader finds out.
+  /// Makes a linearizable read. If the history was rolled back, drops the stream, so that reopening it reports that.
   ///
   /// - Returns: the cluster's revision; nil if the server refused the read, as it does after `auth enable`.
   private func readRevision() async throws(EtcdError) -> Int64? {
@@ -171,7 +174,7 @@ extension ResumingWatch: RemoteWatch {
         drop(stream)
         throw error
       }
-      // Nothing reads the stream meanwhile, so flow control soon stops the backlog that delayed the read.
+      // Retry if a backlog delayed the read. Nothing reads the stream meanwhile, so flow control soon stops it.
       if error.code == .deadlineExceeded, await isConnectionBusy() { return try await verify(stream, created: created) }
       let isInDoubt = error.isSilence || state.withLock { $0.mark.isAhead(of: created.header) }
       if isInDoubt { return abandon(stream, because: error) }

@@ -18,10 +18,10 @@ final class ResumingWatch: Sendable {
     var stream: GRPCStream? { didSet { isEstablished = false } }
     /// True once the server has created the watch on this stream, and has shown that it has the same history.
     var isEstablished = false
-    /// Replaced with each stream.
+    /// The decoder of the current stream.
     var decoder = WatchDecoder(splitsResponses: false)
     var live: Connector.Live?
-    /// The number of the token with which the stream was opened.
+    /// The generation of the auth token with which the stream was opened.
     var generation = 0
     /// The first response of the watch, or of a new history.
     var pending: WatchResponse?
@@ -85,7 +85,10 @@ final class ResumingWatch: Sendable {
         watch.startPolling()
         watch.takeSample()
         if etcd.roster != nil {
-          etcd.openWatches.withLock { $0 = $0.filter { $0.watch != nil } + [Reference(watch: watch)] }
+          etcd.openWatches.withLock { references in
+            references.removeAll { $0.watch == nil }
+            references.append(Reference(watch: watch))
+          }
         }
         return watch
       case .refused(let response):
@@ -149,18 +152,21 @@ final class ResumingWatch: Sendable {
 
   /// Resumes over this connection, if the watch is on another.
   func move(to live: Connector.Live) {
-    state.withLock { $0.live?.connection === live.connection ? nil : $0.stream.take() }?.cancel()
+    let oldStream: GRPCStream? = state.withLock { state in
+      if state.live?.connection === live.connection { return nil }
+      return state.stream.take()
+    }
+    oldStream?.cancel()
   }
 
   func requestProgress() async throws(EtcdError) {
-    // Otherwise the request is sent when the watch is next created at a server that takes it.
-    guard
-      let stream = state.withLock({ state -> GRPCStream? in
-        state.wantsProgress = state.stream == nil || !state.supportsProgressRequests
-        state.position.willAskForCaller()
-        return state.wantsProgress ? nil : state.stream
-      })
-    else { return }
+    let stream: GRPCStream? = state.withLock { state in
+      // Without a suitable stream, defer the request until the watch is created at a server that supports it.
+      state.wantsProgress = state.stream == nil || !state.supportsProgressRequests
+      state.position.willAskForCaller()
+      return state.wantsProgress ? nil : state.stream
+    }
+    guard let stream else { return }
     // Cancelling a send ends the stream, so the send runs in its own task, which the caller can't cancel. If it fails,
     // the stream is broken, and next() opens another.
     await Task { try? await stream.send(Self.progressRequest) }.value
@@ -168,8 +174,8 @@ final class ResumingWatch: Sendable {
 
   // MARK: Streams
 
-  /// Tells members from etcd's gRPC proxy. A member gives a watch the ID that its client asks for, while the proxy
-  /// counts from 0. The proxy answers no progress request: it logs an error, and up to 3.4.18 it crashes.
+  /// The ID to request. It reveals etcd's gRPC proxy, which ignores the requested ID and counts from 0. The proxy must
+  /// get no progress requests: it logs an error for each, and up to 3.4.18 it crashes.
   private static let watchID: Int64 = 1
 
   static let progressRequest: ByteBuffer = {
@@ -207,7 +213,7 @@ final class ResumingWatch: Sendable {
     }
   }
 
-  /// Decodes a response, and gives it the caller's watch ID. Sends a progress request that has waited for it.
+  /// Decodes a response, and restores the caller's watch ID. Sends a deferred progress request after `created`.
   private func response(completedBy fragment: ByteBuffer) async throws(EtcdError) -> WatchResponse? {
     let (endpoint, callersID) = state.withLock { ($0.live!.endpoint, $0.position.request.watchID) }
     let decoded: WatchResponse?
@@ -220,7 +226,8 @@ final class ResumingWatch: Sendable {
       state.withLock { $0.hasNewEvents = true }
       return nil
     }
-    guard choosesID ? response.watchID == Self.watchID : response.watchID >= 0 else { return response }
+    let hasExpectedID = choosesID ? response.watchID == Self.watchID : response.watchID >= 0
+    guard hasExpectedID else { return response }
     response.watchID = callersID
     guard response.created else { return response }
     let wantsProgress = state.withLock { state in
@@ -336,7 +343,7 @@ final class ResumingWatch: Sendable {
         do { try await Task.sleep(for: .milliseconds(25 << min(failures - 1, 6))) } catch { throw .cancelled }
       }
       let live = try await connection()
-      // A wiped cluster doesn't refuse an old token, but waits for the Raft index in it.
+      // Renew the token first: a wiped cluster waits for an old token's Raft index instead of rejecting it.
       if etcd.authenticator.hasToken {
         try? await etcd.authenticator.renew(
           after: state.withLock { $0.generation }, over: live, timeout: etcd.configuration.commandTimeout)
@@ -350,7 +357,7 @@ final class ResumingWatch: Sendable {
     }
   }
 
-  /// Waits in short steps, because only the end of a wait tells why there is no connection.
+  /// Waits for a connection in short steps, so that each timeout can report the current reason for the outage.
   private func connection() async throws(EtcdError) -> Connector.Live {
     while true {
       do throws(EtcdError) {
@@ -423,7 +430,7 @@ extension RemoteEtcd {
     Self.stream(of: try await ResumingWatch.open(request, on: self, choosesID: true))
   }
 
-  /// For kine, which refuses a watch whose ID the client has chosen.
+  /// Opens a watch and lets the server choose its ID, as kine (an etcd API on top of SQL) requires.
   package func watchWithoutID(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
     Self.stream(of: try await ResumingWatch.open(request, on: self, choosesID: false))
   }

@@ -28,10 +28,10 @@ struct ServerIdentity {
   let endpoint: Endpoint
   let connection: GRPCConnection
   let dialer: Dialer
-  /// For each request.
+  /// The time limit for each request.
   var timeout = Duration.seconds(5)
 
-  /// A member may be a moment behind another.
+  /// How often positions are compared, because a member may briefly lag behind another.
   private static let comparisonsMax = 4
   private static let comparisonPause = Duration.milliseconds(100)
 
@@ -42,7 +42,7 @@ struct ServerIdentity {
     return try await position()?.header
   }
 
-  /// Nil if the server refuses to identify itself.
+  /// The server's IDs, members and leader status; nil if the server refuses to identify itself.
   func summary() async -> ServerSummary? {
     var summary = ServerSummary(endpoint: endpoint.text)
     do throws(ConnectionFailure) {
@@ -63,7 +63,7 @@ struct ServerIdentity {
     return summary
   }
 
-  /// The one of these members whose ID is in the server's metrics.
+  /// The member, among these, whose ID appears in the server's metrics.
   func memberInMetrics(among members: [Member]) async -> Member? {
     guard !members.isEmpty, let process = await process() else { return nil }
     return members.first { $0.id == process.memberID }
@@ -81,15 +81,15 @@ struct ServerIdentity {
       positions.append(own)
       if positions.contains(where: { $0.lies(between: before, and: after) }) {
         if own.header.memberID == after.header.memberID, let isSame = await isSameProcess(as: trusted) { return isSame }
-        // All clusters to which no key was written have revision 1.
-        return own.header.revision > 1 || own.index != nil && after.index != nil
+        // Equal revisions prove nothing at revision 1, which every empty cluster has. The indexes must then be known.
+        return own.header.revision > 1 || (own.index != nil && after.index != nil)
       }
       try? await Task.sleep(for: Self.comparisonPause)
     }
     return false
   }
 
-  /// Nil if the metrics don't tell.
+  /// Whether both connections lead to one process, judging by its start time; nil if the metrics don't tell.
   private func isSameProcess(as other: ServerIdentity) async -> Bool? {
     async let first = process()
     async let second = other.process()
@@ -121,7 +121,7 @@ struct ServerIdentity {
         timer.stop()
         stream.cancel()
       }
-      // If the server has ended the stream, reading tells why.
+      // Ignore a failed send, because the following read reports why the stream has ended.
       try? await stream.send(watch.encoded())
       return try await stream.next()
     }

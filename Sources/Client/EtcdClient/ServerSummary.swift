@@ -6,14 +6,14 @@ package struct ServerSummary: Sendable {
   package var endpoint: String
   /// The server's IDs and revision; nil if it accepts connections, but doesn't answer.
   package var header: ResponseHeader?
-  /// Empty if the server lists them only after a login.
+  /// The cluster's members; empty if the server lists them only after a login.
   package var members: [Member] = []
-  /// A leader steps down within seconds of losing quorum.
+  /// True if the server has a leader. That implies quorum, because a leader steps down within seconds of losing it.
   package var hasLeader = false
 }
 
 extension RemoteEtcd {
-  /// Nil if there is no server that this client can talk to.
+  /// Asks a server about its cluster. Returns nil if there is no server that this client can talk to.
   package func summary(ofServerAt url: String, dialTimeout: Duration) async -> ServerSummary? {
     guard let endpoint = try? Endpoint(url), let target = try? dialer.tls.target(for: endpoint) else { return nil }
     let timeout = min(dialer.timeout, commandTimeout)

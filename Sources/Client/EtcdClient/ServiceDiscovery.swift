@@ -7,7 +7,7 @@ import Platform
 ///     _etcd-client-ssl._tcp.example.com   0 0 2379 a.example.com      https://a.example.com:2379
 ///     _etcd-client._tcp.example.com       0 0 2379 b.example.com      http://b.example.com:2379
 public struct ServiceDiscovery: Sendable, Equatable {
-  /// Empty for none.
+  /// The domain to look up; empty if discovery is not used.
   public var domain = ""
   /// Distinguishes several clusters of a domain: `prod` in `_etcd-client-prod._tcp.example.com`.
   public var cluster = ""
@@ -17,7 +17,7 @@ public struct ServiceDiscovery: Sendable, Equatable {
   /// - Returns: at least one endpoint, by priority; those with TLS first.
   public func endpoints() async throws(EtcdError) -> [String] {
     let result = await withCheckedContinuation { continuation in
-      // The resolver may wait for seconds.
+      // Use a separate thread, because the resolver may block for seconds.
       startThread { continuation.resume(returning: Result { () throws(EtcdError) in try lookUp() }) }
     }
     return try result.get()
@@ -52,11 +52,15 @@ public struct ServiceDiscovery: Sendable, Equatable {
     var service = resolver_service()
     var host = [CChar](repeating: 0, count: Int(NS_MAXDNAME))
     for index in Int32(0)... {
-      let kind = resolver_read_service(answer, length, index, &service, &host, Int32(host.count))
-      if kind < 0 { break }
-      if kind > 0 { found.append((service, host.withUnsafeBufferPointer { String(cString: $0.baseAddress!) })) }
+      // The result is positive for an SRV record, 0 for another kind of record, and negative after the last one.
+      let result = resolver_read_service(answer, length, index, &service, &host, Int32(host.count))
+      if result < 0 { break }
+      if result > 0 { found.append((service, host.withUnsafeBufferPointer { String(cString: $0.baseAddress!) })) }
     }
-    return found.sorted { ($0.service.priority, $1.service.weight) < ($1.service.priority, $0.service.weight) }
-      .map { ($0.host, $0.service.port) }
+    found.sort { first, second in
+      if first.service.priority != second.service.priority { return first.service.priority < second.service.priority }
+      return first.service.weight > second.service.weight
+    }
+    return found.map { ($0.host, $0.service.port) }
   }
 }

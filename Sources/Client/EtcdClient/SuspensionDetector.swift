@@ -1,4 +1,4 @@
-/// Notices that the process was suspended, as by Ctrl-Z, because a timer fires late.
+/// Detects from a late timer that the process was suspended, for example by Ctrl-Z.
 struct SuspensionDetector {
   private static let tolerance = Duration.seconds(2)
   /// The time to read what has arrived during a suspension.
@@ -10,17 +10,21 @@ struct SuspensionDetector {
   mutating func expectWakeUp(after interval: Duration) { expectedWakeUp = .now + interval }
 
   mutating func didWakeUp() {
-    _ = isReadingBacklog()
+    detectSuspension(at: .now)
     expectedWakeUp = nil
   }
 
   /// True for a moment after a suspension, even if the timer has yet to fire.
   mutating func isReadingBacklog() -> Bool {
     let now = ContinuousClock.now
-    if let expected = expectedWakeUp, now - expected > Self.tolerance {
-      expectedWakeUp = nil
-      backlogEnd = now + Self.backlogTime
-    }
-    return backlogEnd.map { now < $0 } ?? false
+    detectSuspension(at: now)
+    guard let backlogEnd else { return false }
+    return now < backlogEnd
+  }
+
+  private mutating func detectSuspension(at now: ContinuousClock.Instant) {
+    guard let expected = expectedWakeUp, now - expected > Self.tolerance else { return }
+    expectedWakeUp = nil
+    backlogEnd = now + Self.backlogTime
   }
 }

@@ -10,7 +10,7 @@ final class TLSSetup: Sendable {
   private struct Contents: Sendable {
     var configuration: TLSConfiguration
     var context: NIOSSLContext
-    /// Nil only if servers aren't verified.
+    /// The trusted CAs; nil only if servers aren't verified.
     var authorities: TrustedCAs?
     /// This client's certificate and its intermediates, for error messages.
     var ownChain: [NIOSSLCertificate]
@@ -94,14 +94,14 @@ final class TLSSetup: Sendable {
       verifier?.remedyForHost =
         "connect to a host name that the certificate lists, or pass that name with --server-name"
     }
-    target.tls = TLSSide(http == .two ? contents.context : TLSSetup.made(configuration), verifier: verifier)
+    target.tls = TLSSide(http == .two ? contents.context : TLSSetup.makeContext(configuration), verifier: verifier)
     target.serverHostname = nameToSend(to: endpoint)
     return target
   }
 
   /// The error with which a probe ends the handshake.
   struct ProbeResult: Error {
-    /// Those that the server has presented, its own first.
+    /// The certificates that the server has presented, its own first.
     let certificates: [ParsedCertificate]
   }
 
@@ -139,15 +139,17 @@ final class TLSSetup: Sendable {
     }
   }
 
-  /// Refuses after the handshake, so that the server doesn't log an alert.
+  /// The TLS setup for probes. It rejects the server only after the handshake, so that the server logs no alert.
   private static let probingSide = {
     var configuration = plainConfiguration()
     configuration.certificateVerification = .none
-    return TLSSide(made(configuration)) { throw ProbeResult(certificates: $0.compactMap(ParsedCertificate.init)) }
+    return TLSSide(makeContext(configuration)) {
+      throw ProbeResult(certificates: $0.compactMap(ParsedCertificate.init))
+    }
   }()
 
-  /// Can't fail: the configuration either has no files, or they were used successfully before.
-  private static func made(_ configuration: TLSConfiguration) -> NIOSSLContext {
+  /// Creates a context. This can't fail: the configuration either has no files, or they were used successfully before.
+  private static func makeContext(_ configuration: TLSConfiguration) -> NIOSSLContext {
     try! NIOSSLContext(configuration: configuration)
   }
 
@@ -173,7 +175,8 @@ final class TLSSetup: Sendable {
       } catch {
         state.stamps = stamps
         state.problem = error
-        return state.contents.map { .success($0) } ?? .failure(error)
+        guard let previous = state.contents else { return .failure(error) }
+        return .success(previous)
       }
     }
     return try result.get()
@@ -200,10 +203,10 @@ final class TLSSetup: Sendable {
       configuration.privateKey = .privateKey(key)
     case (nil, nil): break
     case (_?, nil):
-      throw incomplete(
+      throw inconsistentOptions(
         "a client certificate was specified without its private key", "specify the private key with --key")
     case (nil, _?):
-      throw incomplete(
+      throw inconsistentOptions(
         "a private key was specified without its client certificate", "specify the certificate with --cert")
     }
     do {
@@ -211,13 +214,13 @@ final class TLSSetup: Sendable {
       return Contents(
         configuration: configuration, context: context, authorities: authorities, ownChain: ownChain)
     } catch {
-      throw incomplete(
+      throw inconsistentOptions(
         "\(options.keyFile ?? "the key") does not match \(options.certificateFile ?? "the certificate")",
         "pass a matching certificate and private key to --cert and --key")
     }
   }
 
-  private static func incomplete(_ cause: String, _ remedy: String) -> EtcdError {
+  private static func inconsistentOptions(_ cause: String, _ remedy: String) -> EtcdError {
     EtcdError(.invalidArgument, "the TLS options are inconsistent", cause: cause, remedy: remedy)
   }
 }

@@ -5,8 +5,8 @@ import SwiftProtobuf
 
 /// Decodes a watch's responses from the fragments of ``ResponseSize/unbounded(window:)``.
 ///
-/// To a watch that is behind, etcd sends 1,000 revisions in one response, whatever their size. Its own `fragment` option
-/// is no help, because it takes the server quadratic time.
+/// A response can be huge, because etcd sends a watch that is behind 1,000 revisions at once, whatever their size.
+/// etcd's own `fragment` option is no help, because it takes the server quadratic time.
 struct WatchDecoder {
   private static let partSize = 1 << 20
 
@@ -19,7 +19,7 @@ struct WatchDecoder {
 
   init(splitsResponses: Bool) { self.splitsResponses = splitsResponses }
 
-  /// Returns nil if more fragments are needed.
+  /// Returns the response, or the part of it, that this fragment completes; nil if more fragments are needed.
   mutating func decode(_ fragment: ByteBuffer) throws -> WatchResponse? {
     if bytes.readableBytes == 0 {
       bytes = fragment
@@ -27,7 +27,8 @@ struct WatchDecoder {
       bytes.discardReadBytes()
       bytes.writeImmutableBuffer(fragment)
     }
-    if fragment.readableBytes < ResponseSize.fragmentSize {
+    let isLastFragment = fragment.readableBytes < ResponseSize.fragmentSize
+    if isLastFragment {
       defer { self = WatchDecoder(splitsResponses: splitsResponses) }
       try response.merge(serializedBytes: BufferBytes(bytes))
       return response
@@ -37,7 +38,7 @@ struct WatchDecoder {
     return splitsResponses && bytesSinceLastPart >= Self.partSize ? takeWholeRevisions() : nil
   }
 
-  /// The newest revision may be incomplete, and a watch can't resume within a revision.
+  /// Takes all events but those of the newest revision, which may be incomplete. A watch can't resume mid-revision.
   private mutating func takeWholeRevisions() -> WatchResponse? {
     guard let newest = response.events.last?.kv.modRevision,
       let count = response.events.firstIndex(where: { $0.kv.modRevision == newest }), count > 0

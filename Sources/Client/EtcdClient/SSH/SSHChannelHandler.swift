@@ -41,7 +41,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   private let isFirst: Bool
   private let whenFinished: (_ isReusable: Bool) -> Void
   private let timeout: Duration
-  /// Nil once completed.
+  /// The promise for the opened channel; nil once it has been completed.
   private var opened: EventLoopPromise<any Channel>?
   private var timer: Scheduled<Void>?
   private let frames = NIOSingleStepByteToMessageProcessor(SSHPacket.Framing())
@@ -71,7 +71,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   // MARK: Opening and closing
 
   func handlerAdded(context: ChannelHandlerContext) {
-    // The socket stays open until the server has responded, because ssh can't close a channel before that.
+    // A timeout leaves the socket open, because ssh can't close a channel before the server has responded.
     timer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) {
       self.opened.take()?.fail(GRPCConnectionError.timedOut(isConnected: false))
     }
@@ -125,7 +125,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
     if closeSent == nil { reportClosed(context) }
   }
 
-  /// Later handlers don't wait for the server, which may be unreachable.
+  /// Closes the channel, and tells later handlers at once instead of waiting for a server that may be unreachable.
   func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
     defer { promise?.succeed() }
     guard context.channel.isActive, closeSent == nil else { return }
@@ -208,14 +208,14 @@ final class SSHChannelHandler: ChannelDuplexHandler {
       return SSHFailure.commandFailed("the SSH server refused to open a session: \(reason)")
     }
     guard code == connectFailed else { return SSHFailure.forwardingProhibited }
-    // The protocol has no code for this.
+    // SSH has no reason code for a refused connection, so match the text.
     if reason.lowercased().contains("connection refused") { return GRPCConnectionError.refused }
     // For a socket, OpenSSH's reason is always "open failed".
     if case .unix = address { return SSHFailure.socketUnavailable }
     return SSHFailure.unreachable(reason)
   }
 
-  /// Returns the bytes, and lets the server send as many again.
+  /// Counts the bytes as consumed, extends the server's window when enough have accumulated, and returns them.
   private func acknowledged(_ bytes: ByteBuffer, _ context: ChannelHandlerContext) -> ByteBuffer {
     unacknowledgedBytes += bytes.readableBytes
     if unacknowledgedBytes >= Self.receiveWindow / 8 {

@@ -2,12 +2,12 @@ import Platform
 
 /// Waits until ssh has logged in, and meanwhile relays its questions to the user's terminal.
 struct SSHLogin {
-  /// Applies only without a terminal. A user may take any time, and can press Ctrl-C.
+  /// The time limit for a login without a terminal. At a terminal there is none, because the user can press Ctrl-C.
   private static let timeout = Duration.seconds(30)
   /// After this time, the user is told what etch is waiting for.
-  private static let patience = Duration.seconds(3)
-  /// ssh's messages are shown if it keeps running for this long, as when it waits for a security key to be touched.
-  /// Those with which it ends become the error instead.
+  private static let waitNoticeDelay = Duration.seconds(3)
+  /// How long ssh's messages are held back. If ssh exits meanwhile, they become the error. Otherwise they are shown, as
+  /// when ssh waits for a security key to be touched.
   private static let messageDelay = Duration.milliseconds(500)
   private static let messageLimit = 2048
   private static let pollMilliseconds: Int32 = 2
@@ -46,7 +46,7 @@ struct SSHLogin {
       if !output.questions.isEmpty { try ask(output.questions) }
       try relayKeys()
       if .now - lastMessageTime > Self.messageDelay { showMessages() }
-      if lastShownByte == nil, .now - start > Self.patience {
+      if lastShownByte == nil, .now - start > Self.waitNoticeDelay {
         show(Array("waiting for ssh to connect to \(destination)\n".utf8))
       }
     }
@@ -76,7 +76,7 @@ struct SSHLogin {
     var settings = termios()
     if savedSettings == nil, tcgetattr(terminal, &settings) == 0 {
       savedSettings = settings
-      // ssh's own terminal edits the line, and echoes it unless it is a password.
+      // Use raw mode, because ssh's pseudo-terminal does the line editing and the echoing.
       let outputFlags = settings.c_oflag
       cfmakeraw(&settings)
       settings.c_oflag = outputFlags
@@ -92,7 +92,7 @@ struct SSHLogin {
     if keys.isEmpty { throw .cancelled }
     let interruptKey = withUnsafeBytes(of: savedSettings.c_cc) { $0[Int(VINTR)] }
     guard keys.contains(interruptKey) else { return session.type(keys) }
-    // Does what the terminal would have done, but only after restoring it.
+    // Raw mode disables Ctrl-C, so restore the terminal and then send the signal that it would have sent.
     releaseTerminal()
     kill(0, SIGINT)
     throw .cancelled

@@ -20,7 +20,7 @@ final class SSHProcess: Sendable {
 
   /// Whether the login may use the user's terminal.
   let isInteractive: Bool
-  /// Available once ssh has logged in. Fails with an ``SSHFailure``.
+  /// The connections to ssh's control socket, available once ssh has logged in. Fails with an ``SSHFailure``.
   let controlSocket: EventLoopFuture<SSHControlConnections>
   private let state = Mutex(State())
 

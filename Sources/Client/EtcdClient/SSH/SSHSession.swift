@@ -2,8 +2,8 @@ import Platform
 
 /// The processes of one `ssh`, in a session with a pseudo-terminal of its own.
 ///
-/// So Ctrl-C at the user's terminal reaches neither ssh nor its helpers for jump hosts. And however etch ends, even by
-/// SIGKILL, the system hangs up the pseudo-terminal, at which the session's leader cleans up.
+/// The separate session keeps Ctrl-C at the user's terminal from reaching ssh and its helpers for jump hosts. When etch
+/// ends, even by SIGKILL, the system hangs up the pseudo-terminal, and the session leader then cleans up.
 struct SSHSession {
   struct Output {
     var exitStatus: Int?
@@ -33,7 +33,7 @@ struct SSHSession {
     }
   }
 
-  /// The leader. The first terminal that it opens becomes the session's. It prints ssh's exit status.
+  /// The session leader's script. It opens the controlling terminal, runs ssh, and prints ssh's exit status.
   ///
   /// ssh can crash if etch ends during a transfer (see ``SSHControlConnections``), and must leave no core file then.
   /// It must also stay in the foreground, but releases before 8.7 reject the option for that.
@@ -62,7 +62,7 @@ struct SSHSession {
   let socketPath: String
   private let directory: String
   private let terminal: PseudoTerminal
-  /// Only if standard error is a terminal does ssh ask there for a security key to be touched.
+  /// ssh's standard error. It must be a terminal, or ssh won't ask there for a security key to be touched.
   private let errors: PseudoTerminal
   private let statusPipe: Int32
 
@@ -85,7 +85,7 @@ struct SSHSession {
   func read(waitingMilliseconds limit: Int32) -> Output {
     var sources = [statusPipe, terminal.master, errors.master].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
     _ = poll(&sources, nfds_t(sources.count), limit)
-    // The status is read first, so that all of ssh's messages come with it. There is none if the leader was killed.
+    // Read the status first, so that it comes with all of ssh's messages. A killed leader prints none, which gives 255.
     let status = SystemCalls.read(from: statusPipe).map { Int(SSHFailure.text($0)) ?? 255 }
     return Output(
       exitStatus: status, questions: SystemCalls.read(from: terminal.master) ?? [],

@@ -17,7 +17,7 @@ extension SSHTunnel {
   package func run(_ words: [String]) async throws(EtcdError) -> Output {
     let line = "echo \(Self.outputMarker); " + words.map(Self.quoted).joined(separator: " ")
     let loop = try RemoteEtcd.sharedExecutor().loop
-    // On the event loop, so that the collector is added before any output arrives.
+    // Run on the event loop, so that the collector is added before any output arrives.
     let finished = loop.flatSubmit {
       self.openChannel(for: .command(line), on: loop, timeout: Self.commandTimeout).flatMap(Self.collectOutput)
     }
@@ -36,7 +36,11 @@ extension SSHTunnel {
 
   /// Quotes for any login shell: within single quotes, fish interprets `\`, and csh interprets `!`.
   private static func quoted(_ word: String) -> String {
-    let escaped = word.unicodeScalars.map { #"'\!"#.unicodeScalars.contains($0) ? #"'\\#($0)'"# : String($0) }
+    let escaped = word.unicodeScalars.map { scalar -> String in
+      guard scalar == "'" || scalar == "\\" || scalar == "!" else { return String(scalar) }
+      // Close the quotes, escape the character with a backslash, and reopen them.
+      return "'\\\(scalar)'"
+    }
     return "'\(escaped.joined())'"
   }
 
@@ -52,7 +56,7 @@ extension SSHTunnel {
       .always { _ in channel.close(promise: nil) }
   }
 
-  /// Only the first outcome completes the promise.
+  /// Collects a command's output and exit status. Only the first outcome completes the promise.
   private final class Collector: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 

@@ -42,7 +42,7 @@ package final class SSHTunnel: Tunnel, Equatable {
 
   package static func == (first: SSHTunnel, second: SSHTunnel) -> Bool { first === second }
 
-  /// ssh inserts the user and host into the shell commands of its configuration, such as ProxyCommand.
+  /// Rejects unusual characters, because ssh inserts the user and host into shell commands such as ProxyCommand.
   private static func validate(_ destination: String) throws(EtcdError) {
     let scheme = "ssh://"
     let message = "'\(destination)' is not a valid SSH destination"
@@ -62,13 +62,13 @@ package final class SSHTunnel: Tunnel, Equatable {
     }
   }
 
-  /// Logs in unless ssh is connected. Only this login can ask questions, so nothing else may be reading the terminal.
+  /// Logs in unless ssh is connected. This login may prompt the user, so nothing else may be reading the terminal.
   package func logIn() async throws(EtcdError) {
     let process = process(isInteractive: true, on: try RemoteEtcd.sharedExecutor().loop)
     do {
       _ = try await process.controlSocket.getUnlessCancelled()
     } catch {
-      // Waits until the terminal has been restored.
+      // Stop the login, and wait until it has restored the terminal.
       if !process.isConnected { process.stop() }
       _ = try? await process.controlSocket.get()
       throw explain(error, as: "cannot connect to \(destination) with ssh")
@@ -81,7 +81,7 @@ package final class SSHTunnel: Tunnel, Equatable {
     openChannel(for: .connection(address), on: loop, timeout: timeout)
   }
 
-  /// - Parameter timeout: for the login, which continues regardless, and again for the channel.
+  /// - Parameter timeout: limits the wait for the login, and then for the channel. A login that exceeds it continues.
   func openChannel(
     for purpose: SSHChannelHandler.Purpose, on loop: any EventLoop, timeout: Duration
   ) -> EventLoopFuture<any Channel> {
