@@ -2,8 +2,8 @@ import EtcdAPI
 import Logging
 import Synchronization
 
-/// A value that is read from files, and read again when they have changed. If the changed files can't be used, a warning is
-/// logged and the previous value stays: someone may be replacing them, one after the other.
+/// A value that is read from files, and read again when they have changed. If the changed files can't be used, a
+/// warning is logged and the previous value is kept, because someone may be replacing the files one at a time.
 final class Reloading<Value: Sendable>: Sendable {
   struct Current {
     var value: Value
@@ -11,7 +11,7 @@ final class Reloading<Value: Sendable>: Sendable {
     var version = 0
     /// Why the files can't be used as they are now.
     var problem: EtcdError?
-    /// Of the last attempt.
+    /// The files' stamps at the last attempt to read them.
     fileprivate var stamps: [FileStamp?]
   }
 
@@ -44,7 +44,7 @@ final class Reloading<Value: Sendable>: Sendable {
     let stamps = files.map(FileStamp.init)
     return state.withLock { state in
       let hasChanged = stamps != state.stamps
-      // A problem can end without a new stamp, as by `chown`.
+      // After a failure, retry even if the stamps are unchanged, because a fix such as `chown` doesn't alter them.
       guard hasChanged || state.problem != nil else { return state }
       do throws(EtcdError) {
         state = Current(value: try read(), version: state.version + 1, stamps: stamps)

@@ -5,17 +5,17 @@ import NIOCore
 import NIOSSL
 import Synchronization
 
-/// The TLS of a server's ports, whose files each new connection checks for changes.
+/// The TLS configuration of a server's ports. Its files are checked for changes at each new connection.
 ///
-/// The own certificates, the CAs and the revocations are read separately, so that a renewal that is half done doesn't
-/// hold back a revocation.
+/// The server's certificates, the CAs and the revocation list are reloaded separately, so that a half-finished renewal
+/// doesn't delay a revocation.
 public final class ReloadingTLS: Sendable {
   private let settings: TLSSettings
   private let material: Reloading<TLSMaterial>
-  /// Nil if no certificate is verified.
+  /// The trusted CAs; nil if no certificate is verified.
   private let authorities: Reloading<TrustedCAs>?
   private let revocations: Reloading<RevocationList?>
-  /// Nil until a client connects.
+  /// The current context for incoming connections; nil until a client connects.
   private let sessions = Mutex<SessionContext?>(nil)
 
   /// - Throws: an error that names the file that can't be used.
@@ -29,7 +29,7 @@ public final class ReloadingTLS: Sendable {
       if let warning = material.warning { logger.warning("\(warning)") }
       return material
     }
-    if settings.verifiesClients || settings.ports == .peers && settings.verifiesServers {
+    if settings.verifiesClients || (settings.ports == .peers && settings.verifiesServers) {
       authorities = try Reloading("trusted-ca-file", [settings.trustedCAFile], logger) { () throws(EtcdError) in
         let trusted = try TrustedCAs.read(settings.trustedCAFile, from: settings.flag("trusted-ca-file"))
         for warning in trusted.warnings { logger.warning("\(warning)") }
@@ -66,16 +66,17 @@ public final class ReloadingTLS: Sendable {
   }
 
   private func serverSide() throws -> TLSSide {
-    let (material, files) = (material.current(), verifier(for: .clientAuth))
-    let versions = [material.version] + (files?.versions ?? [])
+    let material = material.current()
+    let verification = verifier(for: .clientAuth)
+    let versions = [material.version] + (verification?.versions ?? [])
     let sessions = try sessions.withLock { sessions in
       if let sessions, sessions.isValid(for: versions) { return sessions }
       let new = try SessionContext(material.value.configuration, versions: versions)
       sessions = new
       return new
     }
-    guard settings.verifiesClients, let verifier = files?.verifier else { return TLSSide(sessions.context) }
-    return TLSSide(sessions.context) { sessions.noteAccepted(try verifier.verify($0)) }
+    guard settings.verifiesClients, let verifier = verification?.verifier else { return TLSSide(sessions.context) }
+    return TLSSide(sessions.context) { sessions.recordAccepted(try verifier.verify($0)) }
   }
 
   /// The settings for a connection to another member.
@@ -107,7 +108,7 @@ public final class ReloadingTLS: Sendable {
 }
 
 extension TLSSide {
-  /// The side of a client.
+  /// Creates the client's side of a connection.
   ///
   /// - Parameter verifier: nil to accept any server.
   public init(_ context: NIOSSLContext, verifier: CertificateVerifier?) {

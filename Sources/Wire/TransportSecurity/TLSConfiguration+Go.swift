@@ -1,25 +1,25 @@
 import NIOSSL
 
 extension TLSConfiguration {
-  /// For a client whose ``CertificateVerifier`` judges the server.
+  /// A client configuration that leaves the verification of the server to a ``CertificateVerifier``.
   public static func client() -> TLSConfiguration {
     var configuration = makeClientConfiguration()
     configuration.certificateVerification = .noHostnameVerification
-    configuration.followGo()
+    configuration.applyGoDefaults()
     return configuration
   }
 
-  /// - Parameter verifiesClients: whether they must show a certificate, for a ``CertificateVerifier`` to judge.
+  /// - Parameter verifiesClients: whether clients must present a certificate, which a ``CertificateVerifier`` checks.
   static func server(chain: [NIOSSLCertificate], key: NIOSSLPrivateKey, verifiesClients: Bool) -> TLSConfiguration {
     var configuration = makeServerConfiguration(
       certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
     if verifiesClients { configuration.certificateVerification = .noHostnameVerification }
-    configuration.followGo()
+    configuration.applyGoDefaults()
     return configuration
   }
 
-  private mutating func followGo() {
-    // BoringSSL trusts nobody, so a connection without a verifier fails.
+  private mutating func applyGoDefaults() {
+    // Give BoringSSL no trusted roots, so that a connection without a verifier fails instead of being accepted.
     trustRoots = .certificates([])
     minimumTLSVersion = .tlsv12
     // P-521 and Ed25519 aren't among BoringSSL's defaults. Go accepts them, and etcd's `--auto-tls` generates P-521 keys.

@@ -4,7 +4,7 @@ import NIOSSL
 
 /// A server's own certificates and keys, read from the files of ``TLSSettings``.
 struct TLSMaterial: Sendable {
-  /// For listeners. A context has been made from it, so its key fits its certificate.
+  /// The configuration for listeners. Its key is known to match its certificate.
   let configuration: TLSConfiguration
   /// The context for connections to other members; nil for client ports.
   let clientContext: NIOSSLContext?
@@ -18,12 +18,13 @@ struct TLSMaterial: Sendable {
     let key = try Self.key(in: keyFile, settings.flag("key-file"))
     warning = Self.validityProblem(of: chain).map { "\(certificateFile): \($0)" }
     if !settings.verifiesClients, let flag = settings.flagOnClientCertificates {
-      throw Self.unfit(
+      throw Self.invalidOptions(
         "\(flag) applies to client certificates, but the server doesn't request them",
         "add \(settings.flag("trusted-ca-file")), or remove \(flag)")
     }
-    if let oldest = Self.number(settings.maximumVersion), oldest < Self.number(settings.minimumVersion)! {
-      throw Self.unfit("--tls-max-version is older than --tls-min-version", "raise or remove --tls-max-version")
+    if let maximum = settings.maximumVersion, Self.rank(of: maximum) < Self.rank(of: settings.minimumVersion) {
+      throw Self.invalidOptions(
+        "--tls-max-version is older than --tls-min-version", "raise or remove --tls-max-version")
     }
 
     var configuration = TLSConfiguration.server(chain: chain, key: key, verifiesClients: settings.verifiesClients)
@@ -32,18 +33,16 @@ struct TLSMaterial: Sendable {
 
     if settings.ports == .peers {
       var configuration = TLSConfiguration.client()
-      let own = settings.clientPair
-      let shown = try own.map { own throws(EtcdError) in
-        (
-          try Self.certificates(in: own.certificateFile, settings.flag("client-cert-file")),
-          try Self.key(in: own.keyFile, settings.flag("client-key-file"))
-        )
+      var clientChain = chain
+      var clientKey = key
+      if let pair = settings.clientPair {
+        clientChain = try Self.certificates(in: pair.certificateFile, settings.flag("client-cert-file"))
+        clientKey = try Self.key(in: pair.keyFile, settings.flag("client-key-file"))
       }
-      configuration.certificateChain = (shown?.0 ?? chain).map { .certificate($0) }
-      configuration.privateKey = .privateKey(shown?.1 ?? key)
-      clientContext = try Self.complete(
-        configuration, settings, own?.certificateFile ?? certificateFile, own?.keyFile ?? keyFile
-      ).context
+      configuration.certificateChain = clientChain.map { .certificate($0) }
+      configuration.privateKey = .privateKey(clientKey)
+      let files = settings.clientPair ?? (certificateFile: certificateFile, keyFile: keyFile)
+      clientContext = try Self.complete(configuration, settings, files.certificateFile, files.keyFile).context
     } else {
       clientContext = nil
     }
@@ -60,7 +59,7 @@ struct TLSMaterial: Sendable {
     do {
       return (configuration, try NIOSSLContext(configuration: configuration))
     } catch {
-      throw unfit(
+      throw invalidOptions(
         "\(keyFile) does not match the certificate in \(certificateFile)",
         "specify a matching certificate and private key")
     }
@@ -92,7 +91,7 @@ struct TLSMaterial: Sendable {
   private static func suites(_ names: [String]) throws(EtcdError) -> [NIOTLSCipher] {
     try names.map { name throws(EtcdError) in
       guard let suite = TLSSettings.knownCipherSuites[name] else {
-        throw unfit(
+        throw invalidOptions(
           "unexpected TLS cipher suite \"\(name)\"",
           "use one of these cipher suites: " + TLSSettings.knownCipherSuites.keys.sorted().joined(separator: ", "))
       }
@@ -100,9 +99,8 @@ struct TLSMaterial: Sendable {
     }
   }
 
-  private static func number(_ version: TLSVersion?) -> Int? {
+  private static func rank(of version: TLSVersion) -> Int {
     switch version {
-    case nil: nil
     case .tlsv1: 0
     case .tlsv11: 1
     case .tlsv12: 2
@@ -110,7 +108,7 @@ struct TLSMaterial: Sendable {
     }
   }
 
-  private static func unfit(_ cause: String, _ remedy: String) -> EtcdError {
+  private static func invalidOptions(_ cause: String, _ remedy: String) -> EtcdError {
     EtcdError(.invalidArgument, "the TLS options are invalid", cause: cause, remedy: remedy)
   }
 }

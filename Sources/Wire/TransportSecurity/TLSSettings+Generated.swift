@@ -25,7 +25,7 @@ extension TLSSettings {
       }
       logger.warning(
         "automatically generate certificates", metadata: ["path": "\(folder)", "valid-years": "\(years)"])
-      // The library rounds to whole seconds, and the certificate must be valid at once.
+      // Start a second early, because swift-certificates rounds times, and the certificate must be valid at once.
       let now = Date() - 1
       let generated = try SelfSignedCertificate(for: hosts, from: now, until: now + Double(years) * 365 * 24 * 3600)
       try disk.createDirectory(folder)

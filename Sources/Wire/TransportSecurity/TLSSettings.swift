@@ -9,7 +9,7 @@ public struct TLSSettings: Sendable {
     case peers
   }
 
-  /// Decides which flags error messages name, too.
+  /// The ports that these settings are for. This also decides which flags error messages name.
   public var ports: Ports
   /// The server's certificate and the chain to its CA, in PEM.
   public var certificateFile: String
@@ -57,7 +57,7 @@ public struct TLSSettings: Sendable {
     return revocationFile == nil ? nil : flagOfClients("crl-file")
   }
 
-  /// For messages about the certificates that these ports see.
+  /// How messages refer to the other end of a connection.
   var otherSide: String { ports == .clients ? "the client" : "the peer" }
 
   var verifiesClients: Bool { requiresClientCertificate || trustedCAFile != nil }

@@ -8,7 +8,7 @@ struct CABundle {
   }
 
   private(set) var entries: [Entry] = []
-  /// The first lines of the certificates that can't be read. As in etcd, they don't make the others unusable.
+  /// The line numbers at which unreadable certificates begin. As in etcd, they don't make the others unusable.
   private(set) var damagedLines: [Int] = []
 
   init(_ blocks: [PEMBlock]) {
@@ -37,7 +37,7 @@ struct CABundle {
   ///
   ///     { { trusted usage, … }?, [0] { rejected usage, … }?, … }
   private static func entry(withTrustSettings bytes: [UInt8]) -> Entry? {
-    // The parser reads only one value.
+    // Wrap both values in a sequence, because the parser reads only one top-level value.
     var sequence = DER.Serializer()
     sequence.appendConstructedNode(identifier: .sequence) { $0.serializeRawBytes(bytes) }
     guard let parts = try? DER.parse(sequence.serializedBytes).children,

@@ -26,7 +26,7 @@ public struct CertificateChain: Sendable {
     while true {
       anchor = Self.issuer(of: top, among: known)
       guard let next = Self.issuer(of: top, among: candidates) else { return }
-      // A bundle may still have an old copy of an intermediate, besides the root.
+      // Stop at a known root. At a known intermediate, stop only if it expires later than the presented copy.
       if let anchor, anchor.notAfter > next.notAfter || anchor.isSelfIssued { return }
       intermediates.append(next)
       candidates.removeAll { $0 == next }
@@ -34,7 +34,7 @@ public struct CertificateChain: Sendable {
     }
   }
 
-  /// During a renewal a CA has two certificates, and the one that expires later keeps the chain valid.
+  /// The issuer that expires last. During a renewal a CA has two certificates, and either keeps the chain valid.
   private static func issuer(of certificate: ParsedCertificate, among all: [ParsedCertificate]) -> ParsedCertificate? {
     let issuers = all.filter {
       $0.subjectName.encoded == certificate.issuerName.encoded && certificate.isSigned(by: $0)

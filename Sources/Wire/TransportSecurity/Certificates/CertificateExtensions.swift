@@ -13,25 +13,25 @@ public enum CertificateUsage: Sendable, CaseIterable {
   }
 }
 
-/// The extensions of a certificate that decide Go's verdict.
+/// The extensions that decide whether Go's crypto/x509, and so etcd, accepts a certificate.
 ///
 /// Basic constraints and usages are read here, because swift-certificates refuses forms that CAs write and Go
 /// accepts: a default that is spelled out, a path length without `CA:TRUE`, unused bits, a usage that is listed twice.
 struct CertificateExtensions: Sendable {
   /// `CA` in the basic constraints; nil without them.
   private(set) var isAuthority: Bool?
-  /// The most intermediate CAs that may stand below this certificate.
+  /// The maximum number of intermediate CAs between this certificate and a leaf.
   private(set) var pathLength: Int?
   /// False if there are key usages, and keyCertSign isn't among them.
   private(set) var keyMaySignCertificates = true
-  /// Empty if there is no limit.
+  /// The extended key usages; empty if every usage is allowed.
   private var usages: [ASN1ObjectIdentifier] = []
   private(set) var alternativeNames: [GeneralName] = []
   private(set) var nameConstraints: NameConstraints?
   private(set) var policies = CertificatePolicies()
   /// An extension that is marked as critical, and that Go doesn't understand.
   private(set) var unknownCritical: ASN1ObjectIdentifier?
-  /// Why Go doesn't read a certificate with these extensions; nil if it does.
+  /// Why Go refuses to parse a certificate with these extensions; nil if it accepts them.
   private(set) var defect: String?
 
   /// - Parameter nodes: each `{ OID, critical?, OCTET STRING }`.
@@ -47,7 +47,8 @@ struct CertificateExtensions: Sendable {
       do {
         let isUnderstood = try read(Certificate.Extension(oid: oid, critical: isCritical, value: value.bytes))
         if isCritical, !isUnderstood { unknownCritical = oid }
-        if !seen.insert(oid).inserted { defect = "has the extension \(oid) twice" }
+        let isNew = seen.insert(oid).inserted
+        if !isNew { defect = "has the extension \(oid) twice" }
       } catch {
         defect = "has an invalid extension \(oid)"
       }
@@ -65,7 +66,8 @@ struct CertificateExtensions: Sendable {
       pathLength = try parts.first { $0.identifier == .integer }.map { Int(clamping: try UInt(derEncoded: $0)) }
     case .X509ExtensionID.keyUsage:
       let bits = try ASN1BitString(derEncoded: item.value).bytes
-      keyMaySignCertificates = bits.allSatisfy { $0 == 0 } || bits[bits.startIndex] & 0b100 != 0
+      let keyCertSign: UInt8 = 0b100
+      keyMaySignCertificates = bits.allSatisfy { $0 == 0 } || (bits[bits.startIndex] & keyCertSign) != 0
     case .X509ExtensionID.extendedKeyUsage:
       usages = try item.sequence().children.map(ASN1ObjectIdentifier.init(derEncoded:))
     case .X509ExtensionID.subjectAlternativeName:
@@ -84,7 +86,7 @@ struct CertificateExtensions: Sendable {
     case .X509ExtensionID.authorityKeyIdentifier, .X509ExtensionID.authorityInformationAccess:
       _ = try item.sequence()
       try require(!item.critical)
-    // The places of revocation lists. etcd fetches none.
+    // CRL distribution points. Only their syntax is checked, because etcd doesn't fetch revocation lists.
     case [2, 5, 29, 31]: _ = try item.sequence()
     default: return try policies.read(item)
     }

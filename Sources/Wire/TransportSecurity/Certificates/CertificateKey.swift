@@ -20,34 +20,36 @@ struct CertificateKey: Sendable {
 
   var encoded: ArraySlice<UInt8> { node.encodedBytes }
 
-  /// Nil for a kind of key that swift-crypto doesn't have, such as P-224.
+  /// The decoded key; nil for a kind that swift-crypto doesn't support, such as P-224.
   var decoded: Certificate.PublicKey? {
-    // swift-certificates reads RSA keys only from 2,048 bits on.
+    // Decode RSA keys with swift-crypto, because swift-certificates rejects those below 2,048 bits.
     guard rsaBits != nil else { return try? Certificate.PublicKey(derEncoded: node) }
     return (try? _RSA.Signing.PublicKey(unsafeDERRepresentation: encoded)).map(Certificate.PublicKey.init)
   }
 
-  /// Why Go doesn't read a certificate with this key; nil if it does.
+  /// Why Go refuses to parse a certificate with this key; nil if it accepts the key.
   var defect: String? {
     if algorithm?.oid == Self.ellipticCurve {
       guard let curve = try? parameters.map(ASN1ObjectIdentifier.init(derEncoded:)), Self.curves.contains(curve) else {
         return "has a key on an unknown elliptic curve"
       }
-      return bits.first == 4 ? nil : "has a compressed elliptic curve key"
+      let uncompressedPointMarker: UInt8 = 4
+      return bits.first == uncompressedPointMarker ? nil : "has a compressed elliptic curve key"
     }
     guard let rsaBits else { return nil }
     if parameters?.identifier != .null { return "has an invalid RSA key" }
     return rsaBits > Self.rsaSizes.upperBound ? "has an RSA key of more than \(Self.rsaSizes.upperBound) bits" : nil
   }
 
-  /// Why Go accepts no signature by this key; nil if it does.
+  /// Why Go rejects signatures by this key; nil if the key is strong enough.
   var weakness: String? {
-    rsaBits.flatMap { $0 < Self.rsaSizes.lowerBound ? "has an RSA key of only \($0) bits" : nil }
+    guard let rsaBits, rsaBits < Self.rsaSizes.lowerBound else { return nil }
+    return "has an RSA key of only \(rsaBits) bits"
   }
 
   private var algorithm: ASN1Node? { node.children.first }
   private var parameters: ASN1Node? { algorithm?.children.dropFirst().first }
-  /// Without the first byte of the BIT STRING, which counts its unused bits.
+  /// The key material, without the first byte of the BIT STRING, which counts its unused bits.
   private var bits: ArraySlice<UInt8> { node.children.last?.bytes.dropFirst() ?? [] }
 
   /// The size of the modulus; nil for other kinds of key.

@@ -2,18 +2,21 @@ import SwiftASN1
 
 /// The subject or the issuer of a certificate.
 ///
-///     Name = { ( { OID, text }… )… }     each { } a SEQUENCE, each ( ) a SET
+///     Name = SEQUENCE OF SET OF SEQUENCE { OID, text }
 struct CertificateName: Sendable {
   /// As in Go, two names are equal only if these bytes are.
   let encoded: ArraySlice<UInt8>
-  /// The last common name, if there are several, as in Go. It is the name of the user, so it must be decoded as etcd does.
+  /// The common name, or the last of several, as in Go. etcd uses it as the user name, so the decoding must match.
   private(set) var commonName: String?
   /// False if a part isn't valid text of its type.
   private(set) var isReadable = true
   private var values: [String] = []
 
   /// For messages: the common name, or all parts of the name if it has none.
-  var text: String { (commonName ?? (values.isEmpty ? "no name" : values.joined(separator: ", "))).printable }
+  var text: String {
+    if let commonName { return commonName.printable }
+    return values.isEmpty ? "no name" : values.joined(separator: ", ").printable
+  }
 
   init(_ name: ASN1Node) {
     encoded = name.encodedBytes
@@ -51,7 +54,7 @@ struct CertificateName: Sendable {
 }
 
 extension String {
-  /// Without control characters. Anyone can show a certificate, and its names end up on a terminal or in a log.
+  /// The text with control characters replaced, because names in untrusted certificates end up in terminals and logs.
   var printable: String {
     String(UnicodeScalarView(unicodeScalars.map { $0.properties.generalCategory == .control ? "\u{FFFD}" : $0 }))
   }

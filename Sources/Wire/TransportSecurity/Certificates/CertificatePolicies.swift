@@ -1,9 +1,9 @@
 import SwiftASN1
 import X509
 
-/// The policies of a certificate, and what it demands of those below it (RFC 5280, 6.1).
+/// The policies of a certificate, and its constraints on the certificates that it issues (RFC 5280, 6.1).
 ///
-/// etcd asks for no particular policy. So they matter only if a certificate demands that its chain has one in common.
+/// etcd requires no particular policy, so policies matter only if a certificate requires its chain to share one.
 struct CertificatePolicies: Sendable {
   /// An OID as it is encoded, because a policy may be a UUID, which is too large for `ASN1ObjectIdentifier`.
   private typealias Policy = ArraySlice<UInt8>
@@ -21,7 +21,7 @@ struct CertificatePolicies: Sendable {
     var untilMappingEnds = Int.max
     var untilWildcardEnds = Int.max
 
-    mutating func pass(_ authority: ParsedCertificate) {
+    mutating func advance(past authority: ParsedCertificate) {
       let step = authority.isSelfIssued ? 0 : 1
       let demanded = authority.extensions.policies.countdowns
       untilPolicyIsRequired = min(untilPolicyIsRequired - step, demanded.untilPolicyIsRequired)
@@ -93,7 +93,7 @@ struct CertificatePolicies: Sendable {
       let mapped = policies.mappings.filter { common.contains($0.key) || common.contains(wildcard) }
       common.subtract(mapped.keys)
       if allowsMapping { common.formUnion(mapped.values.joined()) }
-      countdowns.pass(authority)
+      countdowns.advance(past: authority)
     }
     let leaf = chain[0].extensions.policies
     let isPolicyRequired = countdowns.untilPolicyIsRequired <= 1 || leaf.countdowns.untilPolicyIsRequired == 0
@@ -101,7 +101,7 @@ struct CertificatePolicies: Sendable {
     return !leaf.shared(with: common, allowsWildcard: countdowns.untilWildcardEnds > 0).isEmpty
   }
 
-  /// The RFC forbids this.
+  /// True if a policy is mapped to or from `anyPolicy`, which the RFC forbids.
   private var mapsWildcard: Bool { mappings[Self.wildcard] != nil || mappings.values.joined().contains(Self.wildcard) }
 
   /// The policies that this certificate has in common with those above it.

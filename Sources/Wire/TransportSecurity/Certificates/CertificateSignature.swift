@@ -19,7 +19,7 @@ struct CertificateSignature: Sendable {
     [1, 2, 840, 10045, 4, 3, 3]: .ecdsaWithSHA384, [1, 2, 840, 10045, 4, 3, 4]: .ecdsaWithSHA512,
     [1, 3, 101, 112]: .ed25519,
   ]
-  /// For a key on P-224, which only BoringSSL can use.
+  /// The hash function of each ECDSA algorithm. P-224 signatures are verified by BoringSSL, which takes a digest.
   private static let ecdsaHashes: [Certificate.SignatureAlgorithm: @Sendable (ArraySlice<UInt8>) -> [UInt8]] = [
     .ecdsaWithSHA256: { Array(SHA256.hash(data: $0)) }, .ecdsaWithSHA384: { Array(SHA384.hash(data: $0)) },
     .ecdsaWithSHA512: { Array(SHA512.hash(data: $0)) },
@@ -28,6 +28,8 @@ struct CertificateSignature: Sendable {
     [1, 2, 840, 113549, 1, 1, 4]: "MD5", [1, 2, 840, 113549, 1, 1, 5]: "SHA-1", [1, 2, 840, 10045, 4, 1]: "SHA-1",
     [1, 2, 840, 113549, 1, 1, 14]: "SHA-224", [1, 2, 840, 10045, 4, 3, 1]: "SHA-224",
   ]
+  private static let rsaPSS: ASN1ObjectIdentifier = [1, 2, 840, 113549, 1, 1, 10]
+  private static let mgf1: ASN1ObjectIdentifier = [1, 2, 840, 113549, 1, 1, 8]
 
   /// `{ OID, parameters? }`
   private let identifier: ASN1Node
@@ -39,11 +41,11 @@ struct CertificateSignature: Sendable {
     self.value = value
   }
 
-  /// Why no signature of this algorithm counts; nil for an algorithm that Go accepts.
+  /// Why Go rejects this signature's algorithm; nil if it accepts the algorithm.
   var problem: String? {
     guard algorithm == nil else { return nil }
-    return identifier.oid.flatMap { Self.weakHashes[$0] }.map { "is signed with \($0), which is too weak" }
-      ?? "is signed with an algorithm that etcd doesn't accept"
+    if let oid = identifier.oid, let hash = Self.weakHashes[oid] { return "is signed with \(hash), which is too weak" }
+    return "is signed with an algorithm that etcd doesn't accept"
   }
 
   func isValid(for signed: ArraySlice<UInt8>, by signer: CertificateKey) -> Bool {
@@ -58,30 +60,32 @@ struct CertificateSignature: Sendable {
     case nil: return false
     case .common(let algorithm): return key.isValidSignature(bits.bytes, for: signed, signatureAlgorithm: algorithm)
     case .pss(let hash):
-      func isValid(_ hash: (some HashFunction).Type) -> Bool? {
-        _RSA.Signing.PublicKey(key)?.isValidSignature(
-          .init(rawRepresentation: bits.bytes), for: hash.hash(data: signed), padding: .PSS)
+      guard let rsaKey = _RSA.Signing.PublicKey(key) else { return false }
+      func isValid(_ hash: (some HashFunction).Type) -> Bool {
+        rsaKey.isValidSignature(.init(rawRepresentation: bits.bytes), for: hash.hash(data: signed), padding: .PSS)
       }
-      return isValid(hash) == true
+      return isValid(hash)
     }
   }
 
   private var algorithm: Algorithm? {
     guard let oid = identifier.oid else { return nil }
     let parameters = identifier.children.dropFirst().first
-    if oid == [1, 2, 840, 113549, 1, 1, 10] { return parameters.flatMap(Self.pssHash).map(Algorithm.pss) }
-    return Self.common[oid].flatMap { $0 == .ed25519 && parameters != nil ? nil : .common($0) }
+    if oid == Self.rsaPSS { return parameters.flatMap(Self.pssHash).map(Algorithm.pss) }
+    guard let algorithm = Self.common[oid] else { return nil }
+    if algorithm == .ed25519, parameters != nil { return nil }
+    return .common(algorithm)
   }
 
   /// Go accepts SHA-256, SHA-384 or SHA-512, with the same hash for the mask, and a salt as long as the hash.
   ///
-  ///     { [0] { hash }, [1] { MGF1, { hash } }, [2] length of the salt }
+  ///     { [0] { hash }, [1] { MGF1, { hash } }, [2] length of the salt, [3] trailer field? }
   private static func pssHash(_ parameters: ASN1Node) -> (any HashFunction.Type)? {
     guard let hash = parameters[tag: 0]?.children.first?.oid, let mask = parameters[tag: 1]?.children.first,
-      mask.oid == [1, 2, 840, 113549, 1, 1, 8], mask.children.last?.oid == hash,
-      let salt = try? parameters[tag: 2]?.children.first.map({ try Int(derEncoded: $0) }),
-      parameters[tag: 3]?.children.first?.bytes ?? [1] == [1]
+      mask.oid == mgf1, mask.children.last?.oid == hash,
+      let salt = try? parameters[tag: 2]?.children.first.map({ try Int(derEncoded: $0) })
     else { return nil }
+    if let trailerField = parameters[tag: 3]?.children.first, trailerField.bytes != [1] { return nil }
     switch (hash, salt) {
     case ([2, 16, 840, 1, 101, 3, 4, 2, 1], 32): return SHA256.self
     case ([2, 16, 840, 1, 101, 3, 4, 2, 2], 48): return SHA384.self

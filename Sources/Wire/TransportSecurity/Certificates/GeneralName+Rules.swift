@@ -33,10 +33,11 @@ extension GeneralName {
     case .rfc822Name(let text): return text.contains("@") ? Self.mailbox(text) != nil : isDomain(text)
     case .ipAddress(let range):
       // An address, and a mask of ones followed by zeros.
-      let mask = range.bytes.suffix(range.bytes.count / 2).drop { $0 == 0xff }
-      let last = mask.first ?? 0
-      return [8, 32].contains(range.bytes.count) && last.nonzeroBitCount + last.trailingZeroBitCount == 8
-        && mask.dropFirst().allSatisfy { $0 == 0 }
+      let maskAfterFullBytes = range.bytes.suffix(range.bytes.count / 2).drop { $0 == 0xff }
+      let partialByte = maskAfterFullBytes.first ?? 0
+      let hasOnlyLeadingOnes = partialByte.nonzeroBitCount + partialByte.trailingZeroBitCount == 8
+      return [8, 32].contains(range.bytes.count) && hasOnlyLeadingOnes
+        && maskAfterFullBytes.dropFirst().allSatisfy { $0 == 0 }
     default: return true
     }
   }
@@ -53,15 +54,15 @@ extension GeneralName {
     }
   }
 
-  /// Whether a CA with these constraints may sign for this name. A kind of name without constraints is free.
+  /// Whether a CA with these constraints may sign for this name. A kind of name without constraints is allowed.
   func isAllowed(by constraints: NameConstraints) -> Bool {
     guard canBeConstrained else { return false }
-    let permitted = constraints.permittedSubtrees.compactMap { lies(in: $0, orOverlaps: false) }
+    let permitted = constraints.permittedSubtrees.compactMap { isWithin($0, orOverlaps: false) }
     return (permitted.isEmpty || permitted.contains(true))
-      && !constraints.excludedSubtrees.contains { lies(in: $0, orOverlaps: true) == true }
+      && !constraints.excludedSubtrees.contains { isWithin($0, orOverlaps: true) == true }
   }
 
-  /// Below a CA with any constraints, Go refuses names that it couldn't compare with them.
+  /// False for a name that Go can't compare with constraints. Go rejects such a name if its CA has any constraints.
   private var canBeConstrained: Bool {
     switch self {
     case .dnsName(let name): return Self.isDomain(name[...])
@@ -73,10 +74,10 @@ extension GeneralName {
     }
   }
 
-  /// - Parameter orOverlaps: whether a wildcard counts if some of its names lie in the constraint.
+  /// - Parameter orOverlaps: whether a wildcard counts if only some of the names that it matches are in the constraint.
   /// - Returns: nil if the constraint is for another kind of name.
-  private func lies(in constraint: GeneralName, orOverlaps: Bool) -> Bool? {
-    func lies(_ name: Substring, in domain: String) -> Bool {
+  private func isWithin(_ constraint: GeneralName, orOverlaps: Bool) -> Bool? {
+    func isName(_ name: Substring, in domain: String) -> Bool {
       let (name, domain) = (name.lowercased(), domain.lowercased())
       // `.example.com` stands for the subdomains alone.
       if domain.isEmpty || name == domain || name.hasSuffix(domain.hasPrefix(".") ? domain : "." + domain) {
@@ -86,16 +87,19 @@ extension GeneralName {
       return orOverlaps && name.hasPrefix("*") && !parent.isEmpty && parent == domain.drop { $0 != "." }
     }
     switch (self, constraint) {
-    case (.dnsName(let name), .dnsName(let domain)): return lies(name[...], in: domain)
+    case (.dnsName(let name), .dnsName(let domain)): return isName(name[...], in: domain)
     case (.uniformResourceIdentifier(let uri), .uniformResourceIdentifier(let domain)):
-      return lies(Self.host(of: uri), in: domain)
+      return isName(Self.host(of: uri), in: domain)
     case (.rfc822Name(let address), .rfc822Name(let allowed)):
       guard let own = Self.mailbox(address) else { return false }
-      return Self.mailbox(allowed).map { $0 == own } ?? lies(own.domain[...], in: allowed)
+      if let allowedMailbox = Self.mailbox(allowed) { return allowedMailbox == own }
+      return isName(own.domain[...], in: allowed)
     case (.ipAddress(let address), .ipAddress(let range)):
       let size = address.bytes.count
-      return range.bytes.count == 2 * size
-        && zip(zip(address.bytes, range.bytes), range.bytes.suffix(size)).allSatisfy { ($0.0 ^ $0.1) & $1 == 0 }
+      guard range.bytes.count == 2 * size else { return false }
+      let network = range.bytes.prefix(size)
+      let mask = range.bytes.suffix(size)
+      return zip(address.bytes, mask).map(&) == zip(network, mask).map(&)
     default: return nil
     }
   }
@@ -108,7 +112,7 @@ extension GeneralName {
       }
   }
 
-  /// The text before a first colon must be a scheme, which `10.0.0.1` in `10.0.0.1:2379` isn't. A URI may also have none.
+  /// True if the URI has a valid scheme or none. `10.0.0.1:2379` fails, because its host is parsed as a scheme.
   private static func hasValidScheme(_ uri: String) -> Bool {
     let firstSegment = uri.prefix { !"/?#".contains($0) }
     guard let colon = firstSegment.firstIndex(of: ":") else { return true }

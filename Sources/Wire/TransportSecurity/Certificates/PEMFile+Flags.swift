@@ -2,7 +2,7 @@ import DiskIO
 import EtcdAPI
 
 extension PEMFile {
-  /// Reads what a file holds.
+  /// Reads a PEM file, and extracts a part of it. Errors name the file and its flag.
   ///
   /// - Parameters:
   ///   - flag: the flag that names the file.

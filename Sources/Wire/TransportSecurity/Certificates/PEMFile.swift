@@ -17,13 +17,13 @@ public struct PEMFile {
   /// - Returns: at least one certificate.
   public func certificates() throws(Problem) -> [NIOSSLCertificate] {
     if let found = try? NIOSSLCertificate.fromPEMBytes(Array(text.utf8)), !found.isEmpty { return found }
-    throw problem(wanted: "certificate", "a certificate")
+    throw problem(wanted: "certificate")
   }
 
   /// - Returns: a bundle with at least one certificate.
   func caBundle() throws(Problem) -> CABundle {
     let bundle = CABundle(PEMBlock.all(in: Array(text.utf8)))
-    if bundle.entries.isEmpty { throw problem(wanted: "certificate", "a certificate") }
+    if bundle.entries.isEmpty { throw problem(wanted: "certificate") }
     return bundle
   }
 
@@ -35,29 +35,29 @@ public struct PEMFile {
     }
     // Like Go, try every form of key, whatever its label says.
     for label in ["PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"] {
-      let lines = text.split(whereSeparator: \.isNewline).map { line in
-        line.contains("PRIVATE KEY-----")
-          ? "-----\(line.contains("BEGIN") ? "BEGIN" : "END") \(label)-----\n" : "\(line)\n"
+      let lines = text.split(whereSeparator: \.isNewline).map { line -> String in
+        guard line.contains("PRIVATE KEY-----") else { return "\(line)\n" }
+        let boundary = line.contains("BEGIN") ? "BEGIN" : "END"
+        return "-----\(boundary) \(label)-----\n"
       }
       if let key = try? NIOSSLPrivateKey(bytes: Array(lines.joined().utf8), format: .pem) { return key }
     }
-    throw problem(wanted: "private key", "a private key")
+    throw problem(wanted: "private key")
   }
 
-  private func problem(wanted: String, _ one: String) -> Problem {
+  private func problem(wanted: String) -> Problem {
     if text.isEmpty { return Problem(description: "the file is empty") }
     // DER begins with a SEQUENCE, as does PKCS#12.
     if text.utf8.first == 0x30, !text.contains("-----BEGIN ") {
       return Problem(description: "the file is binary, perhaps DER; convert it to PEM with `openssl`")
     }
-    let contents = [
-      ("CERTIFICATE REQUEST-----", "a certificate signing request"), ("CERTIFICATE-----", "a certificate"),
-      ("PRIVATE KEY-----", "a private key"), ("PUBLIC KEY-----", "a public key"),
+    let kinds: [(marker: String, name: String)] = [
+      ("CERTIFICATE REQUEST-----", "certificate signing request"), ("CERTIFICATE-----", "certificate"),
+      ("PRIVATE KEY-----", "private key"), ("PUBLIC KEY-----", "public key"),
     ]
-    if let found = contents.first(where: { text.contains($0.0) })?.1 {
-      return Problem(
-        description: found == one
-          ? "the \(wanted) in the file is damaged" : "the file contains \(found), but no \(wanted)")
+    if let found = kinds.first(where: { text.contains($0.marker) })?.name {
+      if found == wanted { return Problem(description: "the \(wanted) in the file is damaged") }
+      return Problem(description: "the file contains a \(found), but no \(wanted)")
     }
     return Problem(description: "the file contains no \(wanted) in PEM format")
   }

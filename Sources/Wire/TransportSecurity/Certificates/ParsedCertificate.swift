@@ -5,14 +5,14 @@ import SwiftASN1
 
 /// An X.509 certificate, read as Go reads it.
 ///
-/// swift-certificates' own type can't hold some that etcd accepts, such as one signed with RSA-PSS.
+/// swift-certificates' own type can't represent some certificates that etcd accepts, such as those signed with RSA-PSS.
 ///
 ///     Certificate = { { [0] version?, serial, algorithm, issuer, validity, subject, key, …, [3] extensions? },
 ///                     algorithm, signature }
 public struct ParsedCertificate: Sendable, Equatable {
   /// The part that the issuer has signed.
   let signedBytes: ArraySlice<UInt8>
-  /// Earlier versions have no extensions.
+  /// True for X.509 version 3, which is the only version with extensions.
   let isVersion3: Bool
   let serial: ArraySlice<UInt8>
   let issuerName: CertificateName
@@ -33,20 +33,24 @@ public struct ParsedCertificate: Sendable, Equatable {
   /// - Returns: nil if the bytes aren't a certificate in DER.
   public init?(_ der: [UInt8]) {
     guard let parts = try? DER.parse(der).children, parts.count == 3 else { return nil }
-    let fields = parts[0].children.filter { $0.identifier.tagClass == .universal }
+    let body = parts[0]
+    // The untagged fields are the serial, algorithm, issuer, validity, subject and key.
+    let fields = body.children.filter { $0.identifier.tagClass == .universal }
     guard fields.count == 6, fields[3].children.count == 2,
-      let version = try? parts[0][tag: 0]?.children.first.map({ try Int(derEncoded: $0) }) ?? 0, 0...2 ~= version,
+      let version = try? body[tag: 0]?.children.first.map({ try Int(derEncoded: $0) }) ?? 0, 0...2 ~= version,
       let notBefore = Self.date(fields[3].children[0]), let notAfter = Self.date(fields[3].children[1])
     else { return nil }
-    signedBytes = parts[0].encodedBytes
-    isVersion3 = version == 2
+    signedBytes = body.encodedBytes
+    isVersion3 = version == 2  // Versions are encoded starting from 0.
     serial = fields[0].bytes
     issuerName = CertificateName(fields[2])
     subjectName = CertificateName(fields[4])
-    (self.notBefore, self.notAfter) = (notBefore, notAfter)
+    self.notBefore = notBefore
+    self.notAfter = notAfter
     key = CertificateKey(fields[5])
     signature = CertificateSignature(algorithm: parts[1], value: parts[2])
-    extensions = CertificateExtensions(isVersion3 ? parts[0][tag: 3]?.children.first?.children ?? [] : [])
+    let extensionList = isVersion3 ? body[tag: 3]?.children.first : nil
+    extensions = CertificateExtensions(extensionList?.children ?? [])
     hasOneAlgorithm = fields[1].encodedBytes == parts[1].encodedBytes
   }
 
@@ -59,15 +63,15 @@ public struct ParsedCertificate: Sendable, Equatable {
     left.signedBytes == right.signedBytes && left.signature.value.encodedBytes == right.signature.value.encodedBytes
   }
 
-  /// Why Go doesn't read this certificate, such as `has a negative serial number`; nil if it does.
+  /// Why Go refuses to parse this certificate, such as `has a negative serial number`; nil if there is no defect.
   var defect: String? {
-    if serial.first ?? 0 >= 0x80 { return "has a negative serial number" }
+    if let firstByte = serial.first, firstByte >= 0x80 { return "has a negative serial number" }
     if !hasOneAlgorithm { return "specifies two different signature algorithms" }
     if !subjectName.isReadable || !issuerName.isReadable { return "has a subject or issuer that isn't valid text" }
     return key.defect ?? extensions.defect
   }
 
-  /// A text such as `expired on 2021-01-31` or `is valid only from 2031-01-31`; nil if the certificate is valid now.
+  /// A text such as `expired on 2021-01-31` or `is not valid until 2031-01-31`; nil if the certificate is valid now.
   func validityProblem(at now: Date = Date()) -> String? {
     if now > notAfter { return "expired on \(Self.day(notAfter))" }
     if now < notBefore { return "is not valid until \(Self.day(notBefore))" }
@@ -93,7 +97,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   }
 }
 
-// Single questions, for a diagnosis. Only ``CertificateVerifier`` decides whether a certificate is accepted.
+// Individual checks for a diagnosis. Only ``CertificateVerifier`` decides whether a certificate is accepted.
 extension ParsedCertificate {
   public func names(_ host: String) -> Bool { AllowedName(host).isIn(self) }
 

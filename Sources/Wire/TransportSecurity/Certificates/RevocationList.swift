@@ -2,8 +2,8 @@ import DiskIO
 import EtcdAPI
 import SwiftASN1
 
-/// The serial numbers of revoked certificates (RFC 5280). Like etcd, it doesn't check the signature and dates of the list,
-/// and ignores which CA issued a certificate.
+/// The serial numbers of revoked certificates (RFC 5280). Like etcd, this type doesn't check the signature and dates of
+/// the list, and ignores which CA issued a certificate.
 ///
 ///     CertificateList = { { version?, algorithm, issuer, thisUpdate, nextUpdate?, { { serial, date, … } … }?, … }, … }
 struct RevocationList: Sendable {
@@ -46,13 +46,13 @@ struct RevocationList: Sendable {
   func contains(_ certificate: ParsedCertificate) -> Bool { serials.contains(Self.trimmed(certificate.serial)) }
 
   private static func serials(in der: [UInt8]) -> [[UInt8]]? {
-    // Go ignores what follows the list, such as a line break.
+    // Allow up to two trailing bytes, such as a line break, because Go ignores what follows the list.
     let whole = (0...2).lazy.compactMap { try? BER.parse(der.dropLast($0)) }.first
+    // Skip the optional version. The algorithm and the issuer come next, followed by one or two times.
     let fields = (whole?.children.first?.children ?? []).drop { $0.identifier == .integer }
     let rest = fields.dropFirst(2)
-    guard fields.prefix(2).allSatisfy({ $0.identifier == .sequence }), rest.first.map(isTime) == true else {
-      return nil
-    }
+    let hasAlgorithmAndIssuer = fields.prefix(2).allSatisfy { $0.identifier == .sequence }
+    guard hasAlgorithmAndIssuer, let thisUpdate = rest.first, isTime(thisUpdate) else { return nil }
     guard let revoked = rest.drop(while: isTime).first, revoked.identifier == .sequence else { return [] }
     var serials: [[UInt8]] = []
     for entry in revoked.children {

@@ -11,15 +11,16 @@ struct SelfSignedCertificate {
 
   /// - Parameter hosts: the DNS names and addresses that it is valid for; at least one.
   init(for hosts: [String], from start: Date, until end: Date) throws {
-    // etcd generates P-521 keys, which gRPC clients in C++ and Python refuse.
+    // Use P-256, because gRPC clients in C++ and Python refuse the P-521 keys that etcd generates.
     let key = Certificate.PrivateKey(P256.Signing.PrivateKey())
     let name = try DistinguishedName { OrganizationName("etcd") }
-    let names = hosts.map { host in
-      NetworkAddress.bytes(ofIP: host).map { GeneralName.ipAddress(.init(contentBytes: $0[...])) } ?? .dnsName(host)
+    let names = hosts.map { host -> GeneralName in
+      guard let address = NetworkAddress.bytes(ofIP: host) else { return .dnsName(host) }
+      return .ipAddress(.init(contentBytes: address[...]))
     }
     let extensions = try Certificate.Extensions {
       Critical(KeyUsage(digitalSignature: true, keyCertSign: true))
-      // A CA, so that clients accept it as --cacert. Some refuse etcd's, which aren't.
+      // Unlike etcd, mark the certificate as a CA, because some clients accept nothing else as --cacert.
       Critical(BasicConstraints.isCertificateAuthority(maxPathLength: nil))
       try ExtendedKeyUsage([.serverAuth])
       SubjectAlternativeNames(names)

@@ -2,8 +2,8 @@ import GRPCWire
 import SwiftASN1
 import X509
 
-/// A host name or an IP address that a certificate must contain in its subject alternative names (RFC 6125). There, a DNS
-/// name may begin with `*.` instead of its first label. As in Go, the common name doesn't count.
+/// A host name or an IP address that a certificate must contain in its subject alternative names (RFC 6125). A DNS name
+/// in the certificate may have `*` as its first label. As in Go, the common name doesn't count.
 struct AllowedName: Sendable {
   let text: String
   private let address: ArraySlice<UInt8>?
@@ -26,13 +26,13 @@ struct AllowedName: Sendable {
   }
 
   private func matches(_ pattern: String) -> Bool {
-    // Unicode has other characters whose lower case is in ASCII.
+    // Reject non-ASCII names first, because some Unicode characters become ASCII when they are lowercased.
     guard text.allSatisfy(\.isASCII) else { return false }
     let (name, pattern) = (text.lowercased(), pattern.lowercased())
     let wanted = Self.labels(name.hasSuffix(".") ? name.dropLast() : name[...])
     let found = Self.labels(pattern[...])
     let hasWildcard = found.count > 1 && found[0] == "*"
-    // Go compares other names only as they stand.
+    // Like Go, compare invalid host names literally, without wildcards.
     guard (wanted + found.dropFirst(hasWildcard ? 1 : 0)).allSatisfy(Self.isHostLabel) else {
       return name == pattern && !name.isEmpty && name != "."
     }
@@ -47,7 +47,7 @@ struct AllowedName: Sendable {
     !label.isEmpty && label.first != "-" && label.allSatisfy { $0.isLetter || $0.isNumber || "-_".contains($0) }
   }
 
-  /// 127.0.0.1 for ::ffff:127.0.0.1, as which an IPv6 port sees that client.
+  /// Converts an IPv4-mapped IPv6 address, such as ::ffff:127.0.0.1, to IPv4. Other addresses are unchanged.
   private static func unmapped(_ address: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
     address.starts(with: repeatElement(0, count: 10) + [0xff, 0xff]) ? address.dropFirst(12) : address
   }

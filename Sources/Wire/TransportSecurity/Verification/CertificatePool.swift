@@ -11,7 +11,7 @@ struct CertificatePool: Sendable {
   var isEmpty: Bool { bySubject.isEmpty }
 
   func contains(_ certificate: ParsedCertificate) -> Bool {
-    bySubject[certificate.subjectName.encoded]?.contains(certificate) == true
+    bySubject[certificate.subjectName.encoded, default: []].contains(certificate)
   }
 
   func possibleIssuers(of certificate: ParsedCertificate) -> [ParsedCertificate] {

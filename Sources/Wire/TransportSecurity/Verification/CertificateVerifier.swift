@@ -1,15 +1,15 @@
 import Essentials
 import EtcdAPI
 
-/// Decides whether to accept the certificates that a client, a peer or a server shows, with the verdicts of Go and so of etcd.
-/// BoringSSL only checks that the other side has the key of the first one.
+/// Decides whether to accept the certificates that a client, a peer or a server presents, by the same rules as Go and
+/// etcd. BoringSSL only checks that the other side has the private key of the leaf certificate.
 public struct CertificateVerifier: Sendable {
   /// For messages: `the server`, `the client` or `the peer`.
   private let owner: String
   private let usage: CertificateUsage
   private let trusted: TrustedCAs
   var revocations: RevocationList?
-  /// Why the list can't be read. As in etcd, nobody is accepted then, because anybody may be on it.
+  /// Why the revocation list can't be read. As in etcd, every certificate is then refused, because it may be revoked.
   var problemOfRevocations: EtcdError?
   /// The host that was dialled, as the user gave it; never the address that it resolved to.
   public var host: String?
@@ -73,9 +73,10 @@ public struct CertificateVerifier: Sendable {
     if !hostnames.isEmpty, !hostnames.contains(where: { AllowedName($0).isIn(leaf) }) {
       throw ChainProblem(leaf, leaf.mismatch(with: allowedHostnames.text), remedy: allowedHostnames.remedy)
     }
-    // By bytes: Swift's strings are also equal if they only look alike.
-    let (commonNames, own) = (allowedCommonNames.names, (leaf.subjectName.commonName ?? "").utf8)
-    if !commonNames.isEmpty, !commonNames.contains(where: { $0.utf8.elementsEqual(own) }) {
+    // Compare bytes, because Swift treats canonically equivalent strings as equal.
+    let commonNames = allowedCommonNames.names
+    let leafName = (leaf.subjectName.commonName ?? "").utf8
+    if !commonNames.isEmpty, !commonNames.contains(where: { $0.utf8.elementsEqual(leafName) }) {
       throw ChainProblem(leaf, "lacks the common name \(allowedCommonNames.text)", remedy: allowedCommonNames.remedy)
     }
   }

@@ -10,7 +10,7 @@ struct ChainRules {
   /// The rules for every certificate that is shown, even if the chain doesn't need it.
   func checkShown(_ certificate: ParsedCertificate) throws(ChainProblem) {
     try checkForm(of: certificate)
-    guard revocations?.contains(certificate) == true else { return }
+    guard let revocations, revocations.contains(certificate) else { return }
     let serial = certificate.serial.drop { $0 == 0 }.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     throw ChainProblem(certificate, "is revoked (serial \(serial))", remedy: replace(certificate))
   }
@@ -19,11 +19,9 @@ struct ChainRules {
   func checkAlone(_ certificate: ParsedCertificate) throws(ChainProblem) {
     try checkForm(of: certificate)
     if let problem = certificate.validityProblem(at: now) {
-      throw ChainProblem(
-        certificate, problem,
-        remedy: (now < certificate.notBefore
-          ? "wait until the certificate becomes valid" : "renew '\(certificate.subject)'")
-          + ", or correct this machine's clock")
+      let isNotYetValid = now < certificate.notBefore
+      let action = isNotYetValid ? "wait until the certificate becomes valid" : "renew '\(certificate.subject)'"
+      throw ChainProblem(certificate, problem, remedy: "\(action), or correct this machine's clock")
     }
     if !certificate.extensions.allow(usage) {
       throw ChainProblem(
@@ -37,7 +35,7 @@ struct ChainRules {
     try checkKey(of: certificate)
   }
 
-  /// Checks from the trusted end, so that no time is spent on keys that the maker of a forged chain chose.
+  /// Verifies the signatures, starting at the trusted end, so that no time is spent on keys that an attacker chose.
   ///
   /// - Parameter chain: from a leaf to a trusted certificate, in which each certificate names the next as its issuer.
   func checkSignatures(in chain: [ParsedCertificate]) throws(ChainProblem) {
@@ -64,7 +62,7 @@ struct ChainRules {
     for (index, authority) in chain.enumerated().dropFirst() {
       try checkAlone(authority)
       let extensions = authority.extensions
-      // Before version 3, nothing marked a CA. Go takes such a certificate for one only if it is trusted.
+      // Certificates before version 3 have no CA flag. Go accepts one as a CA only at the trusted end of the chain.
       let isAuthority = extensions.isAuthority ?? (!authority.isVersion3 && index == chain.count - 1)
       guard isAuthority, extensions.keyMaySignCertificates else {
         throw ChainProblem(
@@ -105,7 +103,9 @@ struct ChainRules {
     }
   }
 
-  private func replace(_ certificate: ParsedCertificate, _ quality: String? = nil) -> String {
-    "replace '\(certificate.subject)' with a new certificate" + (quality.map { " \($0)" } ?? "")
+  /// The remedy of replacing a certificate, optionally with a requirement for the new one.
+  private func replace(_ certificate: ParsedCertificate, _ requirement: String? = nil) -> String {
+    guard let requirement else { return "replace '\(certificate.subject)' with a new certificate" }
+    return "replace '\(certificate.subject)' with a new certificate \(requirement)"
   }
 }

@@ -1,14 +1,14 @@
 import X509
 
-/// Looks for a chain from a leaf to a trusted certificate that keeps all rules. There may be several candidates: CAs
-/// are renewed under the same name, and sign each other.
+/// Looks for a chain from a leaf to a trusted certificate that satisfies all rules. There may be several candidates,
+/// because CAs are renewed under the same name, and sign each other.
 struct ChainSearch {
   private let trusted: TrustedCAs
   private let intermediates: CertificatePool
   private let rules: ChainRules
-  /// Go's limit. A few dozen certificates that name each other would otherwise give more chains than can be tried.
+  /// Bounds the search, as in Go. A few dozen certificates that name each other would give too many chains to try.
   private var stepsLeft = 100
-  /// The most telling reason so far. A broken rule says more than a wrong signature, and that more than an unknown issuer.
+  /// The most informative failure so far. A broken rule takes precedence over a wrong signature.
   private var problem: ChainProblem?
   /// The last certificate whose issuer was looked for.
   private var top: ParsedCertificate?
@@ -28,37 +28,42 @@ struct ChainSearch {
   private mutating func complete(_ chain: [ParsedCertificate]) -> [ParsedCertificate]? {
     let last = chain[chain.count - 1]
     if !last.isSelfIssued { top = last }
-    for issuer in trusted.pool(for: rules.usage).possibleIssuers(of: last) where mayExtend(chain, by: issuer) {
+    for issuer in trusted.pool(for: rules.usage).possibleIssuers(of: last) {
+      stepsLeft -= 1
+      guard mayExtend(chain, by: issuer) else { continue }
       do {
         try rules.checkSignatures(in: chain + [issuer])
         try rules.checkAuthorities(in: chain + [issuer])
         return chain + [issuer]
       } catch {
-        if problem?.isUntrusted != false { problem = error }
+        if let problem, !problem.isUntrusted { continue }
+        problem = error
       }
     }
-    for issuer in intermediates.possibleIssuers(of: last) where mayExtend(chain, by: issuer) {
+    for issuer in intermediates.possibleIssuers(of: last) {
+      stepsLeft -= 1
+      guard mayExtend(chain, by: issuer) else { continue }
       if let complete = complete(chain + [issuer]) { return complete }
     }
     return nil
   }
 
-  /// Counts a step. False if none is left, or the same CA is already in the chain (RFC 4158, 5.2).
-  private mutating func mayExtend(_ chain: [ParsedCertificate], by issuer: ParsedCertificate) -> Bool {
-    stepsLeft -= 1
-    return stepsLeft >= 0
-      && !chain.contains {
-        $0.subjectName.encoded == issuer.subjectName.encoded && $0.key.encoded == issuer.key.encoded
-          && $0.extensions.alternativeNames == issuer.extensions.alternativeNames
-      }
+  /// False if the search has run out of steps, or the same CA is already in the chain (RFC 4158, 5.2).
+  private func mayExtend(_ chain: [ParsedCertificate], by issuer: ParsedCertificate) -> Bool {
+    guard stepsLeft >= 0 else { return false }
+    return !chain.contains {
+      $0.subjectName.encoded == issuer.subjectName.encoded && $0.key.encoded == issuer.key.encoded
+        && $0.extensions.alternativeNames == issuer.extensions.alternativeNames
+    }
   }
 
   private func unknownIssuer(of certificate: ParsedCertificate) -> ChainProblem {
+    var remedy = "if you trust the CA '\(certificate.issuer)', pass its certificate with \(trusted.flag)"
+    if !certificate.isSelfIssued {
+      remedy += ". An intermediate CA's certificate belongs in the same file as the certificate that it signed"
+    }
     var problem = ChainProblem(
-      certificate, "is signed by '\(certificate.issuer)', which is not trusted here",
-      remedy: "if you trust the CA '\(certificate.issuer)', pass its certificate with \(trusted.flag)"
-        + (certificate.isSelfIssued
-          ? "" : ". An intermediate CA's certificate belongs in the same file as the certificate that it signed"))
+      certificate, "is signed by '\(certificate.issuer)', which is not trusted here", remedy: remedy)
     problem.isUntrusted = true
     return problem
   }

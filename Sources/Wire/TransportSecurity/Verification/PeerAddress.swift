@@ -3,12 +3,12 @@ import GRPCWire
 import NIOCore
 import X509
 
-/// The address that another member, or a reader of metrics, connects from. As in etcd, its certificate must be valid for it: a certificate that
-/// was copied from another machine is refused.
+/// The address from which another member, or a reader of metrics, connects. As in etcd, the certificate must be valid
+/// for this address, so that a certificate that was copied from another machine is refused.
 ///
 ///     no address and no DNS name in the certificate     valid anywhere
 ///     the address itself                                valid
-///     DNS names                                         valid if one of them resolves to the address, or the address to it
+///     DNS names                                         valid if a forward or reverse lookup matches one of them
 struct PeerAddress: Sendable {
   private let address: SocketAddress
   private let name: AllowedName
@@ -38,7 +38,7 @@ struct PeerAddress: Sendable {
     let reverseMatch = loop.makePromise(of: Bool.self)
     startThread { reverseMatch.succeed(hasReverseName(among: names)) }
     var isValid = reverseMatch.futureResult
-    // The resolver would end a name at a zero byte.
+    // Skip wildcards, and names with control characters: the resolver would truncate a name at a zero byte.
     for host in names where !host.hasPrefix("*") && host.printable == host {
       isValid = isValid.flatMap { $0 ? loop.makeSucceededFuture(true) : isAddress(of: host, on: loop) }
     }

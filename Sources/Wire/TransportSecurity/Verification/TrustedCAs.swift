@@ -2,16 +2,16 @@ import DiskIO
 import EtcdAPI
 import Platform
 
-/// The certificates in which a chain may end. As in Go, they needn't have signed themselves, and one that is not a CA
-/// vouches only for itself.
+/// The trust anchors, at which a chain may end. As in Go, an anchor need not be self-signed, and an anchor that is not
+/// a CA can verify only itself.
 public struct TrustedCAs: Sendable {
   private let forServers: CertificatePool
   private let forClients: CertificatePool
   /// The flag that names their file.
   let flag: String
-  /// Those of the file; none for the system's.
+  /// The certificates in the CA file; empty if the system's CAs are used.
   public let given: [ParsedCertificate]
-  /// One for each part of the file that was skipped.
+  /// A warning for each certificate in the file that was skipped.
   public let warnings: [String]
 
   /// - Throws: an error that names the file, if it can't be used.
@@ -28,7 +28,7 @@ public struct TrustedCAs: Sendable {
 
   /// The CAs that this machine trusts; possibly none.
   ///
-  /// - Parameter flag: the one that names other CAs instead.
+  /// - Parameter flag: the flag with which the user could specify other CAs, for error messages.
   public init(systemOr flag: String) {
     forServers = SystemCAs.read()
     forClients = forServers
@@ -39,9 +39,9 @@ public struct TrustedCAs: Sendable {
 
   func pool(for usage: CertificateUsage) -> CertificatePool { usage == .serverAuth ? forServers : forClients }
 
-  /// The CAs in the file, or the system's without one.
+  /// Reads the CAs in the file, or the system's CAs if `file` is nil.
   ///
-  /// - Throws: if the file can't be used, or the system has none, because no certificate could be verified.
+  /// - Throws: if the file can't be used, or if there is no file and the system has no CAs.
   public static func read(_ file: String?, from flag: String, containing bytes: [UInt8]? = nil) throws(EtcdError)
     -> TrustedCAs
   {
@@ -72,18 +72,29 @@ private enum SystemCAs {
 
   static func read() -> CertificatePool {
     let file = variable("SSL_CERT_FILE") ?? files.first { FileStamp($0) != nil }
-    let inFolders = (variable("SSL_CERT_DIR")?.split(separator: ":").map(String.init) ?? folders).flatMap { folder in
-      ((try? PosixDisk().list(folder)) ?? []).map { "\(folder)/\($0)" }
+    let searchedFolders = variable("SSL_CERT_DIR")?.split(separator: ":").map(String.init) ?? folders
+    let inFolders = searchedFolders.flatMap { folder in
+      let names = (try? PosixDisk().list(folder)) ?? []
+      return names.map { "\(folder)/\($0)" }
     }
-    // The directories hold several links to each file, and the file repeats their certificates.
+    // Skip duplicates: the directories hold several links to each file, and the bundle repeats their certificates.
     var seenFiles: Set<FileStamp?> = []
     var seenCertificates: Set<[UInt8]> = []
-    let encoded = ([file].compactMap { $0 } + inFolders).filter { seenFiles.insert(FileStamp($0)).inserted }
-      .flatMap { PEMBlock.contents(labelled: "CERTIFICATE", in: (try? PosixDisk().read($0, limit: .standard)) ?? []) }
-    return CertificatePool(encoded.filter { seenCertificates.insert($0).inserted }.compactMap(ParsedCertificate.init))
+    var certificates: [ParsedCertificate] = []
+    for path in [file].compactMap(\.self) + inFolders {
+      let isNewFile = seenFiles.insert(FileStamp(path)).inserted
+      guard isNewFile, let bytes = try? PosixDisk().read(path, limit: .standard) else { continue }
+      for der in PEMBlock.contents(labelled: "CERTIFICATE", in: bytes) {
+        let isNewCertificate = seenCertificates.insert(der).inserted
+        if isNewCertificate, let certificate = ParsedCertificate(der) { certificates.append(certificate) }
+      }
+    }
+    return CertificatePool(certificates)
   }
 
   private static func variable(_ name: String) -> String? {
-    getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+    guard let pointer = getenv(name) else { return nil }
+    let value = String(cString: pointer)
+    return value.isEmpty ? nil : value
   }
 }
