@@ -22,7 +22,7 @@ extension TLSConfiguration {
     // Give BoringSSL no trusted roots, so that a connection without a verifier fails instead of being accepted.
     trustRoots = .certificates([])
     minimumTLSVersion = .tlsv12
-    // P-521 and Ed25519 aren't among BoringSSL's defaults. Go accepts them, and etcd's `--auto-tls` generates P-521 keys.
+    // BoringSSL's defaults lack P-521 and Ed25519. Go accepts them, and etcd's `--auto-tls` generates P-521 keys.
     curves = [.x25519_MLKEM768, .x25519, .secp256r1, .secp384r1, .secp521r1]
     verifySignatureAlgorithms = [
       .ecdsaSecp256R1Sha256, .rsaPssRsaeSha256, .rsaPkcs1Sha256, .ecdsaSecp384R1Sha384, .rsaPssRsaeSha384,

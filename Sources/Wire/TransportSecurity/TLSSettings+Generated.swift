@@ -4,7 +4,7 @@ import EtcdAPI
 import Logging
 
 extension TLSSettings {
-  /// Settings for `--auto-tls`, with a self-signed certificate. The first start generates it. Later starts use it again,
+  /// Settings for `--auto-tls`, with a self-signed certificate. The first start generates it. Later starts reuse it,
   /// because clients may have been configured to trust it.
   ///
   /// - Parameters:

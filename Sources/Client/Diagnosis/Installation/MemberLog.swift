@@ -31,7 +31,7 @@ struct MemberLog: Sendable {
     "invalid database", "checksum error", "file size too small", "unexpected fault address",
     "failed to read WAL, cannot be repaired", "read wal error (",
   ]
-  /// The errors of etcd and etch when the leader remembers entries that the member lacks, as after a start without data.
+  /// The errors of a member that lacks entries that the leader expects it to have, as after a start without data.
   private static let lostEntryPrefixes = ["tocommit(", "entries are missing from this member's Raft log"]
 
   private let entries: [LogEntry]
