@@ -47,8 +47,8 @@ struct Configuration: Sendable, Equatable {
       return next
     }
     guard !isJoint else { throw .alreadyJoint }
-    let isJoint = change.transition != .auto || change.changes.count > 1
-    if isJoint {
+    let entersJoint = change.transition != .auto || change.changes.count > 1
+    if entersJoint {
       guard !voters.incoming.isEmpty else { throw .noVoters }
       next.voters.outgoing = voters.incoming
       next.autoLeave = change.transition != .jointExplicit

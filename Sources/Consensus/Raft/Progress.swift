@@ -19,11 +19,11 @@ struct Progress: Sendable {
   private(set) var state = State.probe(isPaused: false)
   private(set) var inflight: Inflight
   var isLearner = false
-  /// Whether a message came from it since the last quorum check.
+  /// Whether the member has sent a message since the last quorum check.
   var isActive = false
   /// The newest read for which this member has confirmed the leader.
   var confirmedRead: UInt64 = 0
-  /// The highest commit index sent to it, limited to the entries it had.
+  /// The highest commit index sent to the member, capped at the last entry that it had or was sent.
   var sentCommit: UInt64 = 0
   /// Whether to send an empty append even if the window is full, to find out whether messages were lost.
   private var needsProbe = false
@@ -39,15 +39,17 @@ struct Progress: Sendable {
   /// Whether to send an append now: with entries, with a commit index that is new to the member, or as a probe.
   func needsMessage(lastIndex: UInt64, committed: UInt64) -> Bool {
     switch state {
-    case .probe(let isPaused): !isPaused
-    case .replicate: needsProbe || !inflight.isFull && (next <= lastIndex || min(committed, next - 1) > sentCommit)
-    case .snapshot: false
+    case .probe(let isPaused): return !isPaused
+    case .replicate:
+      if needsProbe { return true }
+      return !inflight.isFull && (next <= lastIndex || min(committed, next - 1) > sentCommit)
+    case .snapshot: return false
     }
   }
 
   var canCarryEntries: Bool { state != .replicate || !inflight.isFull }
 
-  /// Notes that an append was sent with this many entries, from `next` on.
+  /// Records that an append was sent with `count` entries, starting at `next`.
   mutating func sent(_ count: Int, byteCount: Int, commit: UInt64) {
     let last = next - 1 + UInt64(count)
     sentCommit = min(commit, last)
@@ -69,7 +71,7 @@ struct Progress: Sendable {
 
   // MARK: Responses
 
-  /// Notes that the logs match up to an index.
+  /// Records that the logs match up to an index.
   /// - Parameter firstIndex: where the leader's log begins.
   /// - Returns: whether that index is new.
   mutating func acknowledged(upTo index: UInt64, firstIndex: UInt64) -> Bool {
@@ -80,8 +82,8 @@ struct Progress: Sendable {
       next = max(next, index + 1)
     }
     switch state {
-    // An acknowledgement that isn't new must answer the probe itself: members also answer messages of an earlier term,
-    // with index 0.
+    // A repeated index ends probing only if it answers the probe. Members also answer messages of an earlier term, with
+    // index 0, and those responses say nothing about their logs.
     case .probe where isNew || index == next - 1: becomeReplicate()
     // Resume only if the leader's log continues what the member now has.
     case .snapshot where isNew && match + 1 >= firstIndex: becomeReplicate()
@@ -90,7 +92,7 @@ struct Progress: Sendable {
     return isNew
   }
 
-  /// Notes that the member's log doesn't match at `index`.
+  /// Records that the member's log doesn't match at `index`.
   /// - Parameter hint: the last index at which it may match.
   mutating func rejected(_ index: UInt64, hint: UInt64) {
     // An old response: the member has since acknowledged that index.
@@ -104,8 +106,7 @@ struct Progress: Sendable {
     }
   }
 
-  /// Allows one append beyond the window: the member responds to heartbeats but not to earlier appends, so these may be
-  /// lost.
+  /// Allows one append even if sending is paused or the window is full, in case earlier appends were lost.
   mutating func allowProbe() {
     switch state {
     case .probe: state = .probe(isPaused: false)
@@ -122,7 +123,7 @@ struct Progress: Sendable {
     next = match + 1
   }
 
-  /// Notes the end of the snapshot's transfer. The next append waits for a response to it or to a heartbeat.
+  /// Records the end of a snapshot transfer. Appends pause until the member answers the snapshot or a heartbeat.
   mutating func snapshotEnded(isDelivered: Bool) {
     guard case .snapshot(let index) = state else { return }
     reset(to: .probe(isPaused: true))
@@ -150,7 +151,7 @@ struct Inflight: Sendable {
 
   private let messageLimit: Int
   private let byteLimit: Int
-  /// Those before `start` are answered. Removing them one at a time would move the others each time.
+  /// Sent messages, oldest first. Items before `start` are answered, and are removed in bulk to limit copying.
   private var items: [Item] = []
   private var start = 0
   private var byteCount = 0

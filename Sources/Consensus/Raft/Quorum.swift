@@ -11,17 +11,19 @@ struct Voters: Sendable, Equatable {
   mutating func insert(_ id: UInt64) { self = Voters(ids + [id]) }
   mutating func remove(_ id: UInt64) { ids.removeAll { $0 == id } }
 
-  /// The highest value that a majority has reached; the maximum if there are no voters, since an empty half never holds
-  /// back a joint configuration.
+  /// The highest index that a majority has reached. Returns `.max` if there are no voters, so that the empty half of
+  /// `JointVoters` never limits the result.
   func reachedByQuorum(_ index: (UInt64) -> UInt64) -> UInt64 {
     guard !ids.isEmpty else { return .max }
     // Called for every response. For a few voters, counting is faster than sorting a copy.
     return ids.reduce(0) { highest, id in
       let candidate = index(id)
-      return candidate > highest && ids.count(where: { index($0) >= candidate }) >= quorum ? candidate : highest
+      let isNewHighest = candidate > highest && ids.count(where: { index($0) >= candidate }) >= quorum
+      return isNewHighest ? candidate : highest
     }
   }
 
+  /// Tallies an election. `vote` returns nil for a voter that hasn't answered yet.
   func result(_ vote: (UInt64) -> Bool?) -> VoteResult {
     guard !ids.isEmpty else { return .won }
     if ids.count(where: { vote($0) == true }) >= quorum { return .won }

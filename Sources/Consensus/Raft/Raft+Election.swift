@@ -8,17 +8,20 @@ extension Raft {
   /// Starts an election without waiting for the timeout.
   public mutating func campaign() { campaign(isTransfer: false) }
 
-  /// Starts an election if this member may campaign. While a committed membership change waits to be applied it
-  /// doesn't, because the change could decide who may vote.
+  /// Starts an election, unless this member may not campaign or a committed membership change is still unapplied. Such
+  /// a change could alter the set of voters.
   mutating func campaign(isTransfer: Bool) {
     guard role != .leader, isPromotable else { return }
-    guard !log.hasUnappliedMembershipChange else { return hasDeferredTransfer = isTransfer }
+    guard !log.hasUnappliedMembershipChange else {
+      hasDeferredTransfer = isTransfer
+      return
+    }
     if settings.hasPreVote && !isTransfer { becomePreCandidate() } else { becomeCandidate(isTransfer: isTransfer) }
   }
 
-  /// Reports that a member's process ended: its connection closed, and a new one is refused. If that member led, a
-  /// follower campaigns after a short random delay instead of a whole election timeout. If the leader lives after all,
-  /// its next message restores it; only time is at stake.
+  /// Reports that a member's process seems to have ended: its connection closed, and a new one was refused. If that
+  /// member is the leader, this follower campaigns after a short random delay instead of a whole election timeout. A
+  /// false report is safe: the leader's next message makes this member follow it again.
   public mutating func suspectLeader(_ member: UInt64) {
     guard role == .follower, leader == member else { return }
     leader = 0
@@ -58,10 +61,10 @@ extension Raft {
   /// Answers a vote or pre-vote request (paper, 5.2 and 5.4.1).
   mutating func handle(voteRequest message: RaftMessage) {
     let isPreVote = message.type == .msgPreVote
-    let isFree = vote == message.from || (vote == 0 && leader == 0) || (isPreVote && message.term > term)
+    let canVote = vote == message.from || (vote == 0 && leader == 0) || (isPreVote && message.term > term)
     let isUpToDate = log.isUpToDate(lastIndex: message.index, lastTerm: message.logTerm)
     // Learners vote, too: the candidate may know of a promotion that this member hasn't applied yet, and need its vote.
-    let isGranted = isFree && isUpToDate && !(isPreVote && winsTie(against: message))
+    let isGranted = canVote && isUpToDate && !(isPreVote && winsTie(against: message))
     sendAfterWrite(isPreVote ? .msgPreVoteResp : .msgVoteResp, to: message.from) {
       if isGranted { $0.term = message.term }
       $0.reject = !isGranted
@@ -70,13 +73,13 @@ extension Raft {
       ticksSinceElection = 0
       vote = message.from
     }
-    // The candidate may not know that this member was removed, or this member may not know that it was promoted. Then
-    // it may be the only one that can win an election.
+    // The candidate counts this member as a voter, even if this member's own configuration doesn't. With its newer log,
+    // this member may be the only one that can win an election, so it must be allowed to campaign.
     mayCampaignAsNonvoter = !isUpToDate && !configuration.voters.isEmpty
   }
 
-  /// Whether this member refuses a pre-vote because it sent its own in the same tick, with an equal log and a higher
-  /// ID. Otherwise each of the two could vote for itself, and neither win.
+  /// Breaks a tie between two pre-candidates that started in the same tick with equal logs: the higher ID wins. Without
+  /// this rule both could become candidates and split the vote.
   private func winsTie(against rival: RaftMessage) -> Bool {
     role == .preCandidate && ticksSinceElection == 0 && rival.from < id
       && rival.index == log.lastIndex && rival.logTerm == log.lastTerm
@@ -88,8 +91,8 @@ extension Raft {
     case .pending: break
     case .lost: becomeFollower(in: term)
     case .won where role == .preCandidate: becomeCandidate(isTransfer: false)
-    // Even with enough votes, wait until its own is on disk. A crash could make it forget that vote and win the same
-    // term again, with different entries at the same indices.
+    // A candidate waits until its own vote is on disk. Otherwise it could crash, forget that vote and win the same term
+    // again, with different entries at the same indices.
     case .won: if ownVote == nil { becomeLeader() }
     }
   }

@@ -7,9 +7,9 @@ extension Raft {
       // Committed entries match; the leader can continue after them.
       return acknowledge(upTo: log.committed, to: message.from)
     }
-    if let agreed = log.append(message.entries, after: message.index, term: message.logTerm) {
-      log.commit(to: min(message.commit, agreed))
-      acknowledge(upTo: agreed, to: message.from)
+    if let lastMatch = log.append(message.entries, after: message.index, term: message.logTerm) {
+      log.commit(to: min(message.commit, lastMatch))
+      acknowledge(upTo: lastMatch, to: message.from)
     } else {
       let hint = log.lastPossibleMatch(at: message.index, term: message.logTerm)
       sendAfterWrite(.msgAppResp, to: message.from) {
@@ -21,7 +21,7 @@ extension Raft {
     }
   }
 
-  /// Tells the leader that the logs match up to an index. One response for a whole batch is enough.
+  /// Tells the leader that the logs match up to an index. Consecutive acknowledgements are merged into one.
   private mutating func acknowledge(upTo index: UInt64, to leader: UInt64) {
     if let last = outgoing.messagesAfterWrite.indices.last,
       outgoing.messagesAfterWrite[last].isAcknowledgement(to: leader, in: term)
@@ -33,10 +33,13 @@ extension Raft {
   }
 
   mutating func handle(heartbeat message: RaftMessage) {
-    // A leader never announces an index that this member hasn't acknowledged: this member lost its log.
-    guard message.commit <= log.lastIndex else { return lostIndex = message.commit }
+    // A heartbeat's commit index never exceeds what this member acknowledged, so a shorter log has lost entries.
+    guard message.commit <= log.lastIndex else {
+      lostIndex = message.commit
+      return
+    }
     log.commit(to: message.commit)
-    // Don't wait for the disk: the response confirms who leads and says nothing about the log, and reads wait for it.
+    // Respond without waiting for the disk, which would delay reads. The response says nothing about the log.
     send(.msgHeartbeatResp, to: message.from) { $0.context = message.context }
   }
 

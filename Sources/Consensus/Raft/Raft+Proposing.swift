@@ -26,8 +26,8 @@ public struct ProposalPlace: Sendable, Equatable {
 extension Raft {
   /// Proposes entries, which stay in this order with no others between them.
   ///
-  /// - Returns: their place in the log; nil if this member is a follower. It forwards them to the leader, and they may
-  ///   get lost.
+  /// - Returns: the entries' place in the log, or nil on a follower. A follower forwards the entries to the leader,
+  ///   with no guarantee of delivery.
   @discardableResult
   public mutating func propose(_ data: [Data]) throws(ProposalError) -> ProposalPlace? {
     try propose(
@@ -87,19 +87,19 @@ extension Raft {
     }
   }
 
-  /// Forwards a message to the leader, whatever its term will be then.
+  /// Forwards a message to the leader without setting its term, so that a change of term doesn't invalidate it.
   mutating func forward(_ message: RaftMessage) {
     var message = message
     message.to = leader
     outgoing.messages.append(message)
   }
 
-  /// Refuses a second membership change before the first is applied (thesis, 4.1), and one that could not be applied:
-  /// once it is committed it's too late to refuse, and etcd's members would panic.
+  /// Refuses a membership change if another is still unapplied (thesis, 4.1), or if the change is invalid. An invalid
+  /// change must not be committed, because etcd's members panic when they apply it.
   private func checkMembershipChange(in entries: [RaftEntry]) throws(ProposalError) {
     guard let first = entries.firstIndex(where: { $0.type != .entryNormal }) else { return }
-    let isOnly = entries[(first + 1)...].allSatisfy { $0.type == .entryNormal }
-    guard isOnly, pendingConfIndex <= log.applied else { throw .membershipChanging }
+    let isOnlyChange = entries[(first + 1)...].allSatisfy { $0.type == .entryNormal }
+    guard isOnlyChange, pendingConfIndex <= log.applied else { throw .membershipChanging }
     do {
       _ = try configuration.applying(RaftConfChangeV2(entry: entries[first]))
     } catch {

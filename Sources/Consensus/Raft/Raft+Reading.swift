@@ -12,8 +12,8 @@ public struct ReadState: Sendable, Equatable {
 
 /// Reads that wait for a quorum to confirm that this member still leads.
 ///
-///     confirmed   waiting
-///     1 2 3 4     5 6 7       a heartbeat carries the last number; a response with 7 confirms all up to 7
+/// Reads are numbered in order of arrival. A heartbeat carries the number of the last waiting read, and its response
+/// confirms all reads up to that number.
 struct ReadQueue: Sendable {
   struct Read: Sendable {
     var context: ReadContext
@@ -101,7 +101,9 @@ extension Raft {
 
   mutating func answerConfirmedReads() {
     let number = configuration.voters.reachedByQuorum { voter in
-      voter == id ? .max : position(of: voter).map { progress[$0].confirmedRead } ?? 0
+      if voter == id { return .max }
+      guard let position = position(of: voter) else { return 0 }
+      return progress[position].confirmedRead
     }
     for read in reads.confirm(upTo: number) { answer(read) }
   }

@@ -4,7 +4,7 @@ import EtcdAPI
 /// The leader's side of replication.
 ///
 /// Events only update what the leader knows of each member. ``ready()`` then sends what the members lack, so that a
-/// batch of events costs one message a member.
+/// batch of events costs one message per member.
 extension Raft {
   /// Sends every member the entries that it lacks, within its window.
   mutating func replicate() {
@@ -73,8 +73,8 @@ extension Raft {
     guard let position = position(of: message.from) else { return }
     progress[position].isActive = true
     if message.reject {
-      // Skip all entries of terms that the member can't have, as it did for us: one round trip for each term in which
-      // the logs differ, not for each entry (paper, 5.3). etcd 3.4 sends no term.
+      // Use the hint's term to skip all entries that can't match. This takes one round trip per conflicting term
+      // instead of one per entry (paper, 5.3). etcd 3.4 sends no term.
       let hint =
         message.logTerm > 0
         ? log.lastPossibleMatch(at: message.rejectHint, term: message.logTerm).index : message.rejectHint
@@ -89,7 +89,7 @@ extension Raft {
     guard let position = position(of: message.from) else { return }
     progress[position].isActive = true
     progress[position].allowProbe()
-    // The first request to take over may have been lost, or have come too early.
+    // Repeat MsgTimeoutNow, which may have been lost or have arrived before the transferee could campaign.
     if message.from == transferee { sendTimeoutNowIfCaughtUp() }
     guard let number = message.context.readNumber, number > progress[position].confirmedRead else { return }
     progress[position].confirmedRead = number
@@ -108,9 +108,9 @@ extension Raft {
   mutating func advanceCommit() {
     let index = configuration.voters.reachedByQuorum { match(of: $0) ?? 0 }
     guard index > log.committed, log.term(at: index) == term else { return }
-    // Entries of earlier leaders weren't counted.
-    for newly in log.committed + 1...index where uncommittedByteCount > 0 {
-      uncommittedByteCount = max(0, uncommittedByteCount - log[newly].data.count)
+    // Clamp at 0, because `uncommittedByteCount` doesn't include the entries of earlier leaders.
+    for entryIndex in log.committed + 1...index where uncommittedByteCount > 0 {
+      uncommittedByteCount = max(0, uncommittedByteCount - log[entryIndex].data.count)
     }
     log.commit(to: index)
     handleEarlyReads()

@@ -3,7 +3,7 @@ import EtcdAPI
 /// Read-only views of a member's state.
 extension Raft {
   public var confState: RaftConfState { configuration.confState }
-  /// Ascending; those of both halves during a joint configuration.
+  /// The voters' IDs in ascending order. In a joint configuration, this includes the outgoing voters.
   public var voters: [UInt64] { configuration.voters.ids }
   public var learners: [UInt64] { configuration.learners.sorted() }
   public var isLearner: Bool { configuration.learners.contains(id) }
@@ -16,11 +16,15 @@ extension Raft {
 
   /// The last entry known to match on a member; nil if this member doesn't lead.
   public func match(of member: UInt64) -> UInt64? {
-    role == .leader ? position(of: member).map { progress[$0].match } : nil
+    guard role == .leader, let position = position(of: member) else { return nil }
+    return progress[position].match
   }
   /// Whether a message came from a member since the last quorum check; false if this member doesn't lead.
   public func isActive(_ member: UInt64) -> Bool {
-    role == .leader && (member == id || position(of: member).map { progress[$0].isActive } == true)
+    guard role == .leader else { return false }
+    if member == id { return true }
+    guard let position = position(of: member) else { return false }
+    return progress[position].isActive
   }
 
   /// This leader's knowledge of every member, including itself, by ascending ID; empty if this member doesn't lead.
@@ -37,10 +41,11 @@ extension Raft {
   /// a snapshot. Nil if no member needs any, or if this member doesn't lead.
   public var lowestNeededIndex: UInt64? {
     guard role == .leader else { return nil }
-    return progress.compactMap { known in
-      guard known.id != id, known.isActive else { return nil }
-      if case .snapshot(let index) = known.state { return index + 1 }
-      return known.match < log.lastIndex && known.match + 1 >= log.firstIndex ? known.match + 1 : nil
+    return progress.compactMap { member in
+      guard member.id != id, member.isActive else { return nil }
+      if case .snapshot(let index) = member.state { return index + 1 }
+      let canCatchUpFromLog = member.match < log.lastIndex && member.match + 1 >= log.firstIndex
+      return canCatchUpFromLog ? member.match + 1 : nil
     }.min()
   }
 }
@@ -61,7 +66,7 @@ public struct MemberProgress: Sendable, Equatable {
   public var match: UInt64
   public var next: UInt64
   public var state: State
-  /// Whether a message came from it since the last quorum check.
+  /// Whether the member has sent a message since the last quorum check.
   public var isActive: Bool
   public var isLearner: Bool
   /// Messages sent and not yet answered.

@@ -4,8 +4,8 @@ extension Raft {
   /// Handles a message from another member.
   public mutating func step(_ message: RaftMessage) {
     guard lostIndex == nil else { return }
-    // A removed member may have a later term. It must not make this one step down.
-    if message.isAnswer, position(of: message.from) == nil { return }
+    // Ignore responses from removed members, whose later term would otherwise make this member step down.
+    if message.isResponse, position(of: message.from) == nil { return }
     if message.term > term {
       guard adoptTerm(for: message) else { return }
     } else if message.term < term, message.term != 0 {
@@ -18,9 +18,9 @@ extension Raft {
     case .msgPreVoteResp:
       if role == .preCandidate { countVote(of: message.from, isGranted: !message.reject) }
 
-    case .msgApp: if acceptsLeader(of: message) { handle(append: message) }
-    case .msgSnap: if acceptsLeader(of: message) { handle(snapshot: message) }
-    case .msgHeartbeat: if acceptsLeader(of: message) { handle(heartbeat: message) }
+    case .msgApp: if followSender(of: message) { handle(append: message) }
+    case .msgSnap: if followSender(of: message) { handle(snapshot: message) }
+    case .msgHeartbeat: if followSender(of: message) { handle(heartbeat: message) }
     case .msgTimeoutNow:
       // No pre-vote: the leader knows that this member is up to date.
       if role == .follower, isPromotable { campaign(isTransfer: true) }
@@ -69,7 +69,7 @@ extension Raft {
 
   /// Follows the sender of a message that only the current term's leader sends.
   /// - Returns: whether to process the message.
-  private mutating func acceptsLeader(of message: RaftMessage) -> Bool {
+  private mutating func followSender(of message: RaftMessage) -> Bool {
     guard role != .leader else { return false }
     if role != .follower || leader != message.from { becomeFollower(in: term, leader: message.from) }
     ticksSinceElection = 0
@@ -94,7 +94,7 @@ extension Raft {
       ticksSinceElection = 0
       if settings.checksQuorum { checkQuorum() }
       guard role == .leader else { return }
-      // The transferee had an election timeout to take over.
+      // Abandon a leadership transfer that hasn't finished within an election timeout.
       transferee = 0
     }
     ticksSinceHeartbeat += 1
@@ -134,8 +134,8 @@ extension Raft {
 }
 
 extension RaftMessage {
-  /// Whether only members send it, in response to a request.
-  fileprivate var isAnswer: Bool {
+  /// Whether the message answers an append, a heartbeat or a vote request.
+  fileprivate var isResponse: Bool {
     switch type {
     case .msgAppResp, .msgHeartbeatResp, .msgVoteResp, .msgPreVoteResp: true
     default: false

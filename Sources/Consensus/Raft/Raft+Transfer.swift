@@ -1,16 +1,19 @@
 import EtcdAPI
 
 extension Raft {
-  /// Transfers leadership to a voter (thesis, 3.10): sends it the missing entries, then asks it to campaign at once. Until
-  /// then proposals are refused. The attempt ends after an election timeout, or when the leader itself is named. A
-  /// follower forwards the request.
+  /// Transfers leadership to a voter (thesis, 3.10): sends it the missing entries, then asks it to campaign at once.
+  /// Proposals are refused meanwhile. The transfer is abandoned after an election timeout, and passing the leader's own
+  /// ID cancels it. A follower forwards the request.
   public mutating func transferLeadership(to member: UInt64) {
     guard role == .leader else {
       // etcd expects the future leader as the sender.
       if leader != 0 { send(.msgTransferLeader, to: leader) { $0.from = member } }
       return
     }
-    guard member != id else { return transferee = 0 }
+    guard member != id else {
+      transferee = 0
+      return
+    }
     guard member != transferee, configuration.voters.contains(member) else { return }
     transferee = member
     ticksSinceElection = 0
@@ -24,8 +27,8 @@ extension Raft {
     if transferee != 0, match(of: transferee) == log.lastIndex { send(.msgTimeoutNow, to: transferee) }
   }
 
-  /// A removed leader leads on until a voter can take over, because it may be the only member that knows of its
-  /// removal.
+  /// Starts a transfer to the most up-to-date voter if this leader is no longer a voter. The leader can't simply step
+  /// down, because it may be the only member that knows of its removal.
   mutating func transferLeadershipIfRemoved() {
     guard transferee == 0, !configuration.voters.contains(id) else { return }
     let successor = configuration.voters.ids.max { (match(of: $0) ?? 0) < (match(of: $1) ?? 0) }

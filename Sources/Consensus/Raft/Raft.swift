@@ -20,8 +20,8 @@ import EtcdAPI
 ///   With a majority of those it becomes the leader of that term.
 /// - Replication: the leader appends proposals to its log and sends them to the followers. An entry that a majority of
 ///   the voters has on disk is committed, and every member applies committed entries in log order.
-/// - Reads: the leader notes its commit index, confirms by a round of heartbeats that it still leads, and lets the read
-///   be answered from a state that has applied that index.
+/// - Reads: the leader records its commit index, confirms by a round of heartbeats that it still leads, and lets the
+///   read be answered from a state that has applied that index.
 /// - Membership: a configuration change is a log entry that takes effect when it is applied. Several changes in one
 ///   entry pass through a joint configuration, in which the old and the new voters each need a majority.
 ///
@@ -41,19 +41,19 @@ import EtcdAPI
 /// Messages and their fields are etcd/raft's, so etch and etcd can be members of one cluster. Both add pre-votes
 /// (thesis, 9.6), quorum checks (6.2), learners (4.2.1), leadership transfer (3.10) and read indices (6.4) to the
 /// paper. Unlike etcd/raft, an event only updates what the leader knows of each member; ``ready()`` then builds the
-/// messages, so that a batch of events costs one message a member.
+/// messages, so that a batch of events costs one message per member.
 ///
-/// Some rules are in neither. Each prevents a failure:
+/// These rules are in neither the paper nor etcd/raft:
 ///
 /// - A heartbeat's commit index beyond a member's own log means that the member lost entries it had acknowledged: its
 ///   disk was emptied or replaced. It stops taking part (``lostIndex``), because its vote could elect a leader without
 ///   committed entries. etcd's members panic.
 /// - Learners receive only committed entries. With more, a learner that is promoted while the leader crashes could hold
 ///   a longer log than any voter and refuse every candidate.
-/// - A member that is no voter by its own configuration campaigns if a candidate with an older log asked for its vote
+/// - A member that considers itself a non-voter may campaign once a candidate with an older log has asked for its vote
 ///   (`mayCampaignAsNonvoter`). It may not know yet that it was promoted, and be the only one that can win.
-/// - A removed leader leads on and hands over to a voter (`transferLeadershipIfRemoved`). It may be the only member
-///   that knows of its removal; of two members, the other would still need its vote.
+/// - A removed leader keeps leading until a voter takes over (`transferLeadershipIfRemoved`). In a cluster of two, the
+///   other member may not know of the removal yet, and couldn't win an election alone.
 /// - Of two pre-candidates with equal logs the higher ID wins (`winsTie`). Otherwise each could vote for itself, and
 ///   neither win.
 /// - A configuration change that could not be applied is refused when it is proposed. Once it is committed that is too
@@ -76,16 +76,16 @@ public struct Raft: Sendable {
   public internal(set) var vote: UInt64
   /// The leader of `term`; 0 while unknown.
   public internal(set) var leader: UInt64 = 0
-  /// The index up to which this member once had the log and no longer does, because its disk was emptied or replaced;
-  /// nil normally. Such a member ignores everything, since its vote could cost the cluster committed entries. Remove it
-  /// and add it as a new member.
+  /// Set to the leader's commit index if this member has lost entries that it acknowledged, because its disk was
+  /// emptied or replaced. The member then ignores all messages, since its vote could elect a leader that lacks
+  /// committed entries. It must be removed and added as a new member.
   public internal(set) var lostIndex: UInt64?
 
   var log: RaftLog
   var configuration: Configuration
   /// Whether a membership entry is being applied: the configuration is then ahead of the state.
   var isChangingMembership = false
-  /// One for each member, this one included, by ascending ID. Only a leader uses them.
+  /// The replication progress of every member, including this one, by ascending ID. Only a leader uses it.
   var progress: [Progress] = []
   var votes: [UInt64: Bool] = [:]
   /// Set until this member's vote for itself is durable; only then does it count.
@@ -201,7 +201,7 @@ public struct Raft: Sendable {
 }
 
 extension Raft {
-  /// Limits and times. Where etcd has a default, this is it.
+  /// Limits and timeouts. The defaults match etcd's where etcd has the same setting.
   public struct Settings: Sendable {
     /// Minimum election timeout; the actual one is random, up to twice as long.
     public var electionTicks = 10

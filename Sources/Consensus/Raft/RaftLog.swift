@@ -86,8 +86,8 @@ struct RaftLog: Sendable {
     (lastTerm, lastIndex) >= (self.lastTerm, self.lastIndex)
   }
 
-  /// The last index, at most `index`, whose term is at most `term`: another log with `term` at `index` can't match this
-  /// one any further. etcd/raft's `findConflictByTerm`.
+  /// Finds the last entry at or before `index` whose term is at most `term`. No later entry can match a log that has
+  /// `term` at `index`. This is etcd/raft's `findConflictByTerm`.
   /// - Returns: the index and its term; no term if it was compacted.
   func lastPossibleMatch(at index: UInt64, term: UInt64) -> (index: UInt64, term: UInt64?) {
     var index = min(index, lastIndex)
@@ -149,7 +149,7 @@ struct RaftLog: Sendable {
     writes.append(Write(ticket: ticket, last: lastIndex))
   }
 
-  /// Notes that a write, and all before it, is durable.
+  /// Records that a write and all earlier writes are durable.
   mutating func endWrite(_ ticket: UInt64) {
     while let write = writes.first, write.ticket <= ticket {
       persisted = max(persisted, write.last)
@@ -169,7 +169,7 @@ struct RaftLog: Sendable {
     return next
   }
 
-  /// Notes that the state has applied an entry. It may be an old one, from before a snapshot replaced the state.
+  /// Records that the state has applied an entry. An index from before the latest snapshot has no effect.
   mutating func apply(to index: UInt64) {
     precondition(index <= applying, "entry \(index) was never handed out to be applied")
     applied = max(applied, index)

@@ -11,7 +11,7 @@ import EtcdAPI
 public struct Ready: Sendable {
   /// A snapshot that replaces the state and the log.
   public var snapshot: RaftSnapshot?
-  /// Can be sent at once: they don't depend on anything that is still to be written.
+  /// Messages that can be sent at once, because they don't depend on a pending write.
   public var messages: [RaftMessage] = []
   /// Entries for the log. The first may replace entries written before.
   public var entries: [RaftEntry] = []
@@ -22,7 +22,7 @@ public struct Ready: Sendable {
   public var needsSync = false
   /// The number of this write, for ``Raft/persisted(_:)``; nil if there is nothing to write.
   public var ticket: UInt64?
-  /// Votes and acknowledgements, which are true only once the write above is durable; etcd/raft's `msgsAfterAppend`.
+  /// Votes and acknowledgements, which may be sent only once the write is durable; etcd/raft's `msgsAfterAppend`.
   public var messagesAfterWrite: [RaftMessage] = []
   /// Entries to apply. They are committed, and durable on this member.
   public var committed: [RaftEntry] = []
@@ -36,7 +36,7 @@ struct Outgoing: Sendable {
   var messagesAfterWrite: [RaftMessage] = []
   var snapshot: RaftSnapshot?
   var reads: [ReadState] = []
-  /// The last one handed out.
+  /// The hard state as of the previous `Ready`.
   var hardState = RaftHardState()
   var lastTicket: UInt64 = 0
 }
@@ -51,8 +51,8 @@ extension Raft {
     return state
   }
 
-  /// Whether this leader is the only voter, so that its entries are committed as soon as they are durable and the same
-  /// write can record that. A pending membership change could add other voters first.
+  /// Whether this leader is the only voter, with no membership change pending. Its entries are then committed as soon
+  /// as they are durable, so one write can store both the entries and the new commit index.
   public var commitsAlone: Bool {
     role == .leader && pendingConfIndex <= log.applied && configuration.voters.isOnly(id)
   }
