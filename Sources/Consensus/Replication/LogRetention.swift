@@ -1,14 +1,14 @@
 import EtcdAPI
 
-/// Decides how much of the log stays in memory for slow members. One that needs more gets a snapshot.
+/// Decides how much of the log stays in memory for slow members. A member that needs older entries gets a snapshot.
 ///
-///     compacted | … mark … mark … mark … | applied       a mark every 5,000 entries or 32 MiB
-///                ^ kept: at least the last stretch between marks, and more while an active member still needs it
+/// The applied log is divided into chunks of 5,000 entries or 32 MiB, and a mark is the last index of a chunk. The
+/// newest chunk is always kept. Older chunks are kept while an active member needs them, up to `markLimit`.
 public struct LogRetention: Sendable {
-  /// etcd keeps the same number for slow followers.
+  /// The entries in a chunk. etcd keeps the same number for slow followers.
   public static let entryCount = 5000
   public static let byteCount = 32 << 20
-  /// The maximum number of stretches to keep. 20 stretches are 100,000 entries, which etcd keeps between two snapshots.
+  /// The maximum number of chunks to keep. 20 chunks are 100,000 entries, which etcd keeps between two snapshots.
   static let markLimit = 20
 
   private var marks: [UInt64] = []
@@ -24,11 +24,11 @@ public struct LogRetention: Sendable {
     guard entries >= Self.entryCount || bytes >= Self.byteCount, let last = new.last else { return nil }
     (entries, bytes) = (0, 0)
     marks.append(last.index)
-    // Always keep the last stretch.
-    var spare = marks.count - 1
-    if marks.count <= Self.markLimit, let needed { spare = min(spare, marks.prefix { $0 < needed }.count) }
-    guard spare > 0 else { return nil }
-    defer { marks.removeFirst(spare) }
-    return marks[spare - 1]
+    // Always keep the newest chunk.
+    var removable = marks.count - 1
+    if marks.count <= Self.markLimit, let needed { removable = min(removable, marks.prefix { $0 < needed }.count) }
+    guard removable > 0 else { return nil }
+    defer { marks.removeFirst(removable) }
+    return marks[removable - 1]
   }
 }

@@ -6,8 +6,8 @@ import Raft
 ///
 ///     new  --ask-->  asked [context: readers]  --confirm-->  confirmed [index: readers]  --applied-->  answered
 ///
-/// An answer also confirms the readers of all earlier requests. So a request is repeated by making another, and its own
-/// answer still counts if it is only late.
+/// The leader's response to a read-index request also confirms the readers of all earlier requests. A retry is
+/// therefore just a new request, and a late response to the original request still counts.
 struct PendingReads<Reader: Sendable>: Sendable {
   private struct Batch: Sendable {
     var readers: [Reader]
@@ -24,13 +24,13 @@ struct PendingReads<Reader: Sendable>: Sendable {
   private var asked: [Asked] = []
   private var confirmed: [(index: UInt64, batches: [Batch])] = []
   private let member: UInt64
-  private var number: UInt64
+  private var requestNumber: UInt64
   private var term: UInt64 = 0
   private var isOverdue = false
 
   init(member: UInt64, seed: UInt64) {
     self.member = member
-    number = seed
+    requestNumber = seed
   }
 
   mutating func add(_ readers: [Reader], due: Int) { new.append(Batch(readers: readers, due: due)) }
@@ -44,9 +44,9 @@ struct PendingReads<Reader: Sendable>: Sendable {
     }
     if new.isEmpty, !isOverdue { return nil }
     isOverdue = false
-    number &+= 1
+    requestNumber &+= 1
     var context = Data(capacity: 16)
-    for part in [member, number] { withUnsafeBytes(of: part.bigEndian) { context.append(contentsOf: $0) } }
+    for part in [member, requestNumber] { withUnsafeBytes(of: part.bigEndian) { context.append(contentsOf: $0) } }
     asked.append(Asked(context: context, batches: new, time: now))
     new = []
     return context
@@ -70,10 +70,11 @@ struct PendingReads<Reader: Sendable>: Sendable {
   /// Returns reads that the leader hasn't confirmed to the queue, so that they are asked for again.
   mutating func forgetUnconfirmed() {
     new = asked.flatMap { $0.batches } + new
-    (asked, isOverdue) = ([], false)
+    asked = []
+    isOverdue = false
   }
 
-  /// Asks again if readers wait, and the last request was made before this time.
+  /// Makes the next `ask` retry if readers are still unconfirmed and the last request was made before `time`.
   mutating func repeatUnconfirmed(askedBefore time: Int) {
     asked.removeFirst(asked.prefix { $0.batches.isEmpty }.count)
     isOverdue = asked.last.map { $0.time < time } ?? false
@@ -83,13 +84,13 @@ struct PendingReads<Reader: Sendable>: Sendable {
   /// - Returns: the readers that have waited too long.
   mutating func expire(at now: Int, all: Bool) -> [Reader] {
     var expired: [Reader] = []
-    func keep(_ batches: inout [Batch]) {
+    func takeExpired(_ batches: inout [Batch]) {
       expired += batches.filter { all || $0.due <= now }.flatMap { $0.readers }
       batches.removeAll { all || $0.due <= now }
     }
-    keep(&new)
-    for index in asked.indices { keep(&asked[index].batches) }
-    for index in confirmed.indices { keep(&confirmed[index].batches) }
+    takeExpired(&new)
+    for index in asked.indices { takeExpired(&asked[index].batches) }
+    for index in confirmed.indices { takeExpired(&confirmed[index].batches) }
     confirmed.removeAll(where: \.batches.isEmpty)
     return expired
   }

@@ -6,18 +6,18 @@ import Raft
 ///     held        no leader is known, so nothing was proposed yet
 ///     forwarded   sent to the leader; the applied entry is recognised by its ID
 ///     placed      appended by this member as leader; recognised by index and term
-///
-///     placed   [7 8 9 | term 3] [10 11 | term 3] [12 | term 5]      ascending, never overlapping
 struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request.ID == UInt64 {
+  /// Placed requests with consecutive log indices, starting at `nextIndex`.
   private struct Batch: Sendable {
-    var next: UInt64
+    var nextIndex: UInt64
     var term: UInt64
     var requests: ArraySlice<Request>
     var due: Int
   }
 
+  /// In ascending order of index. Batches never overlap.
   private var placed: [Batch] = []
-  /// Batches at the front of `placed` that are done.
+  /// The number of finished batches at the front of `placed`.
   private var start = 0
   private var forwarded: [UInt64: Request] = [:]
   private var forwardedByDue: [(due: Int, term: UInt64, ids: [UInt64])] = []
@@ -47,19 +47,20 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
     forwardedByDue.append((due, term, requests.map { $0.id }))
   }
 
-  /// - Returns: the requests whose entries were at the same indices and are replaced.
+  /// Records where the leader appended the requests' entries.
+  /// - Returns: earlier requests whose entries these have replaced.
   mutating func place(_ requests: [Request], at place: ProposalPlace, due: Int) -> [Request] {
     var lost: [Request] = []
     while placed.count > start, let last = placed.last,
-      last.next + UInt64(last.requests.count) > place.indices.lowerBound
+      last.nextIndex + UInt64(last.requests.count) > place.indices.lowerBound
     {
-      let kept = Int(max(place.indices.lowerBound, last.next) - last.next)
+      let kept = Int(max(place.indices.lowerBound, last.nextIndex) - last.nextIndex)
       lost = last.requests.dropFirst(kept) + lost
       placed[placed.count - 1].requests = last.requests.prefix(kept)
       if kept > 0 { break }
       placed.removeLast()
     }
-    placed.append(Batch(next: place.indices.lowerBound, term: place.term, requests: requests[...], due: due))
+    placed.append(Batch(nextIndex: place.indices.lowerBound, term: place.term, requests: requests[...], due: due))
     return lost
   }
 
@@ -67,9 +68,9 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
 
   /// Removes the request that waits for the entry at an index. Call it for every entry in order.
   mutating func take(_ index: UInt64, term: UInt64) -> Match {
-    guard start < placed.count, placed[start].next == index else { return .none }
+    guard start < placed.count, placed[start].nextIndex == index else { return .none }
     let request = placed[start].requests.removeFirst()
-    placed[start].next += 1
+    placed[start].nextIndex += 1
     let isOurs = placed[start].term == term
     if placed[start].requests.isEmpty { dropFirst() }
     return isOurs ? .request(request) : .lost(request)
@@ -79,29 +80,29 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
     forwarded.isEmpty ? nil : forwarded.removeValue(forKey: id)
   }
 
-  /// Removes the requests forwarded to leaders of earlier terms. An entry of a later term was applied, so whatever
-  /// those leaders got committed has been applied before.
+  /// Removes the requests forwarded to leaders of earlier terms. Call this after applying an entry of `term`, when
+  /// everything that those leaders committed has been applied.
   mutating func takeForwarded(before term: UInt64) -> [Request] {
     takeForwarded { $0.term < term }
   }
 
   private mutating func takeForwarded(
-    while isOver: ((due: Int, term: UInt64, ids: [UInt64])) -> Bool
+    while shouldTake: ((due: Int, term: UInt64, ids: [UInt64])) -> Bool
   ) -> [Request] {
-    let over = forwardedByDue.prefix(while: isOver)
-    if over.isEmpty { return [] }
-    forwardedByDue.removeFirst(over.count)
-    return over.flatMap { $0.ids }.compactMap { forwarded.removeValue(forKey: $0) }
+    let taken = forwardedByDue.prefix(while: shouldTake)
+    if taken.isEmpty { return [] }
+    forwardedByDue.removeFirst(taken.count)
+    return taken.flatMap { $0.ids }.compactMap { forwarded.removeValue(forKey: $0) }
   }
 
   /// Removes the requests whose entries a snapshot has replaced. Their outcome stays unknown.
   mutating func forget(through index: UInt64) -> [Request] {
     var forgotten: [Request] = []
-    while start < placed.count, placed[start].next <= index {
-      let count = min(placed[start].requests.count, Int(index - placed[start].next + 1))
+    while start < placed.count, placed[start].nextIndex <= index {
+      let count = min(placed[start].requests.count, Int(index - placed[start].nextIndex + 1))
       forgotten += placed[start].requests.prefix(count)
       placed[start].requests.removeFirst(count)
-      placed[start].next += UInt64(count)
+      placed[start].nextIndex += UInt64(count)
       if !placed[start].requests.isEmpty { break }
       dropFirst()
     }

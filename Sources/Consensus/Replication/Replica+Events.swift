@@ -29,21 +29,21 @@ extension Replica {
     }
   }
 
-  /// Proposes requests that had to wait. One by one, so that a membership change that must keep waiting doesn't hold up
-  /// others.
+  /// Retries held requests and other members' held proposals. Each request is proposed separately, so that a membership
+  /// change that must keep waiting doesn't block the rest.
   mutating func proposeHeld() {
     guard raft.leader != 0 else { return }
     for (entry, request, due) in requests.takeHeld() { propose([entry], for: [request], due: due) }
-    guard raft.transferee == 0, !forwarded.isEmpty else { return }
-    for var message in forwarded {
-      // Raft doesn't send a proposal back to its sender, but that may be the new leader.
+    guard raft.transferee == 0, !heldPeerProposals.isEmpty else { return }
+    for var message in heldPeerProposals {
+      // Raft never forwards a proposal back to its sender. Replace the sender, which may be the new leader.
       message.from = raft.id
       raft.step(message)
     }
-    forwarded = []
+    heldPeerProposals = []
   }
 
-  /// Calls for the state as of now or later: with everything that any member acknowledged before this call.
+  /// Starts linearizable reads. They are answered once the state includes every write acknowledged before this call.
   public mutating func read(_ new: [Reader]) {
     if raft.leader == 0 && leaderlessTicks >= timeouts.leaderless {
       refusals.append(.refuseReads(new, .noLeader))
@@ -53,7 +53,7 @@ extension Replica {
   }
 
   public mutating func receive(_ message: RaftMessage) {
-    if message.type == .msgProp, raft.leader == 0 || raft.transferee != 0 { return forwarded.append(message) }
+    if message.type == .msgProp, raft.leader == 0 || raft.transferee != 0 { return heldPeerProposals.append(message) }
     raft.step(message)
     if raft.leader != 0 { leaderlessTicks = 0 }
   }
@@ -67,7 +67,7 @@ extension Replica {
     refuse(requests.expire(at: now), .unknown)
     if isLeaderless {
       refuse(requests.takeHeld().map(\.request), .noLeader)
-      forwarded = []
+      heldPeerProposals = []
     }
     let unanswered = reads.expire(at: now, all: isLeaderless)
     if !unanswered.isEmpty { refusals.append(.refuseReads(unanswered, isLeaderless ? .noLeader : .unknown)) }
@@ -93,10 +93,15 @@ extension Replica {
   /// Looks for a leader after a start. A sole voter becomes leader at once; others ask for pre-votes without waiting
   /// for an election timeout.
   public mutating func start() {
-    if raft.voters == [raft.id] { raft.campaign() } else if raft.settings.hasPreVote { raft.suspectLeader(0) }
+    if raft.voters == [raft.id] {
+      raft.campaign()
+    } else if raft.settings.hasPreVote {
+      // No leader is known yet (ID 0), so this only shortens the election timeout.
+      raft.suspectLeader(0)
+    }
   }
 
-  /// Returns everything that waits, because this member won't decide anything any more.
+  /// Removes and returns all pending requests and readers, for a member that is stopping.
   public mutating func abandon() -> (requests: [Request], readers: [Reader]) {
     defer {
       requests = PendingRequests()

@@ -6,8 +6,8 @@ import Raft
 ///     propose, read, receive, tick …  ->  [ Replica ]  ->  next(): install, send, write, apply, answer, refuse
 ///                                                            `- each call reports that the previous effect is done
 ///
-/// It knows neither files nor sockets nor the meaning of requests, so a server, the fault lab and the simulation share
-/// it. `Request` identifies a caller that waits for an entry to be applied, `Reader` one that waits for a recent state.
+/// A replica does no I/O and doesn't interpret requests, so the server, the fault lab and the simulation all use it.
+/// `Request` identifies a caller that waits for an entry to be applied, and `Reader` a linearizable read.
 public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Sendable where Request.ID == UInt64 {
   public internal(set) var raft: Raft
   let timeouts: Timeouts
@@ -18,9 +18,9 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   var requests = PendingRequests<Request>()
   var reads: PendingReads<Reader>
   private var retention = LogRetention()
-  /// Proposals of other members that arrived while there was no leader to take them. Raft would drop them, and clients of
-  /// etcd members wait for their timeout then.
-  var forwarded: [RaftMessage] = []
+  /// Other members' proposals that arrived while no leader could take them. They are retried later, because Raft would
+  /// drop them silently and leave the clients of etcd members waiting until they time out.
+  var heldPeerProposals: [RaftMessage] = []
   /// Refusals not yet returned as effects.
   var refusals: [Effect] = []
 
@@ -93,7 +93,11 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   /// Drops the remaining effects, including the current one.
   /// - Returns: the requests and readers that waited for them.
   mutating func dropSteps() -> (requests: [Request], readers: [Reader]) {
-    defer { (steps, position, refusals) = ([], 0, []) }
+    defer {
+      steps = []
+      position = 0
+      refusals = []
+    }
     var forgotten: (requests: [Request], readers: [Reader]) = ([], [])
     for effect in steps.dropFirst(max(position - 1, 0)).map(\.effect) + refusals {
       switch effect {
@@ -135,7 +139,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
     return steps
   }
 
-  /// Applies a membership change that was committed. Leave out those that the cluster refuses.
+  /// Applies a committed membership change to Raft. Don't call this for a change that the state machine refused.
   public mutating func change(_ change: RaftConfChange) throws(MembershipError) {
     _ = try raft.apply(RaftConfChangeV2(change))
   }
@@ -143,11 +147,11 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
 
 /// Time limits in ticks.
 public struct Timeouts: Sendable {
-  /// For a request to be applied, or a read to be confirmed.
+  /// How long to wait for a request to be applied or a read to be confirmed.
   public var request: Int
-  /// Without a leader, before requests that need one are refused at once.
+  /// How long to wait for a leader. After that, requests that need a leader are refused immediately.
   public var leaderless: Int
-  /// For the leader to confirm a read, before it is asked again.
+  /// How long to wait for the leader to confirm a read before asking again.
   public var confirmation: Int
 
   public init(request: Int, leaderless: Int, confirmation: Int) {
