@@ -9,7 +9,7 @@ extension AccessRules {
   /// Whether a user may read or write a range of keys (etcd's `isOpPermitted`).
   ///
   /// - Parameters:
-  ///   - authRevision: of the caller's token; 0 without a token.
+  ///   - authRevision: the auth revision of the caller's token; 0 without a token.
   ///   - rangeEnd: as in a request: empty for a single key, a zero byte for no upper bound.
   public func check(
     _ right: Right, key: Data, rangeEnd: Data, of name: String, authRevision: UInt64

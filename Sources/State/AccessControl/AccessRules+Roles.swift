@@ -38,7 +38,7 @@ extension AccessRules {
     granted.rangeEnd = permission.rangeEnd
     granted.permType = permission.permType
     rolesByName[role]!.keyPermission.insertLikeGo(granted) { $0.key.lexicographicallyPrecedes($1.key) }
-    // Merging all of the role's permissions again for each new one would take minutes if there are thousands.
+    // Update the merged permissions incrementally. Rebuilding them for each of thousands of grants would take minutes.
     for (key, user) in usersByName where user.has(name) { permissions[key]!.add(granted) }
     revision += 1
   }
@@ -61,8 +61,8 @@ extension AccessRules {
 }
 
 extension AuthRole {
-  /// etcd looks for the same range only at the first permission with that key; otherwise it adds another entry. So the
-  /// order of permissions with the same key decides what a grant does, and must be etcd's.
+  /// The index of the permission that a grant replaces, or nil if the grant adds a new one. Like etcd, this checks only
+  /// the first permission with the same key, so permissions must be kept in exactly etcd's order.
   fileprivate func index(replacedBy permission: AuthPermission) -> Int? {
     let first = keyPermission.leadingCount { $0.key.lexicographicallyPrecedes(permission.key) }
     guard first < keyPermission.count else { return nil }

@@ -2,7 +2,7 @@ import Essentials
 import EtcdAPI
 
 extension AccessRules {
-  /// - Parameter passwordHash: bcrypt's; empty for a user without a password, who logs in with a certificate.
+  /// - Parameter passwordHash: a bcrypt hash; empty for a user without a password, who logs in with a certificate.
   public mutating func addUser(_ name: String, passwordHash: Data, options: AuthUserAddOptions) throws(EtcdError) {
     if name.isEmpty { throw .userEmpty }
     try Self.checkLength(of: name)

@@ -1,7 +1,6 @@
 import EtcdAPI
 
-/// Users, roles and their permissions: the part of authentication that every member computes alike
-/// (server/auth/store.go).
+/// Users, roles and their permissions: the replicated part of authentication (etcd's server/auth/store.go).
 ///
 ///     users        alice -> roles reader, writer
 ///     roles        reader -> READ [app/, app0)     writer -> WRITE app/x
@@ -21,7 +20,7 @@ public struct AccessRules: Sendable {
   /// The name of the user that must exist to enable authentication, and of the role that permits everything.
   static let root = "root"
 
-  /// Names are keys of the backend file, whose length bbolt limits.
+  /// Rejects a name longer than bbolt's maximum key size, because names are keys in the backend file.
   static func checkLength(of name: String) throws(EtcdError) {
     if name.utf8.count > 32_768 { throw EtcdError(.invalidArgument, "a name can have at most 32768 bytes") }
   }

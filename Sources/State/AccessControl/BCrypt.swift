@@ -3,12 +3,12 @@
 ///     $2a$10$N9qo8uLOickgx2ZMRZoMyeIjZAgcfl7p92ldGxad68LJZdL17lhWy
 ///      version and cost, 22 characters of salt, 31 of hash
 ///
-/// It is slow on purpose: 2^cost rounds, about 50 ms at the default cost. Don't call it where others would have to
-/// wait.
+/// Hashing is slow on purpose: 2^cost rounds, about 50 ms at the default cost. Don't run it on an event loop or while
+/// holding a lock.
 public enum BCrypt {
   public static let costs = 4...31
   static let saltByteCount = 16
-  /// The key schedule uses no more of a password.
+  /// The key schedule ignores the bytes of a password beyond this length.
   static let maximumPasswordByteCount = 72
 
   /// Why a password can't be hashed.
@@ -17,7 +17,7 @@ public enum BCrypt {
     case passwordTooLong
   }
 
-  /// - Parameter cost: of ``costs``.
+  /// - Parameter cost: a value in ``costs``.
   public static func hash(_ password: String, cost: Int) throws(Refusal) -> [UInt8] {
     if password.utf8.count > maximumPasswordByteCount { throw .passwordTooLong }
     let salt = (0..<saltByteCount).map { _ in UInt8.random(in: .min ... .max) }
@@ -29,7 +29,7 @@ public enum BCrypt {
     guard let parameters = Parameters(hash) else { return false }
     let actual = self.hash(Array(password.utf8), parameters)
     // Compare in constant time, which reveals nothing about the position of a difference.
-    return actual.count == hash.count && zip(actual, hash).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
+    return actual.count == hash.count && zip(actual, hash).lazy.map(^).reduce(0, |) == 0
   }
 
   /// The part of a hash string before the hash itself.

@@ -1,8 +1,10 @@
 /// Schneier's block cipher (1993), with the salted key schedule of bcrypt.
 ///
 ///     block of two words   L R  --16 rounds: L ^= subkey, R ^= F(L), swap-->
-///     subkeys              18 words, initially the first of pi's fraction
-///     F(x)                 ((s0[a] + s1[b]) ^ s2[c]) + s3[d]    for x's bytes a b c d; s: 4 x 256 words, pi's next
+///     subkeys              18 words
+///     F(x)                 ((s0[a] + s1[b]) ^ s2[c]) + s3[d]    for x's bytes a b c d and four 256-word S-boxes
+///
+/// The subkeys and S-boxes are initialized with the fractional digits of pi.
 struct Blowfish {
   private static let subkeyCount = 18
   static let wordCount = subkeyCount + 4 * 256
@@ -23,16 +25,16 @@ struct Blowfish {
     var round = 0
     while round < 16 {
       left ^= words[round]
-      right ^= mixed(left, boxes)
+      right ^= feistel(left, boxes)
       right ^= words[round + 1]
-      left ^= mixed(right, boxes)
+      left ^= feistel(right, boxes)
       round += 2
     }
     return (right ^ words[17], left ^ words[16])
   }
 
   @inline(__always)
-  private static func mixed(_ word: UInt32, _ boxes: UnsafePointer<UInt32>) -> UInt32 {
+  private static func feistel(_ word: UInt32, _ boxes: UnsafePointer<UInt32>) -> UInt32 {
     let a = boxes[Int(word &>> 24)]
     let b = boxes[256 &+ Int(word &>> 16 & 0xff)]
     let c = boxes[512 &+ Int(word &>> 8 & 0xff)]

@@ -3,7 +3,7 @@ extension Array {
   /// them since Go 1.24.
   mutating func insertLikeGo(_ element: Element, by isLess: @escaping (Element, Element) -> Bool) {
     let place = leadingCount { !isLess(element, $0) }
-    // Go notices that such an array is almost sorted, and only moves the last element.
+    // If the element belongs last or the array is long, Go detects the nearly sorted input and moves only that element.
     if place == count || count + 1 >= GoSort<Element>.longCount { return insert(element, at: place) }
     var sort = GoSort(elements: self + [element], isLess: isLess)
     sort.sort(sort.elements.indices)
@@ -12,32 +12,35 @@ extension Array {
 }
 
 /// Peters' pattern-defeating quicksort (2021), with the choices that Go makes for fewer than ``longCount`` elements.
-/// It isn't stable, and each swap shows in the order of equal elements.
+/// The sort isn't stable, so it must make exactly Go's swaps to leave equal elements in the same order.
 ///
 /// Go's last resort, a heapsort after too many lopsided splits, is left out: arrays this short and almost sorted don't
 /// need it.
 private struct GoSort<Element> {
   static var longCount: Int { 50 }
-  private static var shortCount: Int { 12 }
+  private static var insertionSortLimit: Int { 12 }
 
   var elements: [Element]
   let isLess: (Element, Element) -> Bool
 
   mutating func sort(_ range: Range<Int>) {
     var rest = range
-    var wasLopsided = false
+    var wasUnbalanced = false
     var hasSwapped = false
-    while rest.count > Self.shortCount {
-      if wasLopsided { scatter(rest) }
+    while rest.count > Self.insertionSortLimit {
+      if wasUnbalanced { breakPatterns(rest) }
       let (pivot, samplesAscend) = pivot(of: rest)
-      if samplesAscend, !wasLopsided, !hasSwapped, rest.dropFirst().allSatisfy({ !precedes($0, $0 - 1) }) { return }
+      let looksSorted = samplesAscend && !wasUnbalanced && !hasSwapped
+      if looksSorted, rest.dropFirst().allSatisfy({ !precedes($0, $0 - 1) }) { return }
       let first = rest.lowerBound
-      // What precedes the range is no greater than anything in it. A pivot equal to that is the range's minimum.
+      // The element before the range is a lower bound for it, so a pivot equal to that element is the range's minimum.
       let isMinimum = first > 0 && !precedes(first - 1, pivot)
       elements.swapAt(first, pivot)
-      let (value, isLess) = (elements[first], isLess)
+      let value = elements[first]
+      let isLess = self.isLess
       if isMinimum {
-        rest = partition(rest.dropFirst()) { !isLess(value, $0) }.boundary..<rest.upperBound
+        let split = partition(rest.dropFirst()) { !isLess(value, $0) }
+        rest = split.boundary..<rest.upperBound
         continue
       }
       let split = partition(rest.dropFirst()) { isLess($0, value) }
@@ -45,7 +48,7 @@ private struct GoSort<Element> {
       let (lower, upper) = (first..<split.boundary - 1, split.boundary..<rest.upperBound)
       let (shorter, longer) = lower.count <= upper.count ? (lower, upper) : (upper, lower)
       // Go counts the pivot with the upper part.
-      wasLopsided = min(lower.count, upper.count + 1) < rest.count / 8
+      wasUnbalanced = min(lower.count, upper.count + 1) < rest.count / 8
       hasSwapped = split.hasSwapped
       sort(shorter)
       rest = longer
@@ -61,7 +64,7 @@ private struct GoSort<Element> {
 
   private func precedes(_ a: Int, _ b: Int) -> Bool { isLess(elements[a], elements[b]) }
 
-  /// The median of the elements at the three quarters, and whether they are in order.
+  /// Picks the median of the elements at 1/4, 1/2 and 3/4 of the range, and reports whether they were in order.
   private func pivot(of range: Range<Int>) -> (index: Int, samplesAscend: Bool) {
     let samples = (1...3).map { range.lowerBound + range.count / 4 * $0 }
     let sorted = samples.sorted(by: precedes)
@@ -83,8 +86,8 @@ private struct GoSort<Element> {
     }
   }
 
-  /// Swaps three elements near the middle with others, which Marsaglia's xorshift picks from the range's length.
-  private mutating func scatter(_ range: Range<Int>) {
+  /// Swaps three elements near the middle with pseudo-random others, using xorshift seeded with the range's length.
+  private mutating func breakPatterns(_ range: Range<Int>) {
     var random = UInt64(range.count)
     let mask = UInt64.max >> random.leadingZeroBitCount
     let middle = range.lowerBound + range.count / 4 * 2

@@ -10,6 +10,8 @@ public struct KeyIntervals: Sendable {
     var start: [UInt8]
     /// The first key after the interval; nil if it has no upper bound.
     var end: [UInt8]?
+
+    func ends(before key: [UInt8]) -> Bool { end?.lexicographicallyPrecedes(key) ?? false }
   }
 
   /// Ascending, to find a key by binary search: a request can have a hundred thousand deletes and as many puts.
@@ -42,13 +44,16 @@ public struct KeyIntervals: Sendable {
   private mutating func insert(_ added: Interval) {
     var added = added
     if let end = added.end, !added.start.lexicographicallyPrecedes(end) { return }
-    let first = intervals.leadingCount { $0.end?.lexicographicallyPrecedes(added.start) ?? false }
-    let last = intervals.leadingCount { interval in !(added.end?.lexicographicallyPrecedes(interval.start) ?? false) }
+    let first = intervals.leadingCount { $0.ends(before: added.start) }
+    let last = intervals.leadingCount { !added.ends(before: $0.start) }
     if first < last {
       // Merge it with the intervals that it overlaps or touches.
       if intervals[first].start.lexicographicallyPrecedes(added.start) { added.start = intervals[first].start }
-      let reach = intervals[last - 1].end
-      if let end = added.end, reach.map({ end.lexicographicallyPrecedes($0) }) ?? true { added.end = reach }
+      if let lastEnd = intervals[last - 1].end {
+        if added.ends(before: lastEnd) { added.end = lastEnd }
+      } else {
+        added.end = nil
+      }
     }
     intervals.replaceSubrange(first..<last, with: CollectionOfOne(added))
   }
@@ -56,6 +61,7 @@ public struct KeyIntervals: Sendable {
   /// Whether the set contains all keys of a range, given as in a request. For an empty range, it must contain the
   /// start, as in etcd.
   public func covers(key: Data, rangeEnd: Data = Data()) -> Bool {
+    // Only the last interval that starts at or before the key can contain it.
     let before = key.withUnsafeBytes { key in intervals.leadingCount { !key.lexicographicallyPrecedes($0.start) } }
     if before == 0 { return false }
     guard let end = intervals[before - 1].end else { return true }
@@ -69,12 +75,12 @@ public struct KeyIntervals: Sendable {
 }
 
 extension Array {
-  /// The number of leading elements for which a condition holds. It must not hold for any after them.
-  func leadingCount(where isSuch: (Element) -> Bool) -> Int {
+  /// Counts the leading elements that satisfy a predicate, by binary search. No later element may satisfy it.
+  func leadingCount(where predicate: (Element) -> Bool) -> Int {
     var (low, high) = (0, count)
     while low < high {
       let middle = (low + high) / 2
-      if isSuch(self[middle]) { low = middle + 1 } else { high = middle }
+      if predicate(self[middle]) { low = middle + 1 } else { high = middle }
     }
     return low
   }

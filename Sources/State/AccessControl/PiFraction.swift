@@ -26,7 +26,7 @@ enum PiFraction {
       sum.withUnsafeMutableBufferPointer { sum in
         var odd: UInt64 = 1
         var isAdded = isAdded
-        // The leading limbs of the powers become zero.
+        // The first nonzero limb of `power`. The leading limbs become zero as it shrinks, and are skipped.
         var first = 0
         while true {
           while first < count && power[first] == 0 { first += 1 }
@@ -48,7 +48,7 @@ enum PiFraction {
     var remainder: UInt64 = 0
     var index = first
     while index < count {
-      // The divisors are small, so two halves do. A 128-bit division would be a slow library call.
+      // The divisor fits in 32 bits, so divide 32 bits at a time. A 128-bit division would be a slow library call.
       let high = (remainder << 32 | limbs[index] >> 32).quotientAndRemainder(dividingBy: divisor)
       let low = (high.remainder << 32 | limbs[index] & 0xffff_ffff).quotientAndRemainder(dividingBy: divisor)
       quotient[index] = high.quotient << 32 | low.quotient
@@ -65,11 +65,11 @@ enum PiFraction {
     var index = count - 1
     while index >= 0 && (index >= first || carry) {
       let limb = index >= first ? term[index] : 0
+      let carryIn: UInt64 = carry ? 1 : 0
       let (partial, overflow) =
         isNegative ? sum[index].subtractingReportingOverflow(limb) : sum[index].addingReportingOverflow(limb)
       let (result, carryOverflow) =
-        isNegative
-        ? partial.subtractingReportingOverflow(carry ? 1 : 0) : partial.addingReportingOverflow(carry ? 1 : 0)
+        isNegative ? partial.subtractingReportingOverflow(carryIn) : partial.addingReportingOverflow(carryIn)
       sum[index] = result
       carry = overflow || carryOverflow
       index -= 1
