@@ -57,7 +57,7 @@ extension ClusterState {
     if alarms.contains(.nospace) {
       switch command {
       case .put, .leaseGrant: throw .noSpace
-      case .txn(let request) where request.puts: throw .noSpace
+      case .txn(let request) where request.containsPut: throw .noSpace
       default: break
       }
     }

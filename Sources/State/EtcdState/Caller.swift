@@ -6,7 +6,7 @@ public enum Caller: Sendable, Equatable {
   /// A call without a token or a client certificate that names a user.
   case anonymous
   /// A user that a token or a client certificate names.
-  /// - Parameter authRevision: the auth revision at which the token was issued. A write proposed at another one is
+  /// - Parameter authRevision: the auth revision at which the token was issued. Requests with an outdated revision are
   ///   refused (etcd's "old auth revision").
   case user(name: String, authRevision: UInt64)
   /// The node itself, or the shell in its process: may do everything.

@@ -78,9 +78,10 @@ extension ClusterState {
     return response
   }
 
-  /// etcd answers only root before 3.7, and everyone since. So does this member, in a cluster whose version is 3.7.
+  /// Reports whether authentication is enabled. As in etcd, only administrators may ask before cluster version 3.7.
   public func authStatus(by caller: Caller) throws(EtcdError) -> AuthStatusResponse {
-    if MinorVersion(membership.clusterVersion) ?? .etcd35 < .etcd37 { try checkAdministrator(caller) }
+    let clusterVersion = MinorVersion(membership.clusterVersion) ?? .etcd35
+    if clusterVersion < .etcd37 { try checkAdministrator(caller) }
     var response = AuthStatusResponse()
     response.enabled = access.isEnabled
     response.authRevision = access.revision

@@ -13,7 +13,7 @@ extension ClusterState {
     }
   }
 
-  /// Counts both branches, because choosing one is part of the effort.
+  /// Counts both branches, because finding out which one is taken would mean evaluating the compares.
   private func effort(of request: TxnRequest) -> Int {
     request.compare.reduce(1) { $0 + effort($1.key, $1.rangeEnd) } + effort(of: request.success)
       + effort(of: request.failure)
@@ -22,7 +22,7 @@ extension ClusterState {
   private func effort(of operations: [RequestOp]) -> Int {
     operations.reduce(0) { total, operation in
       switch operation.request {
-      // The keys of a past revision can't be counted quickly.
+      // The keys of a past revision can't be counted quickly, so assume that there are very many.
       case .requestRange(let range) where range.revision > 0 && !range.rangeEnd.isEmpty: total + Int(Int32.max)
       case .requestRange(let range): total + effort(range.key, range.rangeEnd)
       case .requestDeleteRange(let deletion): total + effort(deletion.key, deletion.rangeEnd)
@@ -34,6 +34,7 @@ extension ClusterState {
 
   private func effort(_ key: Data, _ rangeEnd: Data) -> Int {
     if rangeEnd.isEmpty { return 1 }
-    return 1 + ((try? store.range(KeyRange(key: key, rangeEnd: rangeEnd), countOnly: true).count) ?? 0)
+    let found = try? store.range(KeyRange(key: key, rangeEnd: rangeEnd), countOnly: true)
+    return 1 + (found?.count ?? 0)
   }
 }

@@ -24,8 +24,7 @@ extension ClusterState {
       try checkPeerURLs(of: member)
       member.name = known.name
       member.clientUrls = known.clientUrls
-      // The member that handled the request may not know yet that this one was promoted. Later releases of etcd omit
-      // the field.
+      // Ignore the entry's learner flag: its proposer may have missed a promotion, and later etcd releases omit it.
       member.isLearner = known.isLearner
       membership.put(member)
     case .UNRECOGNIZED(let number):

@@ -11,8 +11,7 @@ import EtcdAPI
 extension ClusterState {
   // MARK: Before proposing
 
-  /// Checks what must be refused before it is proposed, since etcd's members apply these commands without checking the
-  /// caller.
+  /// Checks the caller's permission before a command is proposed, for the checks that etcd doesn't make when applying.
   public func admit(_ command: LogCommand, by caller: Caller) throws(EtcdError) {
     switch command {
     case .compaction: try checkAdministrator(caller)
@@ -154,7 +153,7 @@ extension ClusterState {
     for key in store.keys(of: id) { try check(right, Data(key), of: caller) }
   }
 
-  /// A token of a future auth revision is refused, too: this member hasn't caught up.
+  /// Requires the token's auth revision to equal the current one. A newer token means that this member is behind.
   private func checkRevision(of caller: Caller) throws(EtcdError) {
     if case .user(_, let revision) = caller, access.isEnabled, revision != access.revision { throw .authOldRevision }
   }

@@ -14,12 +14,13 @@ extension ClusterState {
       || request.minCreateRevision != 0 || request.maxCreateRevision != 0
     let limit = Int(clamping: request.limit)
     // Fetch one more than the limit, to know whether there are more.
-    let fetched = needsAll || limit <= 0 ? 0 : limit.addingReportingOverflow(1).overflow ? 0 : limit + 1
+    let isUnlimited = needsAll || limit <= 0 || limit == .max
+    let fetchLimit = isUnlimited ? 0 : limit + 1
 
     let found: RangeResult
     do throws(RevisionError) {
       found = try store.range(
-        KeyRange(key: request.key, rangeEnd: request.rangeEnd), at: request.revision, limit: fetched,
+        KeyRange(key: request.key, rangeEnd: request.rangeEnd), at: request.revision, limit: fetchLimit,
         countOnly: request.countOnly, countsRest: countsRest)
     } catch {
       throw EtcdError(error, wanted: request.revision)
@@ -42,7 +43,7 @@ extension ClusterState {
     if request.minCreateRevision != 0 { records.removeAll { $0.createRevision < request.minCreateRevision } }
   }
 
-  /// Records come in order of key. Another sort target sorts ascending unless the request says otherwise.
+  /// Sorts records, which arrive in key order, by the request's sort target. The default order is ascending.
   private static func sort(_ records: inout [Record], by request: RangeRequest) {
     if request.sortOrder == .none && request.sortTarget == .key { return }
     let isDescending = request.sortOrder == .descend

@@ -6,8 +6,7 @@ extension ClusterState {
   /// Applies a transaction in three steps: evaluates all compares, nested ones too, on the state before it; checks
   /// everything that may fail; performs the operations as one revision.
   ///
-  ///     txn  if A  then [ op, txn if B then … else … ]  else …
-  ///     branches, in the order of evaluation:   A?  B?  …
+  /// `branches` records whether the compares held, for this transaction and each nested one in depth-first order.
   mutating func txn(_ request: TxnRequest) throws(EtcdError) -> TxnResponse {
     var branches: [Bool] = []
     decide(request, into: &branches)
@@ -126,7 +125,8 @@ extension Compare {
     case .value:
       order = value.withUnsafeBytes { wanted in
         record!.withValue { actual in
-          actual.lexicographicallyPrecedes(wanted) ? -1 : actual.elementsEqual(wanted) ? 0 : 1
+          if actual.lexicographicallyPrecedes(wanted) { return -1 }
+          return actual.elementsEqual(wanted) ? 0 : 1
         }
       }
     case .create: order = Self.order(record?.createRevision, createRevision)
@@ -147,17 +147,18 @@ extension Compare {
 
   private static func order(_ actual: Int64?, _ wanted: Int64) -> Int {
     let actual = actual ?? 0
-    return actual < wanted ? -1 : actual == wanted ? 0 : 1
+    if actual < wanted { return -1 }
+    return actual == wanted ? 0 : 1
   }
 }
 
 extension TxnRequest {
   /// Whether either branch has a put, including nested transactions.
-  var puts: Bool {
+  var containsPut: Bool {
     (success + failure).contains {
       switch $0.request {
       case .requestPut: true
-      case .requestTxn(let nested): nested.puts
+      case .requestTxn(let nested): nested.containsPut
       default: false
       }
     }

@@ -15,7 +15,7 @@ public struct ClusterState: Sendable {
   public internal(set) var alarms = AlarmSet()
   public var membership = Membership()
   public internal(set) var access = AccessRules()
-  /// etcd's `--max-learners`. It decides whether an entry of the log is refused, so all members need the same.
+  /// etcd's `--max-learners`. All members need the same value, because it decides whether a log entry is refused.
   public var maxLearners = 1
 
   /// - Parameter minimumLeaseTimeToLive: in seconds; 2 with etcd's default timing.
@@ -32,7 +32,7 @@ public struct ClusterState: Sendable {
     self.access = access
   }
 
-  /// Seconds. Shorter grants are extended.
+  /// The minimum TTL in seconds. A grant with a shorter TTL gets this one.
   public var minimumLeaseTimeToLive: Int64 {
     get { leases.minimumTimeToLive }
     set { leases.minimumTimeToLive = newValue }

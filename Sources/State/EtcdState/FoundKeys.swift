@@ -1,12 +1,12 @@
 import EtcdAPI
 import MVCC
 
-/// The result of a range read, whose keys and values are still those of the store.
+/// The result of a range read. It refers to the store's records instead of copying their keys and values.
 public struct FoundKeys: ResponseWithHeader {
   public var header = ResponseHeader()
   let records: [Record]
   let hasValues: Bool
-  /// The fields of the response that follow the keys.
+  /// The `more` and `count` fields of the `RangeResponse`.
   let more: Bool
   let count: Int64
 
@@ -14,17 +14,23 @@ public struct FoundKeys: ResponseWithHeader {
 
   public var response: RangeResponse {
     var response = RangeResponse()
-    (response.header, response.more, response.count) = (header, more, count)
+    response.header = header
+    response.more = more
+    response.count = count
     response.kvs = records.map { KeyValue($0, withValue: hasValues) }
     return response
   }
 
-  /// The bytes of ``response``. Making a message of each key first would take most of the time of a large read.
+  /// ``response`` in protobuf encoding. The records are written directly as field 2 (`kvs`), because building a
+  /// `KeyValue` for each would take most of the time of a large read.
   public var encodedResponse: [UInt8] {
-    var (head, tail) = (RangeResponse(), RangeResponse())
-    (head.header, tail.more, tail.count) = (header, more, count)
+    var head = RangeResponse()
+    head.header = header
+    var tail = RangeResponse()
+    tail.more = more
+    tail.count = count
     return head.withEncodedBytes { head in
-      tail.withEncodedBytes { records.encoded(asField: 2, withValues: hasValues, after: head, before: $0) }
+      tail.withEncodedBytes { tail in records.encoded(asField: 2, withValues: hasValues, after: head, before: tail) }
     }
   }
 }

@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 
-/// A request as it is stored in the log and applied by every member. Indirect, because it is copied many times on its way.
+/// A request as it is stored in the log and applied by every member. The enum is indirect to make copies cheap.
 public indirect enum LogCommand: Sendable {
   case put(PutRequest)
   case deleteRange(DeleteRangeRequest)
@@ -13,7 +13,7 @@ public indirect enum LogCommand: Sendable {
   case alarm(AlarmRequest)
   case clusterVersion(MembershipClusterVersionSetRequest)
   case memberAttributes(MembershipClusterMemberAttrSetRequest)
-  /// Raft applies it, too, so its log entry has its own type.
+  /// A membership change. It has its own log entry type, because Raft must also apply it.
   case membership(RaftConfChange)
 
   case authEnable
@@ -32,8 +32,8 @@ public indirect enum LogCommand: Sendable {
   case roleGrantPermission(AuthRoleGrantPermissionRequest)
   case roleRevokePermission(AuthRoleRevokePermissionRequest)
 
-  /// The command in a log entry's request; nil if it changes nothing here, such as a read. A downgrade of the cluster
-  /// is only announced by its own entry; the lower cluster version comes in another.
+  /// The command in a log entry's request, or nil if the request doesn't change the state. That includes reads and
+  /// downgrade announcements; a separate entry lowers the cluster version.
   public static func of(_ request: InternalRaftRequest) -> LogCommand? {
     if request.hasPut { return .put(request.put) }
     if request.hasTxn { return .txn(request.txn) }
@@ -67,9 +67,9 @@ public indirect enum LogCommand: Sendable {
   /// The log entry for the command, without index and term.
   ///
   /// - Parameters:
-  ///   - id: identifies the command among all others.
-  ///   - mayHaveEtcd34: whether a member of the cluster may run etcd 3.4. Evaluated only for commands that it reads in
-  ///     another form, see ``V2Request``.
+  ///   - id: the unique request ID.
+  ///   - mayHaveEtcd34: whether a member of the cluster may run etcd 3.4. Evaluated only for commands that etcd 3.4
+  ///     needs as a ``V2Request``.
   public func entry(id: UInt64, by caller: Caller, mayHaveEtcd34: @autoclosure () -> Bool) throws -> RaftEntry {
     var entry = RaftEntry()
     if case .membership(var change) = self {
@@ -79,13 +79,14 @@ public indirect enum LogCommand: Sendable {
     } else if let request = V2Request(self, id: id), mayHaveEtcd34() {
       entry.data = request.bytes
     } else {
-      entry.data = MessageEncoder.withBytes(of: { encodeRequest(id: id, by: caller, to: &$0) }, { Data($0) })
+      entry.data = MessageEncoder.withBytes(
+        of: { encoder in encodeRequest(id: id, by: caller, to: &encoder) }, { bytes in Data(bytes) })
     }
     return entry
   }
 
-  /// Encodes ``request(id:by:)``. Frequent commands do without that message, which has a field for every command and
-  /// takes ten times as long.
+  /// Encodes ``request(id:by:)``. Frequent commands are written directly with their `InternalRaftRequest` field
+  /// numbers, because encoding that large message takes ten times as long.
   private func encodeRequest(id: UInt64, by caller: Caller, to encoder: inout MessageEncoder) {
     switch self {
     case .put(let put): encoder.append(put, asField: 4)
@@ -144,7 +145,7 @@ public indirect enum ApplyResult: Sendable {
   case leaseGrant(LeaseGrantResponse)
   case leaseRevoke(LeaseRevokeResponse)
   case alarm(AlarmResponse)
-  /// The token is the one in the request; the node completes it.
+  /// A successful login. The response holds the request's `simpleToken`, from which the node makes the final token.
   case authenticate(AuthenticateResponse)
   /// The response has only a header.
   case acknowledged

@@ -31,7 +31,7 @@ public struct StoredMember: Codable {
     return member
   }
 
-  /// The keys are sorted, so that equal members have equal bytes. The hash of a database file depends on them.
+  /// The JSON for the backend file. Keys are sorted so that equal members have equal bytes, and so equal file hashes.
   public var json: Data {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
@@ -39,7 +39,8 @@ public struct StoredMember: Codable {
     return try! encoder.encode(self)
   }
 
-  /// The fields are in etcd's order, because each member of a new cluster writes the first log entries by itself.
+  /// The JSON for a log entry, with fields in etcd's order. Each member of a new cluster writes the first entries
+  /// independently, so etch and etcd must produce the same bytes.
   var logEntryJSON: Data {
     func list(_ texts: [String]) -> String { "[\(texts.map(GoValue.json).joined(separator: ","))]" }
     var text = #"{"id":\#(id),"peerURLs":\#(list(peerURLs ?? []))"#
@@ -49,7 +50,7 @@ public struct StoredMember: Codable {
     return Data((text + "}").utf8)
   }
 
-  // A promotion is a member with a mark.
+  /// The JSON context of the membership change that promotes a learner.
   private struct Promotion: Codable {
     var id: UInt64?
     var isPromote: Bool?

@@ -5,9 +5,12 @@ import ProtobufWire
 /// A write to etcd's v2 store (`etcdserverpb.Request`, server/etcdserver/apply_v2.go). Members of etcd up to 3.5
 /// publish their names and the cluster version in this form, and 3.4 understands no other. 3.7 no longer reads it.
 ///
-///     1 ID    2 method "PUT"    3 path "/0/members/8e9e05c52164694d/attributes"    4 value, here JSON
+///     field 1: ID    2: method ("PUT")    3: path ("/0/members/8e9e05c52164694d/attributes")    4: value
 public struct V2Request {
-  /// Identifies the request among all others.
+  /// The protobuf tags of fields 1 (a varint) and 2 (length-delimited).
+  private static var idTag: UInt8 { 1 << 3 }
+  private static var methodTag: UInt8 { 2 << 3 | 2 }
+
   public private(set) var id: UInt64 = 0
   private var method = ""
   private var path = ""
@@ -42,14 +45,15 @@ public struct V2Request {
     return Data(zip(1..., values).flatMap { number, value in value.field(number) })
   }
 
-  /// The entry in the form that etcd 3.7 reads, too; nil if it has that form already, or must keep its own.
+  /// Rewrites an entry that holds a v2 request as a v3 request, which etcd 3.7 can read. Returns nil if the entry
+  /// should be sent unchanged.
   ///
-  /// - Parameter member: the ID of the member that gets the entry. If it proposed the request itself, it waits for it in
-  ///   this form. With etcd's members, the first two bytes of a request's ID are the last two of the proposer's.
+  /// - Parameter member: the recipient's ID. Its own requests aren't converted, because it awaits them in v2 form.
   public static func convert(_ entry: RaftEntry, for member: UInt64) -> RaftEntry? {
-    guard entry.type == .entryNormal, entry.data.first == 1 << 3, let request = V2Request(entry.data),
-      request.id >> 48 != member & 0xffff
-    else { return nil }
+    guard entry.type == .entryNormal, entry.data.first == idTag, let request = V2Request(entry.data) else { return nil }
+    // etcd puts the low 16 bits of the proposer's ID in the high 16 bits of a request ID.
+    let isRecipientsOwn = request.id >> 48 == member & 0xffff
+    if isRecipientsOwn { return nil }
     var entry = entry
     do {
       // An entry without data changes nothing.
@@ -60,12 +64,11 @@ public struct V2Request {
     }
   }
 
-  /// Decodes a request; nil if the bytes aren't one. The ID comes first, then the method. No request of v3 has a field
-  /// with the method's number.
+  /// Decodes a v2 request, or returns nil. A v2 request starts with the ID and the method, which no v3 request does.
   public init?(_ bytes: Data) {
     var rest = bytes[...]
-    // Every entry of the log comes here, so the others are refused before they are copied.
-    guard rest.popVarint() == 1 << 3, let id = rest.popVarint(), rest.first == 2 << 3 | 2,
+    // This runs for every log entry, so check the first two tags before copying any bytes.
+    guard rest.popVarint() == UInt64(Self.idTag), let id = rest.popVarint(), rest.first == Self.methodTag,
       let fields = ProtobufFields(ArraySlice(rest))
     else { return nil }
     self.id = id
@@ -106,7 +109,7 @@ public struct V2Request {
 }
 
 extension EtcdError {
-  /// A member would lose these keys, and its snapshots would delete them on the members that run etcd.
+  /// The error for v2 keys, which etch doesn't store. Its snapshots would also delete them on members that run etcd.
   public static func v2Keys(in place: String) -> EtcdError {
     EtcdError(
       .unimplemented, "\(place) has keys in etcd's v2 store, which etch would lose",

@@ -34,7 +34,7 @@ extension TxnRequest {
     try Writes.check(failure)
   }
 
-  /// Nested transactions may have as many operations as their parents leave.
+  /// Limits the number of operations. A nested transaction's limit is reduced by its parent's operation count.
   fileprivate func checkOperations(atMost limit: Int) throws(EtcdError) {
     let count = max(compare.count, success.count, failure.count)
     if count > limit {
@@ -90,6 +90,7 @@ private struct Writes {
   }
 
   private mutating func add(_ key: Data) throws(EtcdError) {
-    if deletes.covers(key: key) || !puts.insert(key).inserted { throw .duplicateKey }
+    if deletes.covers(key: key) { throw .duplicateKey }
+    guard puts.insert(key).inserted else { throw .duplicateKey }
   }
 }

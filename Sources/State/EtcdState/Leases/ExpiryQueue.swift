@@ -11,7 +11,7 @@ public struct ExpiryQueue: Sendable {
 
   private var deadlines: [Int64: Duration] = [:]
   private var heap = Heap<Entry>()
-  /// The time left of the leases whose clocks stand still.
+  /// The remaining time of each paused lease.
   private var paused: [Int64: Duration] = [:]
 
   private struct Entry: Comparable, Sendable {
@@ -34,16 +34,25 @@ public struct ExpiryQueue: Sendable {
   }
 
   /// Stops a lease's clock until it gets a deadline.
-  public mutating func pause(_ id: Int64, remaining: Duration) { (deadlines[id], paused[id]) = (nil, remaining) }
+  public mutating func pause(_ id: Int64, remaining: Duration) {
+    deadlines[id] = nil
+    paused[id] = remaining
+  }
 
-  public mutating func remove(_ id: Int64) { (deadlines[id], paused[id]) = (nil, nil) }
+  public mutating func remove(_ id: Int64) {
+    deadlines[id] = nil
+    paused[id] = nil
+  }
 
   /// Time left, negative if expired; nil if the lease is unknown.
-  public func remaining(_ id: Int64, now: Duration) -> Duration? { deadlines[id].map { $0 - now } ?? paused[id] }
+  public func remaining(_ id: Int64, now: Duration) -> Duration? {
+    guard let deadline = deadlines[id] else { return paused[id] }
+    return deadline - now
+  }
 
   /// IDs in order of deadline, then ID. Paused leases come last.
   public var idsByDeadline: [Int64] {
-    [deadlines, paused].flatMap { $0.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key) }
+    [deadlines, paused].flatMap { times in times.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key) }
   }
 
   /// The next time to call `takeExpired`; nil if there are no leases.

@@ -1,4 +1,4 @@
-/// The granted leases and their times to live: the part of lease handling that every member computes alike.
+/// The granted leases and their times to live: the replicated part of lease handling.
 ///
 /// Deadlines are in ``ExpiryQueue``. The keys attached to a lease are found in the store, so the two can't disagree.
 public struct LeaseBook: Sendable, Equatable {
