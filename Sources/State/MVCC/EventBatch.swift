@@ -11,22 +11,26 @@ extension WatchEvent {
   init(_ change: Change, at revision: Int64, withPrevious: Bool) {
     record = change.record
     // A key may be written twice in one revision. The previous value is the one before the revision.
-    previous = withPrevious ? change.previous.flatMap { $0.modRevision < revision ? $0 : nil } : nil
+    if withPrevious, let replaced = change.previous, replaced.modRevision < revision {
+      previous = replaced
+    } else {
+      previous = nil
+    }
   }
 
   /// An upper estimate of the event's bytes in a message.
   fileprivate var approximateByteCount: Int {
-    let bytesOfNumbers = 64
-    let previousByteCount = previous.map { bytesOfNumbers + $0.keyCount + $0.valueCount } ?? 0
-    return bytesOfNumbers + record.keyCount + record.valueCount + previousByteCount
+    let overhead = 64
+    let previousByteCount = previous.map { overhead + $0.keyCount + $0.valueCount } ?? 0
+    return overhead + record.keyCount + record.valueCount + previousByteCount
   }
 }
 
-/// Events in the order of their revisions. Watches of the same key share them, since there may be thousands.
+/// Events in revision order. Watches of the same key, which may number thousands, share a batch and its encoding.
 public final class EventBatch: Sendable {
   public let events: [WatchEvent]
   public let byteCount: Int
-  /// The batches that this one joins.
+  /// The batches that were concatenated to make this one, if any.
   private let parts: [EventBatch]
   private let cache = Mutex<[UInt8]?>(nil)
   private let cachedFragments = Mutex<[EventBatch]?>(nil)
@@ -46,8 +50,8 @@ public final class EventBatch: Sendable {
     byteCount = parts.reduce(0) { $0 + $1.byteCount }
   }
 
-  /// The events as a client gets them.
-  /// - Parameter encode: called for the first watch only. Its results can be joined.
+  /// Returns the encoded events, which are cached for the other watches.
+  /// - Parameter encode: must produce bytes that can be concatenated, as a repeated protobuf field can.
   public func encoded(_ encode: ([WatchEvent]) -> [UInt8]) -> [UInt8] {
     guard parts.isEmpty else {
       var bytes: [UInt8] = []

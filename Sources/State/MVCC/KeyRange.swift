@@ -24,7 +24,11 @@ public struct KeyRange: Hashable, Sendable {
   @inlinable
   public init<Bytes: Collection<UInt8>>(key: Bytes, rangeEnd: Bytes) {
     let end = rangeEnd.isEmpty ? [] : Array(rangeEnd)
-    self.init(start: Array(key), end: end.isEmpty ? .single : end == [0] ? .unbounded : .below(end))
+    if end.isEmpty {
+      self.init(start: Array(key), end: .single)
+    } else {
+      self.init(start: Array(key), end: end == [0] ? .unbounded : .below(end))
+    }
   }
 
   public func contains(_ key: UnsafeRawBufferPointer) -> Bool {

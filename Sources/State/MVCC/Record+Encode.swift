@@ -6,7 +6,7 @@ extension Record {
     withEncodedRevision { bytes.append(contentsOf: $0) }
   }
 
-  /// Calls `body` with the same bytes, which are valid only during the call.
+  /// Calls `body` with the bytes that ``encodeRevision(into:)`` appends. They are valid only during the call.
   @inline(__always)
   public func withEncodedRevision(_ body: (UnsafeRawBufferPointer) -> Void) {
     withUnsafeTemporaryAllocation(byteCount: 18, alignment: 1) { bytes in
@@ -18,11 +18,11 @@ extension Record {
     }
   }
 
-  /// Writes the record's value in the backend file: a `mvccpb.KeyValue`. A tombstone's contains only the key, and
-  /// that of a revision bump nothing.
-  /// - Parameter room: has at least ``keyValueByteCount`` bytes.
-  public func encodeKeyValue(into room: UnsafeMutableRawBufferPointer) {
-    var writer = RoomWriter(room: room)
+  /// Writes the record's value in the backend file: a `mvccpb.KeyValue`. For a tombstone the message has only the key,
+  /// and for a revision bump it is empty.
+  /// - Parameter buffer: must hold at least ``keyValueByteCount`` bytes.
+  public func encodeKeyValue(into buffer: UnsafeMutableRawBufferPointer) {
+    var writer = BufferWriter(buffer: buffer)
     writeFields(withValue: true, to: &writer)
   }
 
@@ -35,14 +35,14 @@ extension Record {
   }
 
   @inline(__always)
-  fileprivate func writeFields(withValue isWanted: Bool, to writer: inout some FieldWriter) {
+  fileprivate func writeFields(withValue includesValue: Bool, to writer: inout some FieldWriter) {
     if keyCount == 0 { return }
-    withKey { writer.write(field: 1, run: $0) }
+    withKey { writer.write(field: 1, bytes: $0) }
     if isTombstone { return }
     writer.write(field: 2, number: createRevision)
     writer.write(field: 3, number: modRevision)
     writer.write(field: 4, number: version)
-    if isWanted { withValue { writer.write(field: 5, run: $0) } }
+    if includesValue { withValue { writer.write(field: 5, bytes: $0) } }
     writer.write(field: 6, number: lease)
   }
 }
@@ -58,8 +58,8 @@ extension [Record] {
       counter.begin(field: field, byteCount: size)
       counter.count += size
     }
-    return [UInt8](unsafeUninitializedCapacity: counter.count) { room, count in
-      var writer = RoomWriter(room: UnsafeMutableRawBufferPointer(room))
+    return [UInt8](unsafeUninitializedCapacity: counter.count) { buffer, count in
+      var writer = BufferWriter(buffer: UnsafeMutableRawBufferPointer(buffer))
       writer.write(head)
       for record in self {
         writer.begin(field: field, byteCount: record.byteCount(withValue: withValues))
@@ -71,10 +71,10 @@ extension [Record] {
   }
 }
 
-/// Takes protobuf's fields. The same code measures and writes them, so that a message fits its room exactly.
+/// A sink for protobuf fields. The same code measures and writes a message, so the message fits its buffer exactly.
 private protocol FieldWriter {
   mutating func write(varint: UInt64)
-  mutating func write(_ run: UnsafeRawBufferPointer)
+  mutating func write(_ bytes: UnsafeRawBufferPointer)
 }
 
 // A tag is the field number shifted left by 3, plus the wire type: 2 for bytes, 0 for a number.
@@ -87,10 +87,10 @@ extension FieldWriter {
   }
 
   @inline(__always)
-  mutating func write(field: UInt64, run: UnsafeRawBufferPointer) {
-    if run.isEmpty { return }
-    begin(field: field, byteCount: run.count)
-    write(run)
+  mutating func write(field: UInt64, bytes: UnsafeRawBufferPointer) {
+    if bytes.isEmpty { return }
+    begin(field: field, byteCount: bytes.count)
+    write(bytes)
   }
 
   @inline(__always)
@@ -103,26 +103,31 @@ extension FieldWriter {
 private struct ByteCounter: FieldWriter {
   var count = 0
 
-  mutating func write(varint number: UInt64) { count += (70 - (number | 1).leadingZeroBitCount) / 7 }
-  mutating func write(_ run: UnsafeRawBufferPointer) { count += run.count }
+  mutating func write(varint number: UInt64) {
+    // A varint holds 7 bits per byte, and has at least one byte.
+    let bitCount = 64 - (number | 1).leadingZeroBitCount
+    count += (bitCount + 6) / 7
+  }
+  mutating func write(_ bytes: UnsafeRawBufferPointer) { count += bytes.count }
 }
 
-private struct RoomWriter: FieldWriter {
-  let room: UnsafeMutableRawBufferPointer
+private struct BufferWriter: FieldWriter {
+  let buffer: UnsafeMutableRawBufferPointer
   var count = 0
 
   mutating func write(varint number: UInt64) {
     var rest = number
     while rest >= 0x80 {
-      room[count] = UInt8(truncatingIfNeeded: rest) | 0x80
-      (rest, count) = (rest >> 7, count + 1)
+      buffer[count] = UInt8(truncatingIfNeeded: rest) | 0x80
+      rest >>= 7
+      count += 1
     }
-    room[count] = UInt8(truncatingIfNeeded: rest)
+    buffer[count] = UInt8(truncatingIfNeeded: rest)
     count += 1
   }
 
-  mutating func write(_ run: UnsafeRawBufferPointer) {
-    UnsafeMutableRawBufferPointer(rebasing: room[count...]).copyMemory(from: run)
-    count += run.count
+  mutating func write(_ bytes: UnsafeRawBufferPointer) {
+    UnsafeMutableRawBufferPointer(rebasing: buffer[count...]).copyMemory(from: bytes)
+    count += bytes.count
   }
 }

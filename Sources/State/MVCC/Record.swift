@@ -54,8 +54,8 @@ public struct Record: @unchecked Sendable {
       lease: 0)
   }
 
-  /// The record without a key with which etcd's `snapshot restore --bump-revision` raises the store's revision. No request
-  /// can reach it, but etcd keeps it, and its hash includes it.
+  /// The keyless record that etcd's `snapshot restore --bump-revision` writes to raise the store's revision. Requests
+  /// can't read it, but etcd keeps it and includes it in hashes.
   public static func revisionBump(to revision: Revision) -> Record {
     let nothing = UnsafeRawBufferPointer(start: nil, count: 0)
     return Record(
@@ -81,7 +81,8 @@ public struct Record: @unchecked Sendable {
   public var fileByteCount: Int {
     let size = 52 + keyCount + valueCount
     let page = 4096
-    return size <= page - 16 ? size : (size + 16 + page - 1) / page * page
+    let pageHeader = 16
+    return size <= page - pageHeader ? size : (size + pageHeader + page - 1) / page * page
   }
 
   /// The key's bytes, valid within the closure.
@@ -114,8 +115,7 @@ public struct Record: @unchecked Sendable {
   public static func === (a: Record, b: Record) -> Bool { a.storage === b.storage }
 }
 
-/// Compares bytewise, a shorter key before its extensions. Returns a negative number, zero or a positive one, like
-/// `memcmp`.
+/// Compares bytes lexicographically. Returns a negative number, zero or a positive number, like `memcmp`.
 @inline(__always)
 func compareBytes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Int {
   let shared = min(a.count, b.count)

@@ -5,7 +5,7 @@ protocol RecordOrder {
   static func compare(_ record: Record, _ position: Position) -> Int
 }
 
-/// The newest record of each key.
+/// Records in order of key, for a tree that holds only the newest record of each key.
 enum ByKey: RecordOrder {
   @inline(__always)
   static func compare(_ record: Record, _ position: UnsafeRawBufferPointer) -> Int {
@@ -27,7 +27,8 @@ enum ByRevision: RecordOrder {
   @inline(__always)
   static func compare(_ record: Record, _ position: Revision) -> Int {
     let revision = record.revision
-    return revision < position ? -1 : revision == position ? 0 : 1
+    if revision < position { return -1 }
+    return revision == position ? 0 : 1
   }
 }
 

@@ -1,17 +1,17 @@
-/// Sorts records by key. Comparing keys is slow when there are many, because each one is elsewhere in memory. So this sorts by
-/// eight bytes of each key, which are copied next to each other, and looks at the next eight only where they are equal:
+/// Sorts records by key. Comparing whole keys causes many cache misses, so this copies the first eight bytes of each
+/// key into one array and sorts that. Each run of equal pieces is then sorted by the next eight bytes, and so on:
 ///
 ///     load/000 | 000007      load/000 | 000012      load/001 | …
 extension ContiguousArray<Record> {
-  /// The indices of the records in order of key. Those of one key stay in their order.
+  /// The indices of the records in order of key. The sort is stable.
   func indicesByKey() -> [Int] {
     var pieces = indices.map { KeyPiece(of: self[$0], at: 0, index: $0) }
     pieces.withUnsafeMutableBufferPointer { pieces in
-      // Not by recursion: two revisions of a key of 1 MiB would take it 131,072 levels deep.
+      // Use an explicit stack, because two revisions of a 1 MiB key would recurse 131,072 levels deep.
       var unsorted = [(range: pieces.indices, offset: 0)]
       while let (range, offset) = unsorted.popLast() {
         var group = UnsafeMutableBufferPointer(rebasing: pieces[range])
-        group.sort { $0.bytes != $1.bytes ? $0.bytes < $1.bytes : $0.order < $1.order }
+        group.sort { $0.bytes != $1.bytes ? $0.bytes < $1.bytes : $0.tieBreaker < $1.tieBreaker }
         var start = range.lowerBound
         while start < range.upperBound {
           let first = pieces[start]
@@ -41,24 +41,24 @@ private struct KeyPiece {
 
   /// The bytes as a number, with zeros after the key's end.
   let bytes: UInt64
-  /// The number of bytes left in the key, at most 9, then the record's index: a key comes before its extensions, and the
-  /// records of one key keep their order.
-  let order: UInt64
+  /// Orders pieces with equal `bytes`. The high 16 bits hold the key's remaining length, capped at 9, so that shorter
+  /// keys sort first. The low 48 bits hold the record's index, which makes the sort stable.
+  let tieBreaker: UInt64
 
   init(of record: Record, at offset: Int, index: Int) {
-    let (bytes, left) = record.withKey { key -> (UInt64, Int) in
-      let left = key.count - offset
-      if left >= Self.size {
-        return (UInt64(bigEndian: key.loadUnaligned(fromByteOffset: offset, as: UInt64.self)), left)
+    let (bytes, remaining) = record.withKey { key -> (UInt64, Int) in
+      let remaining = key.count - offset
+      if remaining >= Self.size {
+        return (UInt64(bigEndian: key.loadUnaligned(fromByteOffset: offset, as: UInt64.self)), remaining)
       }
       let rest = key[offset...].reduce(0) { $0 << 8 | UInt64($1) }
-      return (left == 0 ? 0 : rest << (8 * UInt64(Self.size - left)), left)
+      return (remaining == 0 ? 0 : rest << (8 * UInt64(Self.size - remaining)), remaining)
     }
     self.bytes = bytes
-    order = UInt64(min(left, Self.size + 1)) << 48 | UInt64(index)
+    tieBreaker = UInt64(min(remaining, Self.size + 1)) << 48 | UInt64(index)
   }
 
-  var index: Int { Int(order & 0xffff_ffff_ffff) }
+  var index: Int { Int(tieBreaker & 0xffff_ffff_ffff) }
   /// True if the key has bytes after this piece.
-  var continues: Bool { order >> 48 > Self.size }
+  var continues: Bool { tieBreaker >> 48 > Self.size }
 }

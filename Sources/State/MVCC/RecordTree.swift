@@ -58,11 +58,12 @@ final class RecordNode: @unchecked Sendable {
     recount()
   }
 
-  /// Records are scattered in memory, and the atomic retain of one keeps the processor from loading the next ahead.
+  /// Loads this node's records into the CPU cache. Otherwise a scan would wait for each record in turn, because atomic
+  /// retains keep the processor from loading ahead.
   func prefetchRecords() {
     firsts.withUnsafeBytes { records in
       for address in records.assumingMemoryBound(to: UnsafeRawPointer.self) {
-        // Its numbers fill the first line of the cache, and its key begins in the second.
+        // A record's header fills its first cache line, and its key begins in the second.
         Heap.prefetch(address)
         Heap.prefetch(address + 64)
       }
@@ -152,7 +153,7 @@ extension RecordTree {
     while !node.isLeaf { node = node.children[Self.childIndex(node, position)] }
     let (index, isExact) = Self.lowerBound(node, position)
     if isExact { return node.firsts[index] }
-    // `firsts` is exact, so only the leftmost leaf can lack a record before the position.
+    // The descent picks a leaf whose first record isn't after the position, unless the whole tree is after it.
     return index > 0 ? node.firsts[index - 1] : nil
   }
 
@@ -188,7 +189,8 @@ extension RecordTree {
       if position == nil { node.prefetchRecords() }
       while index < node.firsts.count {
         let record = node.firsts[index]
-        if !(onlyLive && record.isTombstone), try !body(record) { return false }
+        let isSkipped = onlyLive && record.isTombstone
+        if !isSkipped, try !body(record) { return false }
         index += 1
       }
       return true
@@ -242,7 +244,8 @@ extension RecordTree {
       let old = isExact ? node.firsts[index] : nil
       let new = make(old)
       if isExact { node.firsts[index] = new } else { node.firsts.insert(new, at: index) }
-      let addedLive = (new.isTombstone ? 0 : 1) - (old?.isTombstone ?? true ? 0 : 1)
+      let wasLive = if let old { !old.isTombstone } else { false }
+      let addedLive = (new.isTombstone ? 0 : 1) - (wasLive ? 1 : 0)
       change = LeafChange(replaced: old, addedLive: addedLive, isFirst: index == 0)
       isAtEnd = index == node.firsts.count - 1
     } else {

@@ -1,11 +1,9 @@
 extension Store {
-  /// Discards what can't be read at or after a revision: of each key, all records up to it except the newest, and that
-  /// one too if it is a tombstone of an earlier revision.
+  /// Discards the history before a revision. Each key keeps the record that is current at `revision`, and all later
+  /// records.
   ///
-  ///     compact at 5      2 3 4† 5 6   where a is 2, 6 and b is 3, 4†, 5    ->    2 5 6
-  ///
-  /// A tombstone of that very revision stays until the next compaction, for watches that begin there. etcd keeps it
-  /// since 3.5.15.
+  /// Tombstones before `revision` are discarded too. A tombstone at exactly `revision` stays until the next compaction,
+  /// for watches that begin there, as in etcd since 3.5.15.
   ///
   /// This takes constant time: reads ignore the compacted records from now on, and ``sweep(visiting:)`` frees them.
   ///
@@ -17,7 +15,7 @@ extension Store {
     sweepPosition = SweepPosition()
   }
 
-  /// Makes the history readable again from an earlier compaction on. No sweep may have run since that one.
+  /// Undoes the compactions after `revision`. Their records must not have been swept yet.
   public mutating func cancelCompactions(after revision: Int64) {
     precondition(sweptRevision <= revision, "the records have been freed")
     compactedRevision = revision
@@ -28,11 +26,8 @@ extension Store {
 
   /// Frees some of the compacted records, in steps short enough to fit between writes.
   ///
-  ///     history    a@2  a@4  a@7  b@3  b@4†  c@1 …        compacted at 5
-  ///                ....  ^ position                       a@2 is gone; a read at 5 finds a@4
-  ///
-  /// Writes between two steps leave no garbage before the position: the records they supersede are newer than the
-  /// compaction, or are what a read at its revision finds.
+  /// Each step continues through `history` from `sweepPosition`. Writes between steps never add garbage behind that
+  /// position, because a record that they supersede is still readable at or after the compacted revision.
   ///
   /// - Parameter limit: the number of records to visit, at least 2.
   /// - Returns: the removed records. Releasing them may take as long as removing them, so do it outside any lock.
@@ -73,8 +68,7 @@ extension Store {
     }
   }
 
-  /// The records up to a revision that no read or watch from it on can find: superseded ones, and tombstones of earlier
-  /// revisions. All of them are in `history`, and are returned in its order.
+  /// The records that a compaction at `revision` would discard, in the order of `history`.
   func garbage(at revision: Int64) -> [Record] {
     var scan = GarbageScan(revision: revision)
     history.forEach { record in
@@ -97,7 +91,7 @@ private struct GarbageScan {
 
   mutating func visit(_ record: Record, in store: Store) {
     if let previous = survivor {
-      if previous.withKey({ a in record.withKey { compareBytes(a, $0) } }) != 0 {
+      if !previous.hasSameKey(as: record) {
         finishKey(in: store)
       } else if record.modRevision <= revision {
         garbage.append(previous)
@@ -110,15 +104,16 @@ private struct GarbageScan {
     if record.modRevision <= revision { survivor = record }
   }
 
-  /// Decides about the last record of a key in `history`.
+  /// Adds the current key's last record in `history` to the garbage, unless it is still needed.
   mutating func finishKey(in store: Store) {
     guard let record = survivor else { return }
     survivor = nil
-    if record.isTombstone && record.modRevision < revision || isSuperseded(record, in: store) { garbage.append(record) }
+    let isOldTombstone = record.isTombstone && record.modRevision < revision
+    if isOldTombstone || isSuperseded(record, in: store) { garbage.append(record) }
   }
 
-  /// Whether the key's newest record is a later write up to the revision. That record can be this one if it is a
-  /// tombstone.
+  /// Whether the key's newest record replaced `record` at or before the revision. A tombstone in `history` may itself
+  /// be the newest record.
   private func isSuperseded(_ record: Record, in store: Store) -> Bool {
     if !record.isTombstone && revision == store.revision { return true }
     let head = record.withKey { store.heads.find($0) }!

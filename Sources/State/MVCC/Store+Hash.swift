@@ -14,11 +14,14 @@ extension Store {
 
     var crc = CRC32C()
     crc.update("key".utf8)
-    // If no key exists at the revision, etcd skips nothing, so records left by a finished compaction count.
-    let skipped = Set(
-      (hasKeys(at: revision) ? garbage(at: revision) : needsSweep ? garbage(at: compactedRevision) : [])
-        .map(\.revision))
-    var room: [UInt8] = []
+    // If no key exists at the revision, etcd hashes all that its last compaction left. Skip only unswept garbage then.
+    var skipped: Set<Revision> = []
+    if hasKeys(at: revision) {
+      skipped = Set(garbage(at: revision).map(\.revision))
+    } else if needsSweep {
+      skipped = Set(garbage(at: compactedRevision).map(\.revision))
+    }
+    var buffer: [UInt8] = []
     forEachRecord { record in
       if record.modRevision > revision { return false }
       // Whether this tombstone was kept depends on the member's version, so it never counts.
@@ -26,10 +29,10 @@ extension Store {
       if record.modRevision <= compactedRevision && skipped.contains(record.revision) { return true }
       record.withEncodedRevision { crc.update($0) }
       let count = record.keyValueByteCount
-      if room.count < count { room = [UInt8](repeating: 0, count: 2 * count) }
-      room.withUnsafeMutableBytes { room in
-        record.encodeKeyValue(into: room)
-        crc.update(UnsafeRawBufferPointer(rebasing: room[..<count]))
+      if buffer.count < count { buffer = [UInt8](repeating: 0, count: 2 * count) }
+      buffer.withUnsafeMutableBytes { buffer in
+        record.encodeKeyValue(into: buffer)
+        crc.update(UnsafeRawBufferPointer(rebasing: buffer[..<count]))
       }
       return true
     }

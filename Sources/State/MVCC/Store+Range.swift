@@ -22,8 +22,8 @@ extension Store {
     let revision = try resolve(revision)
     if range.end == .single {
       let record = range.start.withUnsafeBytes { self.record(of: $0, atResolved: revision) }
-      return RangeResult(
-        records: record.map { countOnly ? [] : [$0] } ?? [], count: record == nil ? 0 : 1, revision: readRevision)
+      guard let record else { return RangeResult(records: [], count: 0, revision: readRevision) }
+      return RangeResult(records: countOnly ? [] : [record], count: 1, revision: readRevision)
     }
     if countOnly { return RangeResult(records: [], count: count(range, at: revision), revision: readRevision) }
     var records: [Record] = []
@@ -69,7 +69,7 @@ extension Store {
     try forEachRecord(from: Revision(main: revision, sub: 0), body)
   }
 
-  /// The same from a write within a revision.
+  /// Visits the records from a main and sub revision on, in order of revision, until the body returns false.
   public func forEachRecord<E: Error>(from revision: Revision, _ body: (Record) throws(E) -> Bool) throws(E) {
     try log.forEach(from: revision, body)
   }
@@ -95,8 +95,8 @@ extension Store {
     if continues { _ = body(head) }
   }
 
-  /// Whether the range may have records from a revision on. Returns true without checking further once it has visited
-  /// more keys than there are revisions since: reading those is then faster.
+  /// Whether the range may have records at or after a revision. Gives up and returns true after visiting more keys than
+  /// there are later revisions, because scanning those revisions is then cheaper.
   private func mayHaveChanged(_ range: KeyRange, since revision: Int64) -> Bool {
     var uncheckedRevisions = readRevision - revision
     var hasChanged = false
@@ -121,12 +121,12 @@ extension Store {
   /// The record of a key as of a revision returned by `resolve`.
   func record(of key: UnsafeRawBufferPointer, atResolved revision: Int64) -> Record? {
     guard let head = heads.find(key) else { return nil }
-    let record = head.modRevision <= revision ? head : old(of: key, at: revision)
+    let record = head.modRevision <= revision ? head : historicalRecord(of: key, at: revision)
     return record.flatMap { $0.isTombstone ? nil : $0 }
   }
 
   /// The newest of a key's older records up to the revision.
-  private func old(of key: UnsafeRawBufferPointer, at revision: Int64) -> Record? {
+  private func historicalRecord(of key: UnsafeRawBufferPointer, at revision: Int64) -> Record? {
     guard let record = history.last(notAfter: (key, Revision(main: revision, sub: .max))) else { return nil }
     return record.withKey { compareBytes($0, key) } == 0 ? record : nil
   }
@@ -142,8 +142,8 @@ extension Store {
     return count
   }
 
-  /// Corrects the current count for the keys that were written after the revision. Nil if there were more writes than
-  /// the range has keys: visiting the keys is then faster.
+  /// Counts the keys at a past revision by undoing later writes in the current count. Returns nil if there are more
+  /// such writes than keys in the range, because visiting the keys is then faster.
   func countFromLaterWrites(_ range: KeyRange, at revision: Int64) -> Int? {
     var count = currentCount(range)
     var allowedWrites = count
@@ -152,7 +152,7 @@ extension Store {
         // Only a key's last write counts.
         guard range.contains(key), heads.find(key)?.revision == record.revision else { return }
         if !record.isTombstone { count -= 1 }
-        if old(of: key, at: revision)?.isTombstone == false { count += 1 }
+        if let earlier = historicalRecord(of: key, at: revision), !earlier.isTombstone { count += 1 }
       }
       allowedWrites -= 1
       return allowedWrites >= 0
@@ -175,7 +175,8 @@ extension Store {
   private func visit(_ range: KeyRange, at revision: Int64, _ body: (Record) -> Bool) {
     if revision == readRevision { return visit(range, onlyLive: true, body) }
     visit(range, onlyLive: false) { head in
-      let record: Record? = head.modRevision <= revision ? head : head.withKey { old(of: $0, at: revision) }
+      let record: Record? =
+        head.modRevision <= revision ? head : head.withKey { historicalRecord(of: $0, at: revision) }
       guard let record, !record.isTombstone else { return true }
       return body(record)
     }

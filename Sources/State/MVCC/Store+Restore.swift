@@ -7,9 +7,9 @@ extension Store {
   ///
   /// - Parameters:
   ///   - records: in the order of ``forEachRecord(since:_:)``.
-  ///   - compactedRevision: the one of the saved store; -1 for none.
-  ///   - sweptRevision: the one of the saved store; equal to `compactedRevision` if nil.
-  ///   - revision: the one of the saved store, if known. It can't be derived from the records if the newest were
+  ///   - compactedRevision: the saved store's compacted revision; -1 for none.
+  ///   - sweptRevision: the saved store's swept revision; nil means `compactedRevision`.
+  ///   - revision: the saved store's revision, if known. It can't be derived from the records if the newest were
   ///     compacted away.
   public init(
     restoring records: ContiguousArray<Record>, compactedRevision: Int64, sweptRevision: Int64? = nil,
@@ -18,10 +18,12 @@ extension Store {
     self.compactedRevision = compactedRevision
     self.sweptRevision = min(sweptRevision ?? compactedRevision, compactedRevision)
     self.revision = max(1, compactedRevision, revision ?? 1, records.last?.modRevision ?? 1)
+    // The two steps build independent trees, so they run in parallel for a large store.
     let store = Mutex(self)
     let steps: [@Sendable () -> Void] = [
       {
-        let (log, byteCount) = (RecordTree<ByRevision>(sorted: records), records.reduce(0) { $0 + $1.fileByteCount })
+        let log = RecordTree<ByRevision>(sorted: records)
+        let byteCount = records.reduce(0) { $0 + $1.fileByteCount }
         store.withLock { ($0.log, $0.byteCount) = (log, byteCount) }
       },
       {
@@ -30,7 +32,8 @@ extension Store {
           for record in newest where record.lease != 0 {
             record.withKey { key in _ = store.leased.update((record.lease, key)) { _ in record } }
           }
-          (store.heads, store.history) = (RecordTree(sorted: newest), RecordTree(sorted: older))
+          store.heads = RecordTree(sorted: newest)
+          store.history = RecordTree(sorted: older)
         }
       },
     ]

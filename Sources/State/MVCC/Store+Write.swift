@@ -38,7 +38,6 @@ extension Store {
   }
 
   /// Commits the open transaction's writes as one revision. Without writes the revision stays the same.
-  ///
   public mutating func commit() -> [Change] {
     guard !changes.isEmpty else { return [] }
     revision += 1

@@ -5,7 +5,7 @@
 ///     b                            put   del   put            deleted and created again: create revisions 3 and 5
 ///
 ///     heads       a@6  b@5                     the newest record of each key, for current reads
-///     history     a@2  b@3  b@4†               older records and all tombstones, for past reads
+///     history     a@2  b@3  b@4†               older records and all tombstones (†), for past reads
 ///                                              and for compaction, which looks at nothing else
 ///     log         2 3 4† 5 6                   by revision, for watches, hashes and checkpoints
 ///     leased      (lease, key)                 the newest records of keys with a lease

@@ -46,7 +46,7 @@ struct WatchIndex: Sendable {
     if ids!.count == 1 { ids = nil } else { ids!.remove(at: position(of: id, in: ids!)) }
   }
 
-  /// The index of the first ID that isn't smaller.
+  /// The index of the first element of `ids` that is at least `id`.
   private static func position(of id: WatchTable.ID, in ids: [WatchTable.ID]) -> Int {
     var (low, high) = (0, ids.count)
     while low < high {
@@ -72,6 +72,7 @@ struct WatchIndex: Sendable {
 extension KeyRange {
   /// Whether the range contains all keys with its start as prefix, and no others.
   fileprivate var isPrefix: Bool {
+    // A prefix's range end is the prefix without its trailing 0xff bytes, with the last byte incremented.
     guard case .below(let end) = end, let last = start.lastIndex(where: { $0 != 0xff }) else { return false }
     return end.count == last + 1 && end[last] == start[last] + 1 && end[..<last] == start[..<last]
   }

@@ -1,6 +1,6 @@
-/// A value for each of some watches, found without hashing: a write to a key looks up each of its watches several times.
+/// A map from watch IDs to values. It uses an array to avoid hashing, because each write looks up its watches often.
 ///
-///     ID   | how often the slot was used before | slot, 32 bits |
+/// The low 32 bits of an ID are its slot in the array. The high bits count how often that slot has been reused.
 public struct WatchSlots<Value: Sendable>: Sendable {
   @usableFromInline var ids: [WatchTable.ID] = []
   @usableFromInline var slots: [Value?] = []
@@ -8,11 +8,11 @@ public struct WatchSlots<Value: Sendable>: Sendable {
   public init() {}
 
   /// The next ID that uses the slot of a closed watch.
-  static func successor(of id: WatchTable.ID) -> WatchTable.ID { id + 1 << 32 }
+  static func successor(of id: WatchTable.ID) -> WatchTable.ID { id + (1 << 32) }
 
   @inlinable
   public subscript(id: WatchTable.ID) -> Value? {
-    // Otherwise each access allocates a frame.
+    // The accessors must be inlined, or each access allocates a coroutine frame.
     @inline(__always) _read {
       let slot = id & 0xffff_ffff
       if slot < ids.count, ids[slot] == id { yield slots[slot] } else { yield nil }
@@ -29,7 +29,8 @@ public struct WatchSlots<Value: Sendable>: Sendable {
           ids.append(-1)
           slots.append(nil)
         }
-        (ids[slot], slots[slot]) = (id, new)
+        ids[slot] = id
+        slots[slot] = new
       }
     }
   }

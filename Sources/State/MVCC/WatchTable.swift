@@ -30,7 +30,7 @@ public struct WatchTable: Sendable {
     public var wantsPuts: Bool
     public var wantsDeletes: Bool
     public var wantsPrevious: Bool
-    /// Lets a watch that is some revisions behind get them in one message, as one that reads the history does.
+    /// Whether several queued revisions may be delivered in one message when the client falls behind.
     public var joinsRevisions = false
 
     public init(
@@ -48,7 +48,7 @@ public struct WatchTable: Sendable {
 
     func matches(_ record: Record) -> Bool { wantsKind(of: record) && record.withKey { range.contains($0) } }
 
-    /// - Parameter changes: those in the range.
+    /// - Parameter changes: the revision's writes within `range`.
     func batch(of changes: [Change], at revision: Int64) -> EventBatch {
       let wanted = changes.lazy.filter { wantsKind(of: $0.record) }
       return EventBatch(wanted.map { WatchEvent($0, at: revision, withPrevious: wantsPrevious) })
@@ -73,14 +73,15 @@ public struct WatchTable: Sendable {
       isSynced = false
     }
 
-    /// - Parameter record: one in the watch's range.
+    /// - Parameter record: a record in the watch's range.
     func wants(_ record: Record, at revision: Int64) -> Bool {
       revision >= nextRevision && interest.wantsKind(of: record)
     }
 
     /// Queues a revision's events. If the queue is full, returns false, and the events are to be read from the store.
     mutating func enqueue(_ batch: EventBatch, at revision: Int64) -> Bool {
-      // The next batch doesn't count. Otherwise any write after a large one would make each watch read its own copy.
+      // The oldest batch is exempt from the byte limit. Otherwise any write after a large one would make every watch
+      // unsynced, and each would read its own copy of the large batch.
       let waitingBytes = queuedBytes - (queue.first?.batch.byteCount ?? 0)
       let isWithinLimits = queue.count < WatchTable.queueLimit && waitingBytes < WatchTable.queueByteLimit
       if isWithinLimits {
@@ -116,23 +117,23 @@ public struct WatchTable: Sendable {
       return taken
     }
 
-    /// Whether the store has reached the watch's start. A client that listed keys at another member may ask for events
-    /// after a revision that this one doesn't have yet. Progress up to an earlier one would take the client back.
+    /// Whether the store has reached the watch's start revision. A client may have got that revision from a member that
+    /// is further ahead, and reporting progress before then would move the client back in time.
     func hasBegun(at revision: Int64) -> Bool { nextRevision <= revision + 1 }
 
     func isReady(at revision: Int64) -> Bool {
-      !isSynced || !queue.isEmpty || isProgressWanted && hasBegun(at: revision)
+      !isSynced || !queue.isEmpty || (isProgressWanted && hasBegun(at: revision))
     }
   }
 
   /// The maximum number of undelivered batches of a synced watch. With more, it becomes unsynced. etcd has the same limit.
   static let queueLimit = 128
-  /// Bytes of keys and values after which the same happens. Encoded events are kept for all watches that share them, so
-  /// clients that don't read would fill the memory with copies.
+  /// The maximum bytes of undelivered batches of a synced watch. Batches cache their encoding, so clients that don't
+  /// read would otherwise fill the memory with copies.
   static let queueByteLimit = 4 << 20
-  /// A watch that keeps up gets a message for each revision, as in etcd. From this many on, it doesn't keep up.
+  /// The queue length at which batches are joined. Below it, a watch gets one message per revision, as in etcd.
   static let joinedCountMin = 4
-  /// Far below any client's limit for a message.
+  /// The maximum size of a joined batch, far below any client's message size limit.
   static let joinedByteLimit = 32 << 10
   /// The maximum number of revisions in a replayed batch, as in etcd.
   static let replayLimit = 1000
@@ -152,7 +153,7 @@ public struct WatchTable: Sendable {
   public init() {}
 
   public var count: Int { nextID - freeIDs.count }
-  /// Unsynced watches, and the events queued for synced ones. Both visit every watch.
+  /// The number of unsynced watches. Like `queuedEventCount`, this visits every watch.
   public var unsyncedCount: Int { watchers.all.count { !$0.value.isSynced } }
   public var queuedEventCount: Int {
     watchers.all.reduce(0) { total, watcher in watcher.value.queue.reduce(total) { $0 + $1.batch.events.count } }
@@ -183,7 +184,8 @@ public struct WatchTable: Sendable {
 
   /// Whether the watch has delivered everything up to `revision`, the store's current one.
   public func isCurrent(_ id: ID, at revision: Int64) -> Bool {
-    watchers[id].map { $0.isSynced && $0.queue.isEmpty && $0.hasBegun(at: revision) } ?? false
+    guard let watcher = watchers[id] else { return false }
+    return watcher.isSynced && watcher.queue.isEmpty && watcher.hasBegun(at: revision)
   }
 
   /// Queues the writes of a revision for the synced watches.
@@ -195,10 +197,14 @@ public struct WatchTable: Sendable {
     if changes.count == 1 { return publish(changes[0], at: revision) }
     let matches = prepared ?? matches(of: changes, at: revision)
     let batches = matches.batches.filter { watchers[$0.key]?.isSynced == true }
-    for (id, batch) in batches where !watchers[id]!.enqueue(batch, at: revision) { markUnsynced(id) }
+    for (id, batch) in batches {
+      let isQueued = watchers[id]!.enqueue(batch, at: revision)
+      if !isQueued { markUnsynced(id) }
+    }
     var ready = Array(batches.keys)
     if matches.syncCount != syncCount {
-      // Matching a long write again would hold up every request, so the new watches read it from the store.
+      // Some watches became synced after `matches` was computed. They read this revision from the store, because
+      // matching a large write again would block other requests.
       for (id, watcher) in watchers.all where watcher.isSynced && watcher.syncNumber > matches.syncCount {
         watchers[id]!.nextRevision = max(watcher.nextRevision, revision)
         markUnsynced(id)
@@ -214,7 +220,7 @@ public struct WatchTable: Sendable {
     fileprivate let syncCount: Int
   }
 
-  /// Watches with the same range and options share a batch, so each of them adds only constant time and memory.
+  /// Builds a revision's events for each synced watch. Watches with the same range and options share a batch.
   public func matches(of changes: [Change], at revision: Int64) -> Matches {
     var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]
     for change in changes where !synced.isEmpty {
@@ -249,7 +255,10 @@ public struct WatchTable: Sendable {
       ready.append(id)
       return watcher.enqueue(watcher.interest.wantsPrevious ? batchWithPrevious : batch, at: revision)
     }
-    for id in matching.joined() where !offer(to: &watchers[id]!, id) { markUnsynced(id) }
+    for id in matching.joined() {
+      let hasRoom = offer(to: &watchers[id]!, id)
+      if !hasRoom { markUnsynced(id) }
+    }
     return ready.sorted()
   }
 
@@ -278,7 +287,7 @@ public struct WatchTable: Sendable {
 
   /// Makes all watches unsynced, so that they continue from the store. Call it before the store is replaced by a later
   /// state of the same history.
-  /// - Parameter revision: the current store's.
+  /// - Parameter revision: the revision of the store that is being replaced.
   public mutating func markAllUnsynced(at revision: Int64) {
     for (id, watcher) in watchers.all where watcher.isSynced {
       if watcher.queue.isEmpty { watchers[id]!.nextRevision = max(watcher.nextRevision, revision + 1) }
@@ -329,7 +338,7 @@ public struct WatchTable: Sendable {
         last = record.modRevision
       }
       var previous: Record?
-      if interest.wantsPrevious && !(record.version == 1) {
+      if interest.wantsPrevious && record.version != 1 {
         previous = record.withKey { try? store.record(of: $0, at: record.modRevision - 1) }
       }
       byteCount += record.keyCount + record.valueCount + (previous?.valueCount ?? 0)
