@@ -1,7 +1,7 @@
 /// Turns sorted pairs into the pages of a backend file in bbolt's format.
 ///
-/// The file begins with two meta pages that are known only in the end. ``BoltWriter`` goes back to write them. To send a
-/// file from its beginning, add the same pairs twice: first to an encoder that only measures them.
+/// The file begins with two meta pages, whose contents are known only at the end. ``BoltWriter`` seeks back to write
+/// them. To stream a file instead, make two passes, and get the meta pages from a first one with `onlyMeasures`.
 public struct BoltEncoder: Sendable {
   public struct Head: Sendable {
     public let metaPages: [UInt8]
@@ -14,7 +14,7 @@ public struct BoltEncoder: Sendable {
   /// The name and the value of each bucket in the tree of buckets.
   private var roots: [(name: [UInt8], value: [UInt8])] = []
 
-  /// - Parameter onlyMeasures: makes no pages but the head, and asks for no values.
+  /// - Parameter onlyMeasures: if true, the encoder only computes the ``Head``, and never calls `fill`.
   public init(onlyMeasures: Bool = false) { pages = PageStream(keepsBytes: !onlyMeasures) }
 
   /// The finished pages that follow the meta pages. Remove those that you have used.
@@ -34,13 +34,13 @@ public struct BoltEncoder: Sendable {
   public mutating func add(
     _ key: UnsafeRawBufferPointer, valueCount: Int, fill: (UnsafeMutableRawBufferPointer) -> Void
   ) {
-    precondition(1...BoltWriter.keySizeMax ~= key.count && bucket != nil)
+    precondition((1...BoltWriter.keySizeMax).contains(key.count) && bucket != nil)
     let keepsBytes = pages.keepsBytes
     tree.add(key, valueCount: valueCount, to: &pages) { if keepsBytes { fill($0) } }
   }
 
   public mutating func add(_ key: [UInt8], _ value: [UInt8]) {
-    key.withUnsafeBytes { add($0, valueCount: value.count) { $0.copyBytes(from: value) } }
+    key.withUnsafeBytes { key in add(key, valueCount: value.count) { $0.copyBytes(from: value) } }
   }
 
   /// Adds the last pages.
@@ -60,6 +60,7 @@ public struct BoltEncoder: Sendable {
     guard let name = bucket.take() else { return }
     // bbolt stores small buckets inline, too. An empty database is then as small as etcd's.
     let inlinePage = tree.inlinePage
+    // The bucket header: the root page (0 if inline), then the sequence number.
     var value: [UInt8] = []
     value.append(number: inlinePage == nil ? tree.finish(&pages) : 0)
     value.append(number: UInt64(0))

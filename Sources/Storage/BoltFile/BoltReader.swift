@@ -19,7 +19,7 @@ public struct BoltReader: Sendable {
 
   private var pageSize: Int { Int(meta.pageSize) }
 
-  /// The bytes of the pages in use. etcd reserves more space behind them.
+  /// The size of the pages in use, in bytes. The file may be longer, because etcd preallocates space.
   public var size: Int { Int(meta.pageCount) * pageSize }
 
   /// True for an unchanged file from ``BoltWriter``.
@@ -36,8 +36,10 @@ public struct BoltReader: Sendable {
         what: "the file ends before its \(meta.pageCount) pages")
     }
     checksums = try Self.checksums(file, meta)
-    // BoltWriter always writes them. A file of four pages is a new one of etcd's, and etcd reuses their page.
-    if checksums == nil, meta.transaction <= 1, meta.pageCount > 4, try !Self.hasReusedChecksums(file, meta) {
+    // A file from BoltWriter must have checksums, unless etcd has since reused their page. A new file from etcd has the
+    // same transaction numbers, but only four pages.
+    let isFromBoltWriter = meta.transaction <= 1 && meta.pageCount > 4
+    if checksums == nil, isFromBoltWriter, try !Self.hasReusedChecksums(file, meta) {
       throw .damaged(path: file.path, page: meta.freelist, what: "the checksums of the other pages are damaged")
     }
     try readBuckets()
@@ -77,7 +79,7 @@ public struct BoltReader: Sendable {
     for part in try parts(of: bucket, count: 1) { try forEach(in: part, body) }
   }
 
-  /// Neighbouring pairs of a bucket.
+  /// A contiguous range of a bucket's pairs.
   public struct Part: Sendable {
     fileprivate var roots: ArraySlice<Root>
   }
@@ -85,7 +87,8 @@ public struct BoltReader: Sendable {
   /// Divides a bucket into at most `count` parts of similar size, which threads can read at once. Whether the keys ascend
   /// from one part to the next is for the caller to check.
   public func parts(of bucket: String, count: Int) throws(BoltError) -> [Part] {
-    guard var level = roots[Array(bucket.utf8)].map({ [$0] }) else { return [] }
+    guard let bucketRoot = roots[Array(bucket.utf8)] else { return [] }
+    var level = [bucketRoot]
     // The root's children may be few and differ greatly in size, so descend until there are enough to divide evenly.
     for _ in 0..<3 where count > 1 && level.count < 4 * count {
       var below: [Root] = []
@@ -163,7 +166,7 @@ public struct BoltReader: Sendable {
 
   /// The pages that a branch names; nil for a leaf.
   private func children(of bytes: [UInt8], _ id: UInt64) throws(BoltError) -> [UInt64]? {
-    let (kind, count) = bytes.withUnsafeBytes { ($0.number(at: 8, UInt16.self), Int($0.number(at: 10, UInt16.self))) }
+    let (kind, count) = bytes.withUnsafeBytes { ($0.pageKind, $0.elementCount) }
     if kind == Page.Kind.leaf { return nil }
     guard kind == Page.Kind.branch else { throw damaged(id, "it is neither branch nor leaf (\(kind))") }
     guard Page.headerSize + count * Page.elementSize <= bytes.count else {
@@ -188,23 +191,24 @@ public struct BoltReader: Sendable {
     _ bytes: UnsafeRawBufferPointer, _ id: UInt64, _ lastKey: inout [UInt8], _ visit: Visit
   ) throws(BoltError) {
     guard bytes.count >= Page.headerSize else { throw damaged(id, "an inline bucket is truncated") }
-    let count = Int(bytes.number(at: 10, UInt16.self))
+    let count = bytes.elementCount
     guard Page.headerSize + count * Page.elementSize <= bytes.count else {
       throw damaged(id, "its \(count) elements don't fit on it")
     }
     for index in 0..<count {
+      // See `Page` for the layout of a leaf element.
       let element = Page.headerSize + index * Page.elementSize
       let start = element + Int(bytes.number(at: element + 4, UInt32.self))
-      let middle = start + Int(bytes.number(at: element + 8, UInt32.self))
-      let end = middle + Int(bytes.number(at: element + 12, UInt32.self))
+      let keyEnd = start + Int(bytes.number(at: element + 8, UInt32.self))
+      let end = keyEnd + Int(bytes.number(at: element + 12, UInt32.self))
       guard end <= bytes.count else { throw damaged(id, "element \(index) extends beyond it") }
-      let key = UnsafeRawBufferPointer(rebasing: bytes[start..<middle])
+      let key = UnsafeRawBufferPointer(rebasing: bytes[start..<keyEnd])
       guard lastKey.withUnsafeBytes({ $0.lexicographicallyPrecedes(key) }) else {
         throw damaged(id, "the key of element \(index) is out of order")
       }
       lastKey.replaceSubrange(0..<lastKey.count, with: key)
       try visit(
-        key, UnsafeRawBufferPointer(rebasing: bytes[middle..<end]), bytes.number(at: element, UInt32.self), id)
+        key, UnsafeRawBufferPointer(rebasing: bytes[keyEnd..<end]), bytes.number(at: element, UInt32.self), id)
     }
   }
 
@@ -214,7 +218,7 @@ public struct BoltReader: Sendable {
       throw damaged(id, "the tree refers to this page, but the file has only \(meta.pageCount)")
     }
     var bytes = try read(id, count: 1)
-    let (number, overflow) = bytes.withUnsafeBytes { ($0.number(at: 0, UInt64.self), $0.number(at: 12, UInt32.self)) }
+    let (number, overflow) = bytes.withUnsafeBytes { ($0.pageID, $0.overflowCount) }
     guard number == id else { throw damaged(id, "its header says page \(number)") }
     guard id + UInt64(overflow) < meta.pageCount else { throw damaged(id, "it extends beyond the end of the file") }
     if overflow > 0 { bytes += try read(id + 1, count: Int(overflow)) }
@@ -244,12 +248,12 @@ public struct BoltReader: Sendable {
     .damaged(path: file.path, page: page, what: what)
   }
 
-  /// The transactions that the valid meta pages name, the later one first. They change with every write of etcd's.
+  /// The transaction IDs in the valid meta pages, newest first. They change whenever etcd writes to the file.
   public static func transactions(of file: any DiskFile) throws(BoltError) -> [UInt64] {
     try metas(file).map(\.transaction)
   }
 
-  /// The valid meta pages, that with the higher transaction first.
+  /// The valid meta pages, newest first.
   static func metas(_ file: any DiskFile) throws(BoltError) -> [Meta] {
     func meta(at offset: Int) throws(BoltError) -> Meta? {
       let bytes = try boltErrors { () throws(DiskError) in try file.read(Meta.size, at: offset + Page.headerSize) }
@@ -257,31 +261,32 @@ public struct BoltReader: Sendable {
     }
     let first = try meta(at: 0)
     // If the first one is damaged, the page size is unknown, so try all possible positions of the second.
-    for size in first.map({ [Int($0.pageSize)] }) ?? Page.sizes {
+    let pageSizes = if let first { [Int(first.pageSize)] } else { Page.sizes }
+    for size in pageSizes {
       guard let second = try meta(at: size), second.pageSize == size else { continue }
       guard let first else { return [second] }
       return first.transaction > second.transaction ? [first, second] : [second, first]
     }
-    return first.map { [$0] } ?? []
+    return if let first { [first] } else { [] }
   }
 
-  /// The page behind the freelist, where the checksum table begins; nil if there is none.
+  /// The page after the freelist, where the checksum table begins; nil if there is none.
   private static func checksumPage(_ file: any DiskFile, _ meta: Meta) throws(BoltError) -> UInt64? {
     guard meta.freelist < meta.pageCount else { return nil }
     let header = try boltErrors { () throws(DiskError) in
       try file.read(Page.headerSize, at: Int(meta.freelist) * Int(meta.pageSize))
     }
-    let start = meta.freelist + UInt64(header.withUnsafeBytes { $0.number(at: 12, UInt32.self) }) + 1
+    let start = meta.freelist + UInt64(header.withUnsafeBytes { $0.overflowCount }) + 1
     return start < meta.pageCount ? start : nil
   }
 
-  /// True if etcd has reused the page of the checksum table, which its freelist offers. Used pages begin with their number.
+  /// Whether etcd has reused the checksum table's page, which is listed as free. A page in use begins with its ID.
   private static func hasReusedChecksums(_ file: any DiskFile, _ meta: Meta) throws(BoltError) -> Bool {
     guard let start = try checksumPage(file, meta) else { return false }
     let header = try boltErrors { () throws(DiskError) in
       try file.read(Page.headerSize, at: Int(start) * Int(meta.pageSize))
     }
-    return header.withUnsafeBytes { $0.number(at: 0, UInt64.self) } == start
+    return header.withUnsafeBytes { $0.pageID } == start
   }
 
   /// The checksum table, if it exists and is still valid.
@@ -293,7 +298,7 @@ public struct BoltReader: Sendable {
       guard magic == PageChecksums.magic else { return [] }
       return try file.read(Int(meta.pageCount - start) * pageSize, at: Int(start) * pageSize)
     }
-    // If the second meta page is damaged, the first one is valid, which has transaction 0.
+    // The table is stamped with transaction 1, but `meta` has transaction 0 if the second meta page is damaged.
     return PageChecksums(bytes, transaction: max(1, meta.transaction))
   }
 }

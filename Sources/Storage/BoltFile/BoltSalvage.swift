@@ -3,7 +3,7 @@ import DiskIO
 /// Reads the intact leaves of a damaged backend file. A page that the device can't read counts as damaged.
 ///
 ///     root ── branch ── leaf  leaf  ####  leaf        a damaged leaf is a gap in its bucket
-///          └─ ######    leaf  leaf                    leaves without their branch are strays, as are those that were freed
+///          └─ ######    leaf  leaf                    "stray" leaves are unreachable: orphaned like these, or freed
 public struct BoltSalvage {
   public typealias Pair = (key: [UInt8], value: [UInt8])
 
@@ -15,7 +15,7 @@ public struct BoltSalvage {
   public let hasBuckets: Bool
   /// True if the buckets may be those from before the last transaction.
   public let mayBeBehind: Bool
-  /// True if every page that is returned has the right checksum. Files of etcd's have none.
+  /// Whether pages are verified against checksums. Files written by etcd have none.
   public let verifiesPages: Bool
 
   public init(_ file: any DiskFile) throws(DiskError) {
@@ -24,28 +24,29 @@ public struct BoltSalvage {
     let pageSize = metas.first.map { Int($0.pageSize) } ?? Self.pageSize(of: file)
     let pageCount = min(UInt64(size / pageSize), metas.first?.pageCount ?? .max)
     // Only ``BoltWriter`` ends with transaction 1, and both of its meta pages name the same tree.
-    let isOurs = metas.allSatisfy { $0.transaction <= 1 }
-    let checksums = isOurs ? Self.checksums(in: file, pageSize: pageSize, pageCount: pageCount) : nil
+    let isFromBoltWriter = metas.allSatisfy { $0.transaction <= 1 }
+    let checksums = isFromBoltWriter ? Self.checksums(in: file, pageSize: pageSize, pageCount: pageCount) : nil
     func reader(root: UInt64) -> BoltReader {
       let meta = Meta(pageSize: pageSize, root: root, freelist: 0, pageCount: pageCount, transaction: 0)
       return BoltReader(unchecked: file, meta, checksums)
     }
     func readerWithBuckets(root: UInt64) -> BoltReader? {
       var reader = reader(root: root)
-      return (try? reader.readBuckets()) == nil || reader.roots.isEmpty ? nil : reader
+      do { try reader.readBuckets() } catch { return nil }
+      return reader.roots.isEmpty ? nil : reader
     }
     let readers = metas.map { readerWithBuckets(root: $0.root) }
-    var sound = readers.compactMap(\.self).first
-    // Our files have one list of buckets. etcd's also have outdated ones.
-    if metas.isEmpty, checksums != nil { sound = (0..<pageCount).reversed().lazy.compactMap(readerWithBuckets).first }
-    self.reader = sound ?? reader(root: 0)
+    var intact = readers.compactMap(\.self).first
+    // Without meta pages, search for the list of buckets. That is safe only in etch's files, which have no stale lists.
+    if metas.isEmpty, checksums != nil { intact = (0..<pageCount).reversed().lazy.compactMap(readerWithBuckets).first }
+    self.reader = intact ?? reader(root: 0)
     (self.pageSize, self.pageCount) = (pageSize, pageCount)
-    hasBuckets = sound != nil
-    mayBeBehind = !isOurs && (readers.count < 2 || readers[0] == nil)
+    hasBuckets = intact != nil
+    mayBeBehind = !isFromBoltWriter && (readers.count < 2 || readers[0] == nil)
     verifiesPages = checksums != nil
   }
 
-  /// The leaves of a bucket in order of keys, with nil for each place where some are lost.
+  /// Calls `body` with each leaf of a bucket in order of keys, and with nil wherever leaves are lost.
   public mutating func forEachLeaf(in bucket: String, _ body: ([Pair]?) -> Void) {
     switch reader.roots[Array(bucket.utf8)] {
     case .page(let id): walk(id, from: [], to: nil, depth: 0, body)
@@ -54,7 +55,7 @@ public struct BoltSalvage {
     }
   }
 
-  /// The leaves that ``forEachLeaf(in:_:)`` hasn't come across, of any bucket and any age.
+  /// Calls `body` with each leaf that ``forEachLeaf(in:_:)`` hasn't visited. Such a leaf may be outdated.
   public func forEachStrayLeaf(_ body: ([Pair]) -> Void) {
     for id in 0..<pageCount where !visited.contains(id) {
       guard let bytes = try? reader.page(id), kind(of: bytes) == Page.Kind.leaf else { continue }
@@ -71,8 +72,7 @@ public struct BoltSalvage {
     }
   }
 
-  /// - Parameters:
-  ///   - lower: the keys that the parent expects are from this one up to `upper`.
+  /// Walks a subtree whose keys must be in `lower..<upper`. A nil `upper` means no upper bound.
   private mutating func walk(
     _ id: UInt64, from lower: [UInt8], to upper: [UInt8]?, depth: Int, _ body: ([Pair]?) -> Void
   ) {
@@ -80,9 +80,8 @@ public struct BoltSalvage {
     if kind(of: bytes) == Page.Kind.leaf {
       guard let pairs = pairs(in: bytes, id) else { return body(nil) }
       if let first = pairs.first?.key, let last = pairs.last?.key {
-        guard !first.lexicographicallyPrecedes(lower), upper.map(last.lexicographicallyPrecedes) ?? true else {
-          return body(nil)
-        }
+        if first.lexicographicallyPrecedes(lower) { return body(nil) }
+        if let upper, !last.lexicographicallyPrecedes(upper) { return body(nil) }
       }
       visited.insert(id)
       return body(pairs)
@@ -95,20 +94,20 @@ public struct BoltSalvage {
     }
   }
 
-  private func kind(of page: [UInt8]) -> UInt16 { page.withUnsafeBytes { $0.number(at: 8, UInt16.self) } }
+  private func kind(of page: [UInt8]) -> UInt16 { page.withUnsafeBytes { $0.pageKind } }
 
   private func pairs(in leaf: [UInt8], _ id: UInt64) -> [Pair]? {
     var pairs: [Pair] = []
     var lastKey: [UInt8] = []
-    let read: Void? = try? reader.walkLeaf(leaf, id, &lastKey) { key, value, _, _ in
-      pairs.append((Array(key), Array(value)))
-    }
-    return read.map { pairs }
+    do {
+      try reader.walkLeaf(leaf, id, &lastKey) { key, value, _, _ in pairs.append((Array(key), Array(value))) }
+    } catch { return nil }
+    return pairs
   }
 
   private func children(in branch: [UInt8]) -> [(key: [UInt8], page: UInt64)]? {
     branch.withUnsafeBytes { bytes in
-      let count = Int(bytes.number(at: 10, UInt16.self))
+      let count = bytes.elementCount
       guard count > 0, Page.headerSize + count * Page.elementSize <= bytes.count else { return nil }
       var children: [(key: [UInt8], page: UInt64)] = []
       for element in stride(from: Page.headerSize, to: Page.headerSize + count * Page.elementSize, by: Page.elementSize)
@@ -122,18 +121,19 @@ public struct BoltSalvage {
     }
   }
 
-  /// Without a meta page: the size at which most of the first pages begin with their number.
+  /// Guesses the page size of a file without meta pages: the size at which the most pages begin with their own ID.
   private static func pageSize(of file: any DiskFile) -> Int {
     let matches = Page.sizes.map { size in
       (2..<256).count { id in
         let header = (try? file.read(8, at: id * size)) ?? []
-        return header.count == 8 && header.withUnsafeBytes { $0.number(at: 0, UInt64.self) } == id
+        return header.count == 8 && header.withUnsafeBytes { $0.pageID } == id
       }
     }
-    return zip(Page.sizes, matches).max { $0.1 < $1.1 }!.0
+    let best = matches.indices.max { matches[$0] < matches[$1] }!
+    return Page.sizes[best]
   }
 
-  /// Searches for the table, since the pages that lead to it may be damaged.
+  /// Finds the checksum table by its magic bytes, since the pages that lead to it may be damaged.
   private static func checksums(in file: any DiskFile, pageSize: Int, pageCount: UInt64) -> PageChecksums? {
     let pages = Int(pageCount)
     let start = (0..<pages).last {

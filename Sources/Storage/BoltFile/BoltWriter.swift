@@ -12,7 +12,7 @@ public struct BoltWriter {
   public static let pageSize = 4096
   public static let keySizeMax = 32768
   private static let bufferSize = 1 << 20
-  /// A sync of the log has to wait for a sync of this file on the same disk, so none may have much to write.
+  /// The bytes to write between syncs. Syncs must stay short, because they delay WAL syncs on the same disk.
   private static let unsyncedMax = 4 << 20
 
   private let file: any DiskFile
@@ -28,7 +28,7 @@ public struct BoltWriter {
 
   /// Adds a pair to the current bucket. Keys must ascend within a bucket and have 1 to ``keySizeMax`` bytes.
   public mutating func add(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(BoltError) {
-    try encode { $0.add(key, valueCount: value.count) { $0.copyMemory(from: value) } }
+    try encode { encoder in encoder.add(key, valueCount: value.count) { $0.copyMemory(from: value) } }
   }
 
   public mutating func add(_ key: [UInt8], _ value: [UInt8]) throws(BoltError) { try encode { $0.add(key, value) } }

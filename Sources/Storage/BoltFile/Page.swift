@@ -1,4 +1,4 @@
-/// The layout of bbolt's pages. All numbers are little-endian, as on the machines etcd runs on.
+/// The layout of bbolt's pages, with field sizes in bytes. All numbers are little-endian.
 ///
 ///     page      id 8 | kind 2 | count 2 | overflow 4 | elements … | keys and values …
 ///     branch element            position 4 | key size 4 | page 8
@@ -42,14 +42,14 @@ struct Meta: Equatable {
   init?(_ bytes: UnsafeRawBufferPointer) {
     guard bytes.count >= Self.size, bytes.number(at: 0, UInt32.self) == Self.magic,
       bytes.number(at: 4, UInt32.self) == Self.version,
-      bytes.number(at: 56, UInt64.self) == fowlerNollVo(UnsafeRawBufferPointer(rebasing: bytes[..<56]))
+      bytes.number(at: 56, UInt64.self) == fnv1a(UnsafeRawBufferPointer(rebasing: bytes[..<56]))
     else { return nil }
     pageSize = bytes.number(at: 8, UInt32.self)
     root = bytes.number(at: 16, UInt64.self)
     freelist = bytes.number(at: 32, UInt64.self)
     pageCount = bytes.number(at: 40, UInt64.self)
     transaction = bytes.number(at: 48, UInt64.self)
-    guard pageSize >= 512, pageSize & (pageSize - 1) == 0 else { return nil }
+    guard pageSize >= 512, pageSize.nonzeroBitCount == 1 else { return nil }
   }
 
   init(pageSize: Int, root: UInt64, freelist: UInt64, pageCount: UInt64, transaction: UInt64) {
@@ -66,19 +66,19 @@ struct Meta: Equatable {
     bytes.append(number: Self.magic)
     bytes.append(number: Self.version)
     bytes.append(number: pageSize)
-    bytes.append(number: UInt32(0))
+    bytes.append(number: UInt32(0))  // flags
     bytes.append(number: root)
-    bytes.append(number: UInt64(0))
+    bytes.append(number: UInt64(0))  // the root bucket's sequence
     bytes.append(number: freelist)
     bytes.append(number: pageCount)
     bytes.append(number: transaction)
-    bytes.append(number: bytes.withUnsafeBytes { fowlerNollVo($0) })
+    bytes.append(number: bytes.withUnsafeBytes { fnv1a($0) })
     return bytes
   }
 }
 
 /// The 64-bit FNV-1a hash, bbolt's checksum of a meta page.
-func fowlerNollVo(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
+func fnv1a(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
   bytes.reduce(0xcbf2_9ce4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
 }
 
@@ -86,6 +86,12 @@ extension UnsafeRawBufferPointer {
   func number<Number: FixedWidthInteger>(at offset: Int, _ type: Number.Type) -> Number {
     Number(littleEndian: loadUnaligned(fromByteOffset: offset, as: type))
   }
+
+  // The fields of a page header, for a buffer that begins with one.
+  var pageID: UInt64 { number(at: 0, UInt64.self) }
+  var pageKind: UInt16 { number(at: 8, UInt16.self) }
+  var elementCount: Int { Int(number(at: 10, UInt16.self)) }
+  var overflowCount: UInt32 { number(at: 12, UInt32.self) }
 }
 
 extension [UInt8] {

@@ -1,6 +1,6 @@
 import Platform
 
-/// A CRC-32C of every page, stored behind the freelist.
+/// A CRC-32C of every page, stored after the freelist.
 ///
 /// bbolt has checksums only for its meta pages. We store our own table in pages that the freelist declares free, which
 /// bbolt ignores:

@@ -48,7 +48,7 @@ struct PageStream {
     bytes.pad(to: start + freelistPages * pageSize)
     addChecksums(from: start)
     let tableStart = bytes.count
-    // The valid meta page has this transaction.
+    // Stamp the table with the transaction ID of the newer meta page, which is written below.
     bytes.append(contentsOf: checksums.bytes(transaction: 1))
     bytes.pad(to: tableStart + tablePages * pageSize)
     nextPage = table + UInt64(tablePages)

@@ -5,7 +5,7 @@ import DiskIO
 public enum SnapshotDigest: Sendable {
   case right
   case wrong
-  /// As in a file from a data directory, or one that was cut short.
+  /// The file has no digest, because it comes from a data directory or was truncated.
   case missing
 
   public static let size = SHA256.byteCount
@@ -13,6 +13,7 @@ public enum SnapshotDigest: Sendable {
   /// Reads the whole file, if it ends in a digest.
   public init(of file: any DiskFile) throws(DiskError) {
     let end = try file.size() - Self.size
+    // Page sizes are multiples of 512, so the file's size shows whether a digest follows the pages.
     guard end % 512 == 0 else {
       self = .missing
       return

@@ -11,13 +11,13 @@ struct TreeBuilder {
   /// elements come first.
   struct Node {
     struct Element {
-      /// Where the key begins in `data`. Its position on the page is known only when that is full.
+      /// Where the key begins in `data`. Its position on the page is known only once the page is full.
       var start: Int
       var keyCount: Int
-      /// In a leaf.
+      /// Used only in a leaf, as is `flags`.
       var valueCount = 0
       var flags: UInt32 = 0
-      /// In a branch.
+      /// Used only in a branch.
       var child: UInt64 = 0
     }
 
@@ -83,8 +83,8 @@ struct TreeBuilder {
 
   private mutating func addChild(_ page: UInt64, _ key: [UInt8], level: Int, _ pages: inout PageStream) {
     if level == branches.count { branches.append(Node(kind: Page.Kind.branch)) }
-    // With one key to a page, each level would be as wide as the one below.
-    if branches[level].hasSeveral, branches[level].size + Page.elementSize + key.count > Self.pageSize {
+    // Put at least two keys on a branch page, however long they are, or the tree would never narrow to one root.
+    if branches[level].hasMultipleKeys, branches[level].size + Page.elementSize + key.count > Self.pageSize {
       finishBranch(level, &pages)
     }
     key.withUnsafeBytes { branches[level].add($0, child: page) { _ in } }
@@ -92,7 +92,7 @@ struct TreeBuilder {
 }
 
 extension TreeBuilder.Node {
-  fileprivate var hasSeveral: Bool { elements.count > 1 }
+  fileprivate var hasMultipleKeys: Bool { elements.count > 1 }
   fileprivate var firstKey: [UInt8] { Array(data[..<elements[0].keyCount]) }
 
   fileprivate func ends(before key: UnsafeRawBufferPointer) -> Bool {
@@ -107,13 +107,14 @@ extension TreeBuilder.Node {
     _ key: UnsafeRawBufferPointer, valueCount: Int = 0, flags: UInt32 = 0, child: UInt64 = 0,
     fill: (UnsafeMutableRawBufferPointer) -> Void
   ) {
-    let (start, middle) = (dataCount, dataCount + key.count)
-    let end = middle + valueCount
+    let start = dataCount
+    let keyEnd = start + key.count
+    let end = keyEnd + valueCount
     elements.append(Element(start: start, keyCount: key.count, valueCount: valueCount, flags: flags, child: child))
     if data.count < end { data.pad(to: end) }
     data.withUnsafeMutableBytes { data in
-      UnsafeMutableRawBufferPointer(rebasing: data[start..<middle]).copyMemory(from: key)
-      fill(UnsafeMutableRawBufferPointer(rebasing: data[middle..<end]))
+      UnsafeMutableRawBufferPointer(rebasing: data[start..<keyEnd]).copyMemory(from: key)
+      fill(UnsafeMutableRawBufferPointer(rebasing: data[keyEnd..<end]))
     }
     dataCount = end
   }
@@ -123,7 +124,7 @@ extension TreeBuilder.Node {
     dataCount = 0
   }
 
-  /// Writes the first ``size`` bytes of the page.
+  /// Writes the first ``size`` bytes of the page, in the layout described at ``Page``.
   func encode(id: UInt64, into page: UnsafeMutableRawBufferPointer) {
     func store<Number: FixedWidthInteger>(_ number: Number, at offset: Int) {
       page.storeBytes(of: number.littleEndian, toByteOffset: offset, as: Number.self)
