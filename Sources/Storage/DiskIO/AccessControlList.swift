@@ -20,7 +20,7 @@ struct AccessControlList: Hashable, Sendable {
       return acl_set_fd(descriptor, list) == 0 || bytes.isEmpty
     }
 
-    /// Not implemented: the entries of a directory's ACL have other permissions than those of a file.
+    /// Does nothing on Darwin, where ACL entries for directories use different permissions than those for files.
     mutating func letReadersSearch() {}
   #else
     private static let attribute = "system.posix_acl_access"
@@ -33,7 +33,7 @@ struct AccessControlList: Hashable, Sendable {
       bytes = Array(buffer.prefix(max(0, size)))
     }
 
-    /// Also removes an ACL that the file has inherited from its directory. Returns false on failure.
+    /// Sets an open file's ACL, replacing any that it inherited from its directory. Returns false on failure.
     func apply(to descriptor: Int32) -> Bool {
       guard bytes.isEmpty else { return fsetxattr(descriptor, Self.attribute, bytes, bytes.count, 0) == 0 }
       _ = fremovexattr(descriptor, Self.attribute)

@@ -7,7 +7,8 @@ public struct AccessRights: Hashable, Sendable {
   public var mode: mode_t
   private var list: AccessControlList
 
-  /// Nil if the file doesn't exist, or if another user has planted it in a shared directory.
+  /// Reads a file's rights. Returns nil if the file doesn't exist, or if it is another user's file in a shared
+  /// directory such as /tmp.
   public init?(of path: String) {
     var status = stat()
     guard let file = try? SharedDirectory.followingLinks(path), lstat(file, &status) == 0,
@@ -19,23 +20,25 @@ public struct AccessRights: Hashable, Sendable {
     list = AccessControlList(of: file)
   }
 
-  /// Lets the users who may read a file with these rights also list and enter a directory.
+  /// Applies these rights to a directory, adding execute permission for everyone who has read permission.
   public func apply(toDirectory path: String) {
     let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
     guard descriptor >= 0 else { return }
     defer { close(descriptor) }
     var rights = self
-    rights.mode |= 0o700 | (mode & 0o044) >> 2
+    let executeForReaders = (mode & 0o044) >> 2
+    rights.mode |= 0o700 | executeForReaders
     rights.list.letReadersSearch()
     rights.apply(to: descriptor)
   }
 
   func apply(to descriptor: Int32) {
-    // Only root may give a file away. If even the group can't be kept, its rights must not pass to another one.
+    // Only root may change the owner, so fall back to setting just the group.
     let keepsGroup = fchown(descriptor, user, group) == 0 || fchown(descriptor, geteuid(), group) == 0
-    // With an ACL, the group's bits are the limit for all of its entries, and must not pass to the group alone.
+    // Clear the group bits if the group or the ACL couldn't be set. They would otherwise apply to the wrong group, or
+    // give the group everything in the ACL's mask.
     let keepsGroupRights = keepsGroup && list.apply(to: descriptor)
-    // A file system without modes refuses this.
+    // Ignore failure, because some file systems don't support modes.
     _ = fchmod(descriptor, keepsGroupRights ? mode : mode & 0o707)
   }
 }

@@ -15,8 +15,8 @@ public final class AtomicFile {
   private var temporaryPathExists: Bool
   private var appendedSize = 0
 
-  /// An existing file keeps its ``AccessRights``, and symbolic links keep pointing to it. An entry that another user has
-  /// planted in a ``SharedDirectory`` is replaced as if it didn't exist.
+  /// Starts writing the file at `path`. An existing file keeps its ``AccessRights``, and symbolic links keep pointing
+  /// to it. Another user's entry in a ``SharedDirectory`` is replaced as if it didn't exist.
   ///
   /// - Parameter rightsIfNew: nil makes a new file readable only by its owner.
   public convenience init(_ path: String, rightsIfNew: AccessRights? = nil) throws(DiskError) {
@@ -26,7 +26,7 @@ public final class AtomicFile {
   init(_ path: String, rightsIfNew: AccessRights?, prefersUnnamedFile: Bool) throws(DiskError) {
     try Self.checkDestination(path)
     let destination = try SharedDirectory.followingLinks(path)
-    // /dev/fd/3 may lead to an open file that no longer has a name.
+    // Refuse a path such as /dev/fd/3 if it links to a deleted file, which has no name to replace.
     if access(path, F_OK) == 0, access(destination, F_OK) != 0 { throw DiskError(.create, path, errno: errno) }
     let folder = PosixDisk.folder(of: destination)
     let temporaryPath = "\(folder)/.etch-\(String(UInt64.random(in: 0 ... .max), radix: 16)).part"

@@ -29,7 +29,8 @@ public protocol Disk: Sendable {
   /// Makes creations, renames and removals in this directory durable.
   func syncDirectory(_ path: String) throws(DiskError)
 
-  /// Remembers which file or directory is at a path. Nil for a disk that no other process can change.
+  /// Records which file or directory is at a path, to detect later whether it was moved or replaced. Returns nil for a
+  /// disk that no other process can change.
   func pin(_ path: String) throws(DiskError) -> PinnedFile?
 }
 

@@ -7,7 +7,7 @@ public struct DiskError: Error, Sendable, Equatable {
     case createDirectory = "create the folder", list, rename, remove, replace
   }
 
-  /// The cause, as far as the remedy depends on it.
+  /// The kind of failure, which determines the remedy.
   public enum Reason: Sendable, Equatable {
     /// The file system or the user's quota is full.
     case full

@@ -29,9 +29,9 @@ package enum FileLockProbe {
     return lockedFile(inMemberDirectory: member) != nil
   }
 
-  /// Asks the kernel instead of trying the lock, because a starting server fails if it finds the lock taken.
+  /// Whether a file has an `fcntl` lock. This only queries the lock: taking it could make a starting server fail.
   private static func hasRecordLock(_ path: String) -> Bool {
-    test(path) { descriptor in
+    probe(path) { descriptor in
       var range = flock()
       range.l_type = Int16(F_WRLCK)
       range.l_whence = Int16(SEEK_SET)
@@ -39,16 +39,17 @@ package enum FileLockProbe {
     }
   }
 
-  /// Linux has no call to query this kind of lock. Taking it for a moment is harmless, because etcd waits for it.
+  /// Whether a file has an exclusive `flock` lock. Linux can't query such a lock, so this takes it briefly. That is
+  /// harmless, because etcd waits for the lock.
   private static func hasDatabaseLock(_ path: String) -> Bool {
-    test(path) { descriptor in
+    probe(path) { descriptor in
       guard flock(descriptor, LOCK_SH | LOCK_NB) == 0 else { return errno == EWOULDBLOCK }
       flock(descriptor, LOCK_UN)
       return false
     }
   }
 
-  private static func test(_ path: String, _ isLocked: (Int32) -> Bool) -> Bool {
+  private static func probe(_ path: String, _ isLocked: (Int32) -> Bool) -> Bool {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
     guard descriptor >= 0 else { return false }
     defer { close(descriptor) }

@@ -1,7 +1,7 @@
 import Synchronization
 
-/// A disk in memory, for nodes that store nothing permanently. Syncing does nothing. ``DiskFile/lock()`` excludes other
-/// files opened on the same disk.
+/// A disk in memory, for nodes that store nothing permanently. Syncing does nothing, and file locks work only within
+/// one instance.
 public final class MemoryDisk: Disk {
   private struct State {
     var files: [String: MemoryFile.Inode] = [:]
@@ -32,7 +32,10 @@ public final class MemoryDisk: Disk {
   public func createDirectory(_ path: String) throws(DiskError) {
     state.withLock { state in
       var folder = path
-      while state.folders.insert(folder).inserted { folder = Self.folder(of: folder) }
+      while !state.folders.contains(folder) {
+        state.folders.insert(folder)
+        folder = Self.folder(of: folder)
+      }
     }
   }
 
@@ -69,9 +72,8 @@ public final class MemoryDisk: Disk {
 
   public func remove(_ path: String) throws(DiskError) {
     try state.withLock { state throws(DiskError) in
-      guard state.files.removeValue(forKey: path) != nil || state.folders.remove(path) != nil else {
-        throw DiskError.missing(.remove, path)
-      }
+      if state.files.removeValue(forKey: path) != nil { return }
+      guard state.folders.remove(path) != nil else { throw DiskError.missing(.remove, path) }
     }
   }
 

@@ -12,7 +12,7 @@ struct MemoryPages: Sendable {
       let (page, start) = (offset + done).quotientAndRemainder(dividingBy: Self.pageSize)
       let count = min(bytes.count - done, Self.pageSize - start)
       var content = pages[page] ?? [UInt8](repeating: 0, count: Self.pageSize)
-      pages[page] = nil
+      pages[page] = nil  // Makes `content` uniquely referenced, which avoids a copy.
       content.withUnsafeMutableBytes {
         $0[start..<start + count].copyBytes(from: bytes[done..<done + count])
       }

@@ -1,7 +1,7 @@
 import CPlatform
 import Platform
 
-/// Tells whether a path still leads to the same file or directory. It stays open, so that no other gets its inode.
+/// Detects whether a path still leads to the same file or directory. The file is kept open so its inode isn't reused.
 public final class PinnedFile: Sendable {
   public let path: String
   private let descriptor: Int32
@@ -9,8 +9,9 @@ public final class PinnedFile: Sendable {
 
   init(_ path: String) throws(DiskError) {
     var named = stat()
-    guard stat(path, &named) == 0, case let descriptor = retrying({ open(path, O_RDONLY | O_CLOEXEC) }), descriptor >= 0
-    else { throw DiskError(.open, path, errno: errno) }
+    guard stat(path, &named) == 0 else { throw DiskError(.open, path, errno: errno) }
+    let descriptor = retrying { open(path, O_RDONLY | O_CLOEXEC) }
+    guard descriptor >= 0 else { throw DiskError(.open, path, errno: errno) }
     self.path = path
     self.descriptor = descriptor
     identity = (named.st_dev, named.st_ino)
@@ -25,7 +26,7 @@ public final class PinnedFile: Sendable {
     return Double(system.f_bavail) * Double(system.f_frsize)
   }
 
-  /// False if the path can't be examined, for example without permission.
+  /// Whether the file was removed, moved or replaced. False if the path can't be examined, such as without permission.
   public var isDisplaced: Bool {
     var device = dev_t()
     var inode = ino_t()

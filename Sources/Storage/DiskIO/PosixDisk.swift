@@ -7,13 +7,13 @@ public struct PosixDisk: Disk {
 
   public init() {}
 
-  /// A disk for work in a data directory. What root creates there belongs to the directory's owner, whose server could
-  /// not start again otherwise.
+  /// Creates a disk for work in a data directory. When run as root, it gives new files to the directory's owner, so
+  /// that the owner's server can still open them.
   public init(keepingOwnerOf folder: String) {
     var information = stat()
-    guard geteuid() == 0, stat("\(folder)/member", &information) == 0 || stat(folder, &information) == 0,
-      information.st_uid != 0
-    else { return }
+    guard geteuid() == 0 else { return }
+    let exists = stat("\(folder)/member", &information) == 0 || stat(folder, &information) == 0
+    guard exists, information.st_uid != 0 else { return }
     owner = (information.st_uid, information.st_gid)
   }
 
@@ -33,7 +33,7 @@ public struct PosixDisk: Disk {
       case .openOrCreate: O_RDWR | O_CREAT
       }
     if owner != nil, flags & O_CREAT != 0 {
-      // Only a new file is given away: an existing name may be a link to any file of root's.
+      // Change the owner only of a newly created file. An existing name could be a link to any file that root owns.
       let created = retrying { systemOpen(path, flags | O_EXCL | O_CLOEXEC, 0o600) }
       if created >= 0 {
         giveToOwner(created)
@@ -52,7 +52,6 @@ public struct PosixDisk: Disk {
     let number = errno
     switch number {
     case EEXIST:
-      // A file with that name is not a directory.
       guard isDirectory(path) else { throw DiskError(.createDirectory, path, errno: ENOTDIR) }
     case ENOENT where PosixDisk.folder(of: path) != path:
       try createDirectory(PosixDisk.folder(of: path))
@@ -117,15 +116,16 @@ public struct PosixDisk: Disk {
 
   private func makeDirectory(_ path: String) -> Bool {
     guard mkdir(path, 0o700) == 0 else { return false }
-    if owner != nil, case let folder = systemOpen(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC, 0), folder >= 0
-    {
+    guard owner != nil else { return true }
+    let folder = systemOpen(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC, 0)
+    if folder >= 0 {
       giveToOwner(folder)
       close(folder)
     }
     return true
   }
 
-  /// Some file systems and containers allow no change of owner. A server must still run there.
+  /// Changes a file's owner to `owner`. Failure is ignored, because some file systems and containers forbid this.
   private func giveToOwner(_ descriptor: Int32) {
     if let owner { _ = fchown(descriptor, owner.user, owner.group) }
   }
@@ -136,7 +136,7 @@ public struct PosixDisk: Disk {
   }
 }
 
-// Within the type, these names refer to its own methods.
+// Wrappers for the C functions that PosixDisk's methods of the same names shadow.
 private func systemOpen(_ path: String, _ flags: Int32, _ mode: mode_t) -> Int32 { open(path, flags, mode) }
 private func systemRename(_ path: String, _ newPath: String) -> Int32 { rename(path, newPath) }
 private func systemRemove(_ path: String) -> Int32 { remove(path) }

@@ -14,13 +14,13 @@ final class PosixFile: DiskFile {
 
   deinit { close() }
 
-  private var open: Int32 { descriptor.load(ordering: .relaxed) }
+  private var openDescriptor: Int32 { descriptor.load(ordering: .relaxed) }
 
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(DiskError) {
     var done = 0
     while done < bytes.count {
       let written = retrying {
-        pwrite(open, bytes.baseAddress! + done, bytes.count - done, off_t(offset + done))
+        pwrite(openDescriptor, bytes.baseAddress! + done, bytes.count - done, off_t(offset + done))
       }
       guard written > 0 else { throw DiskError(.write, path, errno: written == 0 ? ENOSPC : errno) }
       done += written
@@ -31,7 +31,7 @@ final class PosixFile: DiskFile {
     var done = 0
     while done < buffer.count {
       let count = retrying {
-        pread(open, buffer.baseAddress! + done, buffer.count - done, off_t(offset + done))
+        pread(openDescriptor, buffer.baseAddress! + done, buffer.count - done, off_t(offset + done))
       }
       guard count >= 0 else { throw DiskError(.read, path, errno: errno) }
       if count == 0 { break }
@@ -42,17 +42,19 @@ final class PosixFile: DiskFile {
 
   func size() throws(DiskError) -> Int {
     var information = stat()
-    guard fstat(open, &information) == 0 else { throw DiskError(.open, path, errno: errno) }
+    guard fstat(openDescriptor, &information) == 0 else { throw DiskError(.open, path, errno: errno) }
     return Int(information.st_size)
   }
 
   func truncate(to size: Int) throws(DiskError) {
-    guard retrying({ ftruncate(open, off_t(size)) }) == 0 else { throw DiskError(.resize, path, errno: errno) }
+    guard retrying({ ftruncate(openDescriptor, off_t(size)) }) == 0 else {
+      throw DiskError(.resize, path, errno: errno)
+    }
   }
 
   func preallocate(_ size: Int) throws(DiskError) {
     #if os(Linux)
-      let number = posix_fallocate(open, 0, off_t(size))
+      let number = posix_fallocate(openDescriptor, 0, off_t(size))
       guard number == 0 else { throw DiskError(.reserve, path, errno: number) }
     #else
       if try self.size() < size { try truncate(to: size) }
@@ -65,7 +67,7 @@ final class PosixFile: DiskFile {
     #else
       let seekData: Int32 = 4
     #endif
-    let found = lseek(open, off_t(offset), seekData)
+    let found = lseek(openDescriptor, off_t(offset), seekData)
     if found >= 0 { return Int(found) }
     switch errno {
     case ENXIO: return nil
@@ -76,18 +78,18 @@ final class PosixFile: DiskFile {
 
   func sync() throws(DiskError) {
     #if os(Linux)
-      let result = retrying { fdatasync(open) }
+      let result = retrying { fdatasync(openDescriptor) }
     #else
       // On Darwin, fsync leaves the data in the drive's cache.
-      var result = retrying { fcntl(open, F_FULLFSYNC) }
+      var result = retrying { fcntl(openDescriptor, F_FULLFSYNC) }
       // Some file systems, such as SMB shares, only support fsync. An I/O error must not be hidden by a second attempt.
-      if result != 0, [ENOTSUP, ENOTTY, EINVAL].contains(errno) { result = retrying { fsync(open) } }
+      if result != 0, [ENOTSUP, ENOTTY, EINVAL].contains(errno) { result = retrying { fsync(openDescriptor) } }
     #endif
     guard result == 0 else { throw DiskError(.sync, path, errno: errno) }
   }
 
   func lock() throws(DiskError) {
-    guard Self.setLock(true, on: open) != 0 else { return }
+    if Self.setLock(true, on: openDescriptor) == 0 { return }
     var error = DiskError(.lock, path, errno: errno)
     if case .locked = error.reason { error.reason = .locked(processID: holder()) }
     throw error
@@ -96,7 +98,7 @@ final class PosixFile: DiskFile {
   func close() {
     let last = descriptor.exchange(-1, ordering: .relaxed)
     guard last >= 0 else { return }
-    // A program that is just being started has a copy of the descriptor, which would keep the lock for a moment.
+    // Unlock explicitly: a child process holds a copy of the descriptor until it execs, which would keep the lock.
     _ = Self.setLock(false, on: last)
     // Everything important was synced before, so an error here doesn't matter.
     _ = systemClose(last)
@@ -108,7 +110,7 @@ final class PosixFile: DiskFile {
       var range = Glibc.flock()
       range.l_type = Int16(isLocked ? F_WRLCK : F_UNLCK)
       range.l_whence = Int16(SEEK_SET)
-      let setOpenFileLock: Int32 = 37
+      let setOpenFileLock: Int32 = 37  // F_OFD_SETLK
       return retrying { fcntl(descriptor, setOpenFileLock, &range) }
     #else
       return retrying { flock(descriptor, isLocked ? LOCK_EX | LOCK_NB : LOCK_UN) }
@@ -117,7 +119,7 @@ final class PosixFile: DiskFile {
 
   /// Finds another process that has this file open, since the kernel doesn't report the lock's owner.
   private func holder() -> Int? {
-    guard let own = ProcessDirectory.own.openFile(open) else { return nil }
+    guard let own = ProcessDirectory.own.openFile(openDescriptor) else { return nil }
     let holder = ProcessDirectory.allIDs.first { id in
       ProcessDirectory(id: id).openFiles.contains { file in
         file.path == own.path && !file.isDeleted && !(id == getpid() && file.descriptor == own.descriptor)
@@ -127,5 +129,5 @@ final class PosixFile: DiskFile {
   }
 }
 
-// Within the type, this name refers to its own method.
+// A wrapper for the C function that PosixFile's `close` method shadows.
 private func systemClose(_ descriptor: Int32) -> Int32 { close(descriptor) }

@@ -1,7 +1,8 @@
 import Platform
 
-/// Protects writers in a directory such as /tmp, where any user can create an entry under the name that they will use.
-/// Linux's `protected_regular` and `protected_symlinks` have the same rule, but don't cover a file that is replaced.
+/// Guards against "planted" entries: files or links that another user creates in a directory such as /tmp, under a name
+/// that this process is about to write. Linux's `protected_regular` and `protected_symlinks` use the same rule, but
+/// don't cover replacing a file.
 public enum SharedDirectory {
   private static let linkLimit = 40
 
@@ -14,8 +15,9 @@ public enum SharedDirectory {
   static func isPlanted(_ path: String, by user: uid_t) -> Bool {
     var directory = stat()
     guard user != geteuid(), stat(PosixDisk.folder(of: path), &directory) == 0 else { return false }
-    let isShared = directory.st_mode & mode_t(S_ISVTX) != 0 && directory.st_mode & 0o022 != 0
-    return isShared && user != directory.st_uid
+    let isSticky = directory.st_mode & mode_t(S_ISVTX) != 0
+    let isWritableByOthers = directory.st_mode & 0o022 != 0
+    return isSticky && isWritableByOthers && user != directory.st_uid
   }
 
   /// The entry to which a path leads, which need not exist. A planted link is not followed.

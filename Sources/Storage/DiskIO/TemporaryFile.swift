@@ -3,7 +3,7 @@ public final class TemporaryFile: Sendable {
   public let file: any DiskFile
   private let disk: any Disk
 
-  /// - Parameter path: not used for another file while this one lasts.
+  /// - Parameter path: must not be reused while this object exists, because `deinit` removes whatever is there.
   public init(at path: String, on disk: any Disk) throws(DiskError) {
     file = try disk.open(path, .create)
     self.disk = disk
