@@ -15,6 +15,10 @@ struct Frame {
   static let lengthSize = 8
   /// The maximum size of a record without its payload: two tags with numbers, and a tag with a length.
   static let headerSizeMax = 2 + 6 + 11
+  // The protobuf tags of the record's fields.
+  static let kindTag: UInt8 = 0x08
+  static let checksumTag: UInt8 = 0x10
+  static let payloadTag: UInt8 = 0x1a
 
   /// Appends a record's frame to `bytes`, and its payload to the checksum.
   static func encode(
@@ -23,17 +27,17 @@ struct Frame {
     chain.update(payload)
     let start = bytes.count
     bytes.append(contentsOf: repeatElement(0, count: lengthSize))
-    bytes.append(0x08)
+    bytes.append(kindTag)
     bytes.append(UInt8(kind.rawValue))
-    bytes.append(0x10)
+    bytes.append(checksumTag)
     bytes.append(varint: UInt64(chain.value))
     if kind != .checksum {
-      bytes.append(0x1a)
+      bytes.append(payloadTag)
       bytes.append(varint: UInt64(payload.count))
       bytes.append(contentsOf: payload)
     }
     let length = bytes.count - start - lengthSize
-    let padding = -length & 7
+    let padding = -length & 7  // up to the next multiple of 8
     bytes.append(contentsOf: repeatElement(0, count: padding))
     let field = UInt64(length) | (padding == 0 ? 0 : UInt64(0x80 | padding) << 56)
     for byte in 0..<lengthSize { bytes[start + byte] = UInt8(truncatingIfNeeded: field >> (8 * byte)) }
@@ -63,11 +67,11 @@ struct StoredRecord {
     while let tag = rest.popFirst() {
       guard let value = rest.popVarint() else { return nil }
       switch tag {
-      case 0x08: kind = value
-      case 0x10:
+      case Frame.kindTag: kind = value
+      case Frame.checksumTag:
         guard let number = UInt32(exactly: value) else { return nil }
         checksum = number
-      case 0x1a:
+      case Frame.payloadTag:
         guard value <= 1 << 56 else { return nil }
         payload = rest.startIndex..<rest.startIndex + Int(value)
         if isPrefix { return }

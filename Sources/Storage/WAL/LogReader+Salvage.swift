@@ -2,7 +2,7 @@ import DiskIO
 import Platform
 
 extension LogReader {
-  /// A find in a log that may be damaged.
+  /// An item found while scanning a log that may be damaged.
   public enum Find {
     /// A record with the right checksum.
     case record(LogRecord, path: String, offset: Int)
@@ -24,21 +24,22 @@ extension LogReader {
       return try body(.damage(.disk(error)))
     }
     var chain: CRC32C?
-    for segment in all[(all.lastIndex { $0.firstIndex <= index } ?? 0)...] {
-      var finds = SegmentFinds(
+    let firstNeeded = all.lastIndex { $0.firstIndex <= index } ?? 0
+    for segment in all[firstNeeded...] {
+      var scanner = SegmentScanner(
         path: "\(folder)/\(segment.fileName)", disk: disk, isLast: segment == all.last, chain: chain)
-      while let find = finds.next() { try body(find) }
-      chain = finds.chain
+      while let find = scanner.next() { try body(find) }
+      chain = scanner.chain
     }
   }
 }
 
-/// The finds in one segment.
-private struct SegmentFinds {
+/// Iterates over the records and the damage in one segment.
+private struct SegmentScanner {
   let path: String
   let disk: any Disk
   let isLast: Bool
-  /// The checksum before the segment, and at last that after it; nil if damage hides it.
+  /// The running checksum at the segment's start, or at its end once it is scanned; nil if damage makes it unknown.
   var chain: CRC32C?
   var reader: SegmentReader?
   var isAtEnd = false
@@ -53,7 +54,8 @@ private struct SegmentFinds {
       if case .record(let record) = step { return .record(record, path: path, offset: reader.recordOffset) }
       return try find(after: step, &reader)
     } catch {
-      (isAtEnd, chain) = (true, nil)
+      isAtEnd = true
+      chain = nil
       return .damage(.disk(error))
     }
   }
@@ -67,12 +69,14 @@ private struct SegmentFinds {
     if case .damage(let found) = step { what = found }
     switch try reader.tail(after: step) {
     case .nothing:
-      (isAtEnd, chain) = (true, reader.chain)
-      // Every segment is created with its first records.
+      isAtEnd = true
+      chain = reader.chain
+      // An empty segment counts as damaged, because every segment is created with its first records.
       if offset > 0 { return nil }
     case .torn:
       isAtEnd = try !reader.skipDamage()
-      // etcd takes any sector of zeros for a torn write. Records behind it may have been acknowledged, though.
+      // etcd treats any zeroed sector as a torn write. If valid records follow, report damage instead, because they may
+      // have been acknowledged.
       if isAtEnd, isLast { return .tornEnd }
     case .damage:
       isAtEnd = try !reader.skipDamage()

@@ -1,7 +1,7 @@
 import DiskIO
 import Platform
 
-/// Reads the log of a node that doesn't run, and changes nothing.
+/// Reads the write-ahead log of a stopped node without modifying it.
 public enum LogReader {
   /// Calls `body` for each record in order. A torn tail, which ``RecoveredLog`` would cut off, ends the log.
   public static func forEachRecord(

@@ -1,7 +1,6 @@
 /// A record of the log: its kind and the bytes, which only the log's owner interprets.
 public struct LogRecord: Sendable, Equatable {
-  /// etcd's numbers (`server/storage/wal`). The log looks at the kind only to begin each segment with the last metadata
-  /// and state.
+  /// The record types, numbered as in etcd's `server/storage/wal`.
   public enum Kind: UInt64, Sendable {
     /// Identifies the member. It is at the head of every segment, always the same.
     case metadata = 1

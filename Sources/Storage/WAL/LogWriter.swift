@@ -124,15 +124,15 @@ public final class LogWriter {
       failure = .disk(error)
       throw .disk(error)
     }
-    note(records)
+    recordMetadataAndState(records)
   }
 
-  /// Gives up the segments that aren't needed to read the entries after `index`. The segment with that entry stays.
-  /// - Parameter count: the number of segments that stay in any case.
-  /// - Returns: nil if all stay.
+  /// Releases the segments before the one that contains the entry at `index`.
+  /// - Parameter count: the minimum number of segments to keep.
+  /// - Returns: the segments for the caller to remove, or nil if there are none.
   public func release(upTo index: UInt64, keeping count: Int = 1) -> ReleasedSegments? {
     let surplus = min(segments.lastIndex { $0.firstIndex <= index } ?? 0, segments.count - count)
-    // A failed append may have been the record of the checkpoint that replaces them.
+    // Keep all segments after a failed append, which may have held the record of the checkpoint that replaces them.
     guard surplus > 0, failure == nil else { return nil }
     segments.removeFirst(surplus)
     return ReleasedSegments(folder: folder, disk: disk, firstNeeded: segments[0].sequence)
@@ -157,7 +157,7 @@ public final class LogWriter {
     do {
       try tail.write(buffer, at: position)
     } catch  where error.reason == .full && position + buffer.count > end {
-      // The records may have fitted without the zeros. If they were refused now, recovery would still find them.
+      // Retry without the zeros. The records may already be on disk, and recovery would then find a "failed" write.
       try tail.write(Array(buffer.prefix(end - position)), at: position)
     }
     byteCount += end - position
@@ -200,7 +200,7 @@ public final class LogWriter {
     return tail
   }
 
-  private func note(_ records: [LogRecord]) {
+  private func recordMetadataAndState(_ records: [LogRecord]) {
     for record in records {
       switch record.kind {
       case .metadata: metadata = record
@@ -217,10 +217,11 @@ public struct ReleasedSegments: Sendable {
   let disk: any Disk
   let firstNeeded: UInt64
 
-  /// Also removes those that an earlier attempt has left. The oldest goes first, so that a crash leaves no gap.
+  /// Deletes the segment files, including any left by an earlier attempt. Oldest first, so a crash leaves no gap.
   public func remove() throws(LogError) {
     try logErrors { () throws(DiskError) in
-      for name in try disk.list(folder) where Segment(fileName: name).map({ $0.sequence < firstNeeded }) == true {
+      for name in try disk.list(folder) {
+        guard let segment = Segment(fileName: name), segment.sequence < firstNeeded else { continue }
         try disk.remove("\(folder)/\(name)")
       }
       try disk.syncDirectory(folder)

@@ -73,9 +73,9 @@ public struct RecoveredLog {
         try tail.truncate(to: lastBatch.upperBound)
         try tail.sync()
       }
-      // If there is no space for it, the log can still be read, and an append reports the reason.
+      // Ignore a failure to preallocate: the log can still be read, and a later append reports a full disk.
       if lastBatch.upperBound < writer.segmentSize { try? tail.preallocate(writer.segmentSize) }
-      try secureLastBatch()
+      try rewriteLastBatch()
     }
     return writer
   }
@@ -83,8 +83,8 @@ public struct RecoveredLog {
   /// Releases the lock of a log that wasn't resumed.
   public func close() { tail.close() }
 
-  /// Damage can look like a torn batch, so what is cut off must not be lost. A full disk is often what tore it, so
-  /// the copy has holes in place of zeros and of the earlier batches, which stay in the segment itself.
+  /// Backs up the torn batch before it is cut off, in case it is really damaged data. The copy is a sparse file that
+  /// omits zeros and earlier batches, because a full disk is a common cause of torn writes.
   private func copyLastBatch(to path: String) throws(DiskError) {
     let copy = try writer.disk.open(path, .create)
     defer { copy.close() }
@@ -103,7 +103,7 @@ public struct RecoveredLog {
 
   /// Makes the last batch durable, since its writer may have crashed before syncing it, or because syncing failed. It
   /// is written again, because after a failed sync Linux treats unwritten pages as clean.
-  private func secureLastBatch() throws(DiskError) {
+  private func rewriteLastBatch() throws(DiskError) {
     try tail.write(try tail.read(lastBatch.count, at: lastBatch.lowerBound), at: lastBatch.lowerBound)
     try tail.sync()
   }

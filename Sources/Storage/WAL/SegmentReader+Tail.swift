@@ -38,7 +38,7 @@ extension SegmentReader {
       }
       return remains == .bytes ? .torn : .nothing
     }
-    // A length lies within one sector, so it can't be torn.
+    // A length field never spans sectors, so an invalid length means damage and not a torn write.
     guard let (length, padding) = Frame.decodeLength(try lengthField(at: offset)) else { return .damage(what) }
     if sector.count >= Frame.lengthSize + Frame.headerSizeMax {
       let header = sector.dropFirst(Frame.lengthSize).prefix(length)
@@ -76,7 +76,7 @@ extension SegmentReader {
         position += Frame.lengthSize
         if position % Self.sectorSize == 0 {
           guard let written = try file.nextWritten(from: position) else { break }
-          position = max(position, written & ~7)
+          position = max(position, written & ~7)  // Frames are 8-byte aligned.
           // In a copied segment, the unused space is real zeros and not a hole.
           while position + Self.blockSize <= size, try isZero(position..<position + Self.blockSize) {
             position += Self.blockSize
@@ -94,18 +94,19 @@ extension SegmentReader {
   private mutating func isZero(_ range: Range<Int>) throws(DiskError) -> Bool {
     try bytes(range).withUnsafeBytes { bytes in
       guard let start = bytes.baseAddress, let first = bytes.first else { return true }
-      // Each byte equals the next.
+      // All bytes are zero if the first is zero and each byte equals the next.
       return first == 0 && memcmp(start, start + 1, bytes.count - 1) == 0
     }
   }
 
   private mutating func beginsBatch(at position: Int, _ field: UInt64) throws(DiskError) -> Bool {
-    guard let (length, _) = Frame.decodeLength(field), 4...9 ~= length else { return false }
+    let checksumRecordLengths = 4...9
+    guard let (length, _) = Frame.decodeLength(field), checksumRecordLengths.contains(length) else { return false }
     let record = try bytes(position + Frame.lengthSize..<position + Frame.lengthSize + length)
     guard let stored = record.withUnsafeBytes({ StoredRecord($0) }), stored.kind == LogRecord.Kind.checksum.rawValue
     else { return false }
-    var follower = try SegmentReader(file, continuing: nil, at: position)
-    if case .record = try follower.next() { return true }
+    var lookahead = try SegmentReader(file, continuing: nil, at: position)
+    if case .record = try lookahead.next() { return true }
     return false
   }
 }

@@ -76,8 +76,8 @@ struct SegmentReader {
 
   /// Moves to the next record that can be verified, after damage; false if there is none.
   ///
-  /// A checksum continues that of the frame before. So any frame with an intact header makes the next one verifiable, but
-  /// is lost itself.
+  /// Each checksum continues the previous frame's. The first frame with an intact header therefore can't be verified
+  /// and is skipped, but its stored checksum lets the reader verify the frames after it.
   mutating func skipDamage() throws(DiskError) -> Bool {
     var position = offset
     while position < size {
@@ -86,7 +86,7 @@ struct SegmentReader {
       position = start
       if field == 0, position % Self.sectorSize == 0 {
         guard let written = try file.nextWritten(from: position) else { break }
-        position = max(position, written & ~7)
+        position = max(position, written & ~7)  // Frames are 8-byte aligned.
       }
       guard field != 0, let (length, padding) = Frame.decodeLength(field), length <= size - start - padding else {
         continue
@@ -95,12 +95,13 @@ struct SegmentReader {
       guard let stored = header.withUnsafeBytes({ StoredRecord($0, isPrefix: true) }),
         LogRecord.Kind(rawValue: stored.kind) != nil
       else { continue }
-      var follower = self
-      (follower.offset, follower.chain) = (start + length + padding, CRC32C(continuing: stored.checksum))
-      follower.isChained = true
-      var trial = follower
+      var resumed = self
+      resumed.offset = start + length + padding
+      resumed.chain = CRC32C(continuing: stored.checksum)
+      resumed.isChained = true
+      var trial = resumed
       guard case .record = try trial.next() else { continue }
-      self = follower
+      self = resumed
       return true
     }
     return false
