@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Passes the calls that clients make to the nodes in this process to subscribers: `monitor` and the debug log.
+/// Publishes the client calls that this process's nodes serve. The `monitor` command and the debug log subscribe.
 public final class CallMonitor: Sendable {
   /// Called on the event loop that serves the client.
   public typealias Subscriber = @Sendable (ClientCall) -> Void
@@ -50,6 +50,7 @@ public final class CallMonitor: Sendable {
 
   /// The open connections of all nodes, oldest first.
   public var connections: [ClientConnection] {
-    connectionLists.withLock { $0.values }.flatMap { $0() }.sorted { $0.age > $1.age }
+    let lists = connectionLists.withLock { $0.values }
+    return lists.flatMap { listConnections in listConnections() }.sorted { $0.age > $1.age }
   }
 }

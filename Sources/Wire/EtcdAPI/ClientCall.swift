@@ -26,7 +26,7 @@ public struct ClientCall: Sendable {
       self.steps = steps
     }
 
-    /// `then(put, del, put, +2)`
+    /// Formats the clause with at most three steps and a count of the rest, such as `then(put, del, put, +2)`.
     public func text(describing describe: (Step) -> String) -> String {
       var shown = steps.prefix(3).map(describe)
       if steps.count > shown.count { shown.append("+\(steps.count - shown.count)") }
@@ -38,17 +38,17 @@ public struct ClientCall: Sendable {
   public var time = Date.now
   public var client: String
   public var node: String
-  /// `/etcdserverpb.KV/Range`
+  /// The gRPC path, such as `/etcdserverpb.KV/Range`.
   public var path: String
   public var keys: [Keys] = []
   /// Empty unless the call is a transaction.
   public var clauses: [Clause] = []
   /// The request's other arguments, such as `limit=10`.
   public var arguments: [String] = []
-  /// `3 keys`, or the message of an error.
+  /// A summary of the response, such as `3 keys`, or an error message.
   public var result = "OK"
   public var hasFailed = false
-  /// Nil for a message that answers no request, such as the events of a watch.
+  /// How long the call took; nil for a message that answers no request, such as the events of a watch.
   public var duration: Duration?
 
   public init(client: String, node: String, path: String) {
@@ -57,7 +57,7 @@ public struct ClientCall: Sendable {
     self.path = path
   }
 
-  /// `Range`
+  /// The method name, such as `Range`.
   public var method: String { String(path.split(separator: "/").last ?? "") }
 }
 

@@ -1,5 +1,5 @@
 extension Etcd {
-  /// Makes a member the leader. Only the current leader can transfer leadership, so another member's refusal sends the request there.
+  /// Makes a member the leader. If the connected member isn't the current leader, this retries at the leader.
   public func transferLeadership(to member: UInt64) async throws(EtcdError) -> MoveLeaderResponse {
     let request = MoveLeaderRequest.with { $0.targetID = member }
     do throws(EtcdError) {
@@ -15,7 +15,7 @@ extension Etcd {
     }
   }
 
-  /// The first endpoint, of those given and those the members advertise, whose member is the leader.
+  /// Finds the leader among the configured endpoints and the members' advertised client URLs.
   private func leaderEndpoint() async -> String? {
     let members = (try? await memberList(MemberListRequest()).members) ?? []
     for endpoint in endpoints + members.flatMap(\.clientUrls) {

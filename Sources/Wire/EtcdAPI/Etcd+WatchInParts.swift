@@ -1,11 +1,11 @@
 extension WatchStream {
-  /// Carries the choice of ``Etcd/watchInParts(_:)`` through any wrappers to the client.
+  /// Set by ``Etcd/watchInParts(_:)``. It is task-local so that it reaches the client through any `Etcd` wrappers.
   @TaskLocal package static var splitsLargeResponses = false
 }
 
 extension Etcd {
-  /// Opens a watch that needs little memory: a remote server's large response arrives as several, each with whole
-  /// revisions. It is not for callers that depend on how the server groups the events.
+  /// Opens a watch that saves memory by splitting a remote server's large responses at revision boundaries. Don't use
+  /// it if the caller depends on how the server groups events.
   package func watchInParts(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
     let opened = await WatchStream.$splitsLargeResponses.withValue(true) {
       await outcome { () async throws(EtcdError) in try await watch(request) }

@@ -9,20 +9,20 @@ public protocol Etcd: Sendable {
   var endpoints: [String] { get }
 
   /// Makes a unary call.
-  /// - Parameter endpoint: the one to call; nil for any that can answer.
+  /// - Parameter endpoint: the endpoint to call; nil for any that can answer.
   func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response
 
-  /// Makes a put. A node in the process answers it without ``call(_:_:at:)``, whose generic types take a tenth of the time
-  /// of a put in memory.
+  /// Makes a put. This is a separate requirement so that an in-process node can bypass the generic ``call(_:_:at:)``,
+  /// which accounts for a tenth of the time of an in-memory put.
   func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse
 
   /// Opens a watch. The first response has `created` set; if the watch is refused, this throws.
   ///
   /// After a lost connection, a remote watch resumes right after the last revision it delivered, without another
   /// `created`. If that revision has been compacted, its last response has `canceled` and `compactRevision` set. If the
-  /// history went back, it continues after a response with ``WatchResponse/startsNewHistory`` set.
+  /// cluster was wiped or restored, it continues after a response with ``WatchResponse/startsNewHistory`` set.
   func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream
 
   /// Renews a lease once. For a missing lease the response has a TTL of 0, as in etcd.
@@ -32,25 +32,25 @@ public protocol Etcd: Sendable {
   func snapshot(_ request: SnapshotRequest, at endpoint: String) async throws(EtcdError)
     -> ResponseStream<SnapshotResponse>
 
-  /// Reads a range whose response the server sends in parts, so that neither has to hold it in one message (etcd 3.7).
+  /// Reads a range with etcd 3.7's RangeStream, so that the result doesn't have to fit in one message.
   func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse
 
   /// Ends every stream and connection. Calls made afterwards throw.
   func close() async
 }
 
-/// A limit on the time that unary calls of the current task may take; nil: the client's own.
+/// The timeout for the current task's unary calls. If `current` is nil, the client's own timeout applies.
 public enum CommandTimeout {
   @TaskLocal public static var current: Duration?
-  /// True if the limit starts again for as long as the request's bytes keep leaving.
+  /// Whether the timeout is extended while the request is still being uploaded.
   @TaskLocal public static var excludesUpload = false
 
   /// As good as no limit: 68 years.
   public static let unlimited = Duration.seconds(Int64(Int32.max))
 }
 
-/// A limit on the size of each response to the range reads of the current task; nil: none. etcd can limit only the number
-/// of keys. A remote client refuses a larger response as soon as its length has arrived, and expects about half as much.
+/// An optional byte limit for each range response in the current task, since etcd can limit only the number of keys. A
+/// remote client rejects a larger response as soon as it has read the message length.
 public enum ResponseLimit {
   @TaskLocal public static var bytes: Int?
 }
@@ -64,7 +64,7 @@ extension Etcd {
 
   // MARK: KV
 
-  /// Nodes in this process have no messages, and so no parts.
+  /// The default is an ordinary range read, which suits in-process nodes because they have no message size limit.
   public func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
     try await range(request)
   }

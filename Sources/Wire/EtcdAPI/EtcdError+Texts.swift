@@ -81,14 +81,14 @@ extension EtcdError {
 
   /// The message that Go's clients return if the caller cancels.
   public static let cancelled = EtcdError(.cancelled, "context canceled")
-  /// etch's own error, for a node that had to stop without writing its database file again.
+  /// An etch-specific error: the node's database file is gone, and the node stopped without being able to rewrite it.
   public static let lostDatabase = EtcdError(.dataLoss, "the node has stopped without its database file")
 }
 
 extension EtcdError {
   /// The reason in the response when etcd refuses a watch because of this error; nil for other errors.
   ///
-  /// An error about the caller has the form in which Go prints a status; an error about the watch is plain text.
+  /// As in etcd, authentication errors are formatted like a gRPC status in Go, and MVCC errors are plain text.
   public var watchCancelReason: String? {
     switch message {
     case Self.permissionDenied.message: "rpc error: code = PermissionDenied desc = \(message)"
@@ -104,7 +104,7 @@ extension EtcdError {
   public static let streamWithOrder = EtcdError(.unimplemented, "RangeStream does not support custom sort orders")
   public static let streamWithFilter = EtcdError(.unimplemented, "RangeStream does not support revision filters")
 
-  /// The answer of a member that runs etch. etcd has no such error.
+  /// An etch member's response to a downgrade request. etcd has no such error.
   public static let downgradeUnsupported = EtcdError(
     .unimplemented, "etcdserver: this node cannot be downgraded",
     cause: "a cluster can't be downgraded while any of its members runs etch",

@@ -81,7 +81,7 @@ public struct EtcdError: Error, Sendable, Equatable {
   /// True if this is one of the given errors. Only the message counts, as it does for etcd's own client.
   public func `is`(_ kinds: EtcdError...) -> Bool { kinds.contains { $0.message == message } }
 
-  /// True if nothing answered. A refusal is an answer.
+  /// Whether the server was unavailable or timed out, as opposed to rejecting the request.
   package var isSilence: Bool { code == .unavailable || code == .deadlineExceeded }
 
   /// Returns the error with a cause or a remedy added. A new remedy replaces both the old text and the old commands.
@@ -107,7 +107,7 @@ extension EtcdError: CustomStringConvertible {
   }
 }
 
-/// The answer to a call, or its error.
+/// Runs an async call and returns its value or error as a `Result`.
 package func outcome<Answer>(of call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
   do throws(EtcdError) { return .success(try await call()) } catch { return .failure(error) }
 }

@@ -1,4 +1,4 @@
-/// The description of an RPC without the types of its messages: for tables of all methods.
+/// A type-erased description of an RPC, for use in tables of all methods.
 public struct EtcdMethod: Sendable {
   public enum Streaming: String, Sendable {
     case unary
@@ -13,7 +13,7 @@ public struct EtcdMethod: Sendable {
     case writesRepeatably
   }
 
-  /// "/etcdserverpb.KV/Range"
+  /// The gRPC path, such as `/etcdserverpb.KV/Range`.
   public let path: String
   public let streaming: Streaming
   public let effect: Effect
@@ -23,9 +23,9 @@ public struct EtcdMethod: Sendable {
   /// The paths in the JSON gateway, below `/v3`.
   public let gatewayPaths: [String]
 
-  /// "etcdserverpb.KV"
+  /// The service name, such as `etcdserverpb.KV`.
   public var service: String { String(path.dropFirst().prefix { $0 != "/" }) }
-  /// "Range"
+  /// The method name, such as `Range`.
   public var name: String { String(path[path.index(after: path.lastIndex(of: "/")!)...]) }
 
   public var retryPolicy: RetryPolicy { effect == .writes ? .writeOnce : .repeatable }

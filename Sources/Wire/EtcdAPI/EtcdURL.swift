@@ -27,7 +27,7 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
     let given = String(given.trimmingWhitespace())
     let parts = try Self.split(given)
     guard let scheme = Scheme(rawValue: parts.scheme) else {
-      throw Self.flaw("URL scheme must be http, https, unix, or unixs: \(given)")
+      throw Self.invalidURL("URL scheme must be http, https, unix, or unixs: \(given)")
     }
     self.scheme = scheme
     address = parts.rest
@@ -39,13 +39,13 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
     }
     let authority = address.prefix { $0 != "/" && $0 != "?" && $0 != "#" }
     let (host, port) = try Self.hostAndPort(authority, of: given)
-    if authority.count < address.count { throw Self.flaw("URL must not contain a path: \(given)") }
+    if authority.count < address.count { throw Self.invalidURL("URL must not contain a path: \(given)") }
     self.host = host
     if scheme.isSocketFile {
       self.port = nil
       return
     }
-    guard let number = UInt16(port) else { throw Self.flaw("URL has no port from 0 to 65535: \(given)") }
+    guard let number = UInt16(port) else { throw Self.invalidURL("URL has no port from 0 to 65535: \(given)") }
     self.port = number
   }
 
@@ -61,14 +61,14 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
 
   /// Parses the peer URLs of a member, sorted, with the checks of etcd's client.
   ///
-  /// The checks are necessary: etcd 3.5 stores a URL that it can't parse, panics, and panics again at every start. This
-  /// is why a socket's absolute path is refused.
+  /// A socket's absolute path is refused, because etcd 3.5 would store that URL, fail to parse it, and then panic at
+  /// every start.
   public static func ofMember(_ texts: [some StringProtocol]) throws(EtcdError) -> [EtcdURL] {
-    if texts.isEmpty { throw flaw("no valid URLs given") }
+    if texts.isEmpty { throw invalidURL("no valid URLs given") }
     var urls: [EtcdURL] = []
     for text in texts {
       let url = try EtcdURL(text)
-      if url.host.isEmpty, url.scheme.isSocketFile { throw withoutPort(url.text) }
+      if url.host.isEmpty, url.scheme.isSocketFile { throw missingPort(url.text) }
       urls.append(url)
     }
     return urls.sorted()
@@ -81,11 +81,11 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
     let first = text.prefix { $0 != "/" && $0 != "?" && $0 != "#" }
     guard let colon = first.firstIndex(of: ":") else { return ("", text) }
     let scheme = text[..<colon]
-    if scheme.isEmpty { throw unreadable(text, "missing protocol scheme") }
-    let isName =
+    if scheme.isEmpty { throw parseError(text, "missing protocol scheme") }
+    let isValidScheme =
       scheme.first!.isASCII && scheme.first!.isLetter
       && scheme.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "+-.".contains($0)) }
-    if !isName { throw unreadable(text, "first path segment in URL cannot contain colon") }
+    if !isValidScheme { throw parseError(text, "first path segment in URL cannot contain colon") }
     let rest = text[text.index(after: colon)...]
     return (scheme.lowercased(), String(rest.hasPrefix("//") ? rest.dropFirst(2) : ""))
   }
@@ -96,27 +96,28 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
     let isBracketed = authority.hasPrefix("[")
     var end = authority.lastIndex(of: ":") ?? authority.endIndex
     if isBracketed {
-      guard let bracket = authority.lastIndex(of: "]") else { throw unreadable(text, "missing ']' in host") }
+      guard let bracket = authority.lastIndex(of: "]") else { throw parseError(text, "missing ']' in host") }
       end = authority.index(after: bracket)
     }
     let port = authority[end...]
-    guard port.isEmpty || port.hasPrefix(":") && port.dropFirst().allSatisfy({ $0.isASCII && $0.isNumber }) else {
-      throw unreadable(text, "invalid port \(GoValue.quoted(String(port))) after host")
+    let isNumericPort = port.hasPrefix(":") && port.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
+    guard port.isEmpty || isNumericPort else {
+      throw parseError(text, "invalid port \(GoValue.quoted(String(port))) after host")
     }
     let host = authority[..<end]
-    guard !port.isEmpty, isBracketed || !host.contains(":") else { throw withoutPort(text) }
+    guard !port.isEmpty, isBracketed || !host.contains(":") else { throw missingPort(text) }
     return (String(isBracketed ? host.dropFirst().dropLast() : host), port.dropFirst())
   }
 
-  private static func unreadable(_ text: String, _ reason: String) -> EtcdError {
-    flaw("parse \(GoValue.quoted(text)): \(reason)")
+  private static func parseError(_ text: String, _ reason: String) -> EtcdError {
+    invalidURL("parse \(GoValue.quoted(text)): \(reason)")
   }
 
-  private static func withoutPort(_ text: String) -> EtcdError {
-    flaw("URL address does not have the form \"host:port\": \(text)")
+  private static func missingPort(_ text: String) -> EtcdError {
+    invalidURL("URL address does not have the form \"host:port\": \(text)")
   }
 
-  private static func flaw(_ message: String) -> EtcdError {
+  private static func invalidURL(_ message: String) -> EtcdError {
     EtcdError(.invalidArgument, message, remedy: "use a URL like http://10.0.0.2:2380")
   }
 }

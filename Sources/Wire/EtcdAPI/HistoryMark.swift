@@ -1,13 +1,13 @@
 import Essentials
 
-/// The newest point of a cluster's history that a watch has seen. After a wipe or a restore, etcd accepts a watch from
-/// a revision of the lost history, and silently waits until it reaches that number again.
+/// Records the newest point of a cluster's history that a watch has seen, to detect a wipe or a restore. etcd doesn't
+/// report either: it accepts a watch from a lost revision, and waits until it reaches that number again.
 ///
 ///     seen        … 29  30  31 (put /a)
 ///     wiped       1  2  3                      the revision is lower
 ///     refilled    1  …  30  31 (put /b)  32    revision 31 is another write
 ///
-/// A watch that has seen no event can only notice the second case by a ``Sample`` of its keys.
+/// A watch that has seen no events detects the "refilled" case by rereading a ``Sample`` of its keys.
 package struct HistoryMark: Sendable {
   /// The first keys of a range at one revision. Reading them again must give the same result.
   package struct Sample: Sendable {
@@ -15,7 +15,7 @@ package struct HistoryMark: Sendable {
 
     fileprivate var request: RangeRequest
     fileprivate let response: RangeResponse
-    /// The newest of them, with its value. A new cluster may have been filled with the same names in the same order.
+    /// The most recently modified key, with its value. Only values reveal a cluster refilled with the same keys.
     fileprivate var newest: KeyValue?
 
     package init(of watch: WatchCreateRequest, on etcd: any Etcd) async throws(EtcdError) {
@@ -47,7 +47,7 @@ package struct HistoryMark: Sendable {
   package init() {}
 
   package mutating func note(_ header: ResponseHeader) {
-    // Neither kine nor the responses that etcd's gRPC proxy makes up have an ID, and their revisions are no evidence.
+    // Ignore headers without a cluster ID, from kine or etcd's gRPC proxy, because their revisions are unreliable.
     guard header.clusterID != 0 else { return }
     clusterID = header.clusterID
     revision = max(revision, header.revision)
@@ -65,7 +65,7 @@ package struct HistoryMark: Sendable {
     lastPut = lastPut ?? sample.newest
   }
 
-  /// True if the header is from another history, or else from a member that lags.
+  /// Whether the header has another cluster ID or a lower revision. A lower revision may just mean a lagging member.
   package func isAhead(of header: ResponseHeader) -> Bool {
     guard clusterID != 0, header.clusterID != 0 else { return false }
     return header.clusterID != clusterID || header.revision < revision
@@ -75,7 +75,7 @@ package struct HistoryMark: Sendable {
   /// up before it answers.
   ///
   /// - Parameters:
-  ///   - key: one that the user may read.
+  ///   - key: any key that the user may read.
   ///   - isThorough: also reads the last put and the sample again, which takes two more requests.
   /// - Returns: the cluster's current header, and the change if there was one.
   package func compare(
@@ -88,9 +88,8 @@ package struct HistoryMark: Sendable {
       })
     let header = current.header
     if isAhead(of: header) {
-      return (
-        header, header.clusterID == clusterID ? .lowerRevision(from: revision, to: header.revision) : .otherCluster
-      )
+      guard header.clusterID == clusterID else { return (header, .otherCluster) }
+      return (header, .lowerRevision(from: revision, to: header.revision))
     }
     if header.clusterID == 0 { return (header, nil) }
     if let lastPut, current.kvs.contains(where: { $0.modRevision < lastPut.modRevision }) {
@@ -124,7 +123,7 @@ extension Etcd {
   }
 }
 
-/// The evidence that a cluster's history went back.
+/// The evidence that a cluster was wiped, restored or replaced.
 package enum HistoryChange: Sendable, Equatable {
   case otherCluster
   case lowerRevision(from: Int64, to: Int64)

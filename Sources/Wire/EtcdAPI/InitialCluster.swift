@@ -23,7 +23,7 @@ public struct InitialCluster: Sendable {
     var urls: [String: [Substring]] = [:]
     for entry in text.split(separator: ",") {
       let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      // A value over several lines of a configuration file has spaces after its commas.
+      // Trim the name, because a multi-line value in a configuration file has spaces after its commas.
       urls[String(parts[0].trimmingWhitespace()), default: []].append(parts.count == 2 ? parts[1] : "")
     }
     var initialMembers: [InitialMember] = []
@@ -46,18 +46,18 @@ public struct InitialCluster: Sendable {
         "list every member in --initial-cluster, including this member: --initial-cluster \(name)=URL,…")
     }
     let advertised = advertised.map(\.text)
-    let sameURLs = "use the same URLs for \(name) in --initial-cluster and --initial-advertise-peer-urls"
+    let mismatchRemedy = "use the same URLs for \(name) in --initial-cluster and --initial-advertise-peer-urls"
     let unadvertised = own.peerURLs.filter { !advertised.contains($0) }
     if !unadvertised.isEmpty {
       throw Self.refusal(
         "--initial-cluster has \(Self.text([InitialMember(name: name, peerURLs: unadvertised)])) "
-          + "but missing from --initial-advertise-peer-urls=\(advertised.joined(separator: ","))", sameURLs)
+          + "but missing from --initial-advertise-peer-urls=\(advertised.joined(separator: ","))", mismatchRemedy)
     }
-    let unnamed = advertised.filter { !own.peerURLs.contains($0) }
-    if !unnamed.isEmpty {
+    let unlisted = advertised.filter { !own.peerURLs.contains($0) }
+    if !unlisted.isEmpty {
       throw Self.refusal(
-        "--initial-advertise-peer-urls has \(unnamed.joined(separator: ",")) "
-          + "but missing from --initial-cluster=\(Self.text([own]))", sameURLs)
+        "--initial-advertise-peer-urls has \(unlisted.joined(separator: ",")) "
+          + "but missing from --initial-cluster=\(Self.text([own]))", mismatchRemedy)
     }
     let all = initialMembers.flatMap(\.peerURLs)
     if Set(all).count < all.count {
@@ -67,8 +67,8 @@ public struct InitialCluster: Sendable {
   }
 
   private static func text(_ initialMembers: [InitialMember]) -> String {
-    initialMembers.flatMap { initialMember in initialMember.peerURLs.map { "\(initialMember.name)=\($0)" } }.joined(
-      separator: ",")
+    let entries = initialMembers.flatMap { member in member.peerURLs.map { "\(member.name)=\($0)" } }
+    return entries.joined(separator: ",")
   }
 
   private static func refusal(_ message: String, _ remedy: String) -> EtcdError {

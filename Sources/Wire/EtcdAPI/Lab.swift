@@ -83,7 +83,7 @@ public struct LabMember: Sendable, Equatable {
 
   public enum Role: String, Sendable {
     case leader, follower, candidate, learner
-    /// It asks whether it would be elected.
+    /// The member is in Raft's pre-vote phase.
     case preCandidate = "pre-candidate"
   }
 

@@ -1,6 +1,6 @@
 /// An ``Etcd`` that renews leases over a stream.
 package protocol LeaseRenewalSource: Sendable {
-  /// Keeps that stream open between renewals, until the body ends. An etcd server that is shutting down refuses new
-  /// streams, but serves the open ones for as long as it waits for other clients.
+  /// Keeps the keep-alive stream open between renewals while `body` runs. Renewals then keep working during an etcd
+  /// server's graceful shutdown, when it refuses new streams but still serves open ones.
   func keepingRenewalStream(_ body: () async throws -> Void) async throws
 }

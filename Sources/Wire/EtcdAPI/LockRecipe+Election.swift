@@ -12,7 +12,7 @@ extension LockRecipe {
       if place.value != request.value { _ = try await proclaim(request.value, as: leader) }
       if !place.isFirst { try await waitForTurn(in: request.name, createdAt: place.createRevision) }
     } catch {
-      // In its own task, because this one was cancelled.
+      // Resign in a new task, because calls from this cancelled task would fail.
       if error.code == .cancelled { Task { _ = try? await resign(leader) } }
       throw error
     }
@@ -50,9 +50,7 @@ extension LockRecipe {
     let answer = try await etcd.txn(
       .with {
         $0.compare = [.created(leader.key, at: leader.rev)]
-        $0.success = [
-          .with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (leader.key, value, leader.lease) } }
-        ]
+        $0.success = [.putting(leader.key, value: value, lease: leader.lease)]
       })
     guard answer.succeeded else { throw EtcdError(.unknown, "election: not leader") }
     return answer.header
@@ -68,12 +66,12 @@ extension LockRecipe {
   }
 }
 
-/// The leaders of an election and their values, without end. Each element is a response as if the leader's key had been
-/// read.
+/// An endless sequence of an election's leaders and their values. Each element is a range response with the leader's
+/// key.
 public struct Leaders {
   private let etcd: any Etcd
   private let name: Data
-  /// The last range response. Later elements have the same counts, as in etcd's client.
+  /// The last range response. Watch events are reported as modified copies of it, as in etcd's client.
   private var found = RangeResponse()
   /// Watches the current leader's key.
   private var watch: WatchStream?
@@ -86,8 +84,10 @@ public struct Leaders {
     while true {
       do throws(EtcdError) {
         let response = try await nextChange()
-        // Reading again may find the leader that was returned last.
-        if exchange(&lastLeader, with: response.kvs) != response.kvs { return response }
+        // Skip duplicates: after the watch restarts, the same leader may be found again.
+        let isNew = response.kvs != lastLeader
+        lastLeader = response.kvs
+        if isNew { return response }
       } catch  where error.is(.compacted, .historyWentBack) {
         cancel()
       }

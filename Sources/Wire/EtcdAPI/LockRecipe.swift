@@ -19,7 +19,7 @@ public struct LockRecipe: Sendable {
     try await lock(request, until: nil)
   }
 
-  /// - Parameter deadline: when to read the queue for the last time; nil for never. A free lock is acquired even later.
+  /// - Parameter deadline: when to stop waiting; nil to wait forever. A free lock is acquired even after the deadline.
   /// - Throws: ``EtcdError/lockIsHeld`` if another key is ahead at the deadline.
   public func lock(
     _ request: LockRequest, until deadline: ContinuousClock.Instant?
@@ -48,6 +48,7 @@ public struct LockRecipe: Sendable {
 
   // MARK: The queue
 
+  /// A client's key and position in the queue for a lock or an election.
   struct Place {
     var key: Data
     var lease: Int64
@@ -66,7 +67,7 @@ public struct LockRecipe: Sendable {
     let response = try await etcd.txn(
       .with {
         $0.compare = [.created(key, at: 0)]
-        $0.success = [.with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (key, value, lease) } }, first]
+        $0.success = [.putting(key, value: value, lease: lease), first]
         $0.failure = [.with { $0.requestRange.key = key }, first]
       })
     let own = response.succeeded ? nil : response.responses[0].responseRange.kvs[0]
@@ -101,7 +102,7 @@ public struct LockRecipe: Sendable {
     }
   }
 
-  /// Also returns at the deadline. The key may be gone by then, because a proxy can lose a watch without a word.
+  /// Waits until a key is deleted or the deadline passes. Reread the key even then: a proxy can silently drop a watch.
   private func waitForDeletion(
     of key: Data, from revision: Int64, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {
@@ -125,7 +126,10 @@ public struct LockRecipe: Sendable {
     let watch = try await etcd.watch(.with { ($0.key, $0.startRevision) = (key, revision) })
     defer { watch.cancel() }
     do throws(EtcdError) {
-      while try await !watch.next().events.contains(where: { $0.type == .delete }) {}
+      while true {
+        let events = try await watch.next().events
+        if events.contains(where: { $0.type == .delete }) { return }
+      }
     } catch  where error.is(.compacted) {}
   }
 
@@ -139,6 +143,13 @@ public struct LockRecipe: Sendable {
       $0.sortOrder = .ascend
       $0.limit = 1
     }
+  }
+}
+
+extension RequestOp {
+  static func putting(_ key: Data, value: Data, lease: Int64) -> RequestOp {
+    let put = PutRequest.with { ($0.key, $0.value, $0.lease) = (key, value, lease) }
+    return .with { $0.requestPut = put }
   }
 }
 

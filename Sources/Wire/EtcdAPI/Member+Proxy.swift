@@ -1,4 +1,4 @@
 extension Member {
-  /// etcd's gRPC proxy lists itself, without an ID, instead of the real members.
+  /// Whether this entry is etcd's gRPC proxy, which lists itself with ID 0 in place of the real members.
   package var isProxy: Bool { id == 0 }
 }

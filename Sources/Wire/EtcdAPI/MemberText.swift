@@ -1,2 +1,2 @@
-/// `%x`: a member ID as etcdctl prints it in lists.
+/// Formats a member ID in hexadecimal, as etcdctl prints it in lists.
 public func memberText(_ id: UInt64) -> String { String(id, radix: 16) }

@@ -1,7 +1,7 @@
 import Essentials
 import SwiftProtobuf
 
-/// Encodes this module's messages to the same bytes as `serializedBytes()`, in one pass, and small ones on the stack.
+/// A faster `serializedBytes()` for this module's messages. It makes one pass, and encodes small messages on the stack.
 ///
 /// SwiftProtobuf measures a nested message again at every level, in code that the compiler can't specialise for messages
 /// of another module. This encoder supports only the field types that etcd uses: no maps, zigzag or fixed-width numbers.
@@ -56,7 +56,7 @@ extension Message {
 }
 
 extension WatchResponse {
-  /// The same for a response whose events are encoded already.
+  /// Calls `body` with the encoded response, followed by events that are already encoded.
   public func withEncodedBytes(followedBy events: [UInt8], _ body: (UnsafeRawBufferPointer) -> Void) {
     MessageEncoder.withBytes(
       of: { encoder in
@@ -90,7 +90,8 @@ private struct FieldWriter {
     let larger = UnsafeMutableRawPointer.allocate(byteCount: capacity, alignment: 1)
     larger.copyMemory(from: start, byteCount: count)
     free()
-    (start, isOnHeap) = (larger, true)
+    start = larger
+    isOnHeap = true
   }
 
   mutating func write(varint number: UInt64) {
@@ -103,7 +104,8 @@ private struct FieldWriter {
     var (rest, offset) = (number, offset)
     while rest >= 0x80 {
       start.storeBytes(of: UInt8(truncatingIfNeeded: rest) | 0x80, toByteOffset: offset, as: UInt8.self)
-      (rest, offset) = (rest >> 7, offset + 1)
+      rest >>= 7
+      offset += 1
     }
     start.storeBytes(of: UInt8(truncatingIfNeeded: rest), toByteOffset: offset, as: UInt8.self)
     return offset + 1
@@ -117,7 +119,7 @@ private struct FieldWriter {
   }
 
   mutating func write(_ message: some Message) {
-    // Only a visitor's own functions can throw.
+    // `traverse` only rethrows the visitor's errors, and this visitor never throws.
     try! message.traverse(visitor: &self)
   }
 
@@ -131,7 +133,7 @@ private struct FieldWriter {
     return count
   }
 
-  /// Fills in the length, and moves the content if that needs more than one byte.
+  /// Fills in a nested field's length. If the varint needs more than the one reserved byte, the content is moved.
   mutating func endNested(from content: Int) {
     let length = count - content
     if length >= 0x80 {

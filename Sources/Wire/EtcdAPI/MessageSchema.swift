@@ -65,6 +65,7 @@ extension MessageSchema.Field {
   }
 
   fileprivate init(_ words: [String]) {
+    let name = words[1]
     let kind: MessageSchema.Kind =
       switch words[2] {
       case "bytes": .bytes
@@ -75,11 +76,10 @@ extension MessageSchema.Field {
       case "uint32": .uint32
       case "message": .message(words[3])
       case "enum": .enumeration(words[3])
-      default: preconditionFailure("\(words[1]) has an unknown kind")
+      default: preconditionFailure("\(name) has an unknown kind")
       }
-    let parts = words[1].split(separator: "_", omittingEmptySubsequences: false)
+    let parts = name.split(separator: "_", omittingEmptySubsequences: false)
     let jsonName = parts.dropFirst().reduce(String(parts[0])) { $0 + $1.prefix(1).uppercased() + $1.dropFirst() }
-    self.init(
-      number: Int(words[0])!, name: words[1], jsonName: jsonName, kind: kind, isRepeated: words.last == "repeated")
+    self.init(number: Int(words[0])!, name: name, jsonName: jsonName, kind: kind, isRepeated: words.last == "repeated")
   }
 }

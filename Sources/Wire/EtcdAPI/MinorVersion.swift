@@ -1,4 +1,4 @@
-/// The part of a version that decides about compatibility: `3.5` of `3.5`, `3.5.1` and `3.5.0-rc.1`.
+/// The major and minor parts of a version, which determine compatibility: `3.5` for both `3.5.1` and `3.5.0-rc.1`.
 public struct MinorVersion: Comparable, Sendable {
   public let major: Int
   public let minor: Int
@@ -11,12 +11,12 @@ public struct MinorVersion: Comparable, Sendable {
   public init?(_ text: String) {
     let numbers = text.prefix { $0 != "-" && $0 != "+" }
     let parts = numbers.split(separator: ".", omittingEmptySubsequences: false).map { Int($0) }
-    guard parts.count == 2 || parts.count == 3, let major = parts[0], let minor = parts[1], parts.last != .some(nil)
+    guard parts.count == 2 || parts.count == 3, !parts.contains(nil), let major = parts[0], let minor = parts[1]
     else { return nil }
     self.init(major: major, minor: minor)
   }
 
-  /// The form in which the log contains a cluster version.
+  /// The version as the Raft log stores a cluster version, such as `3.5.0`.
   public var text: String { "\(major).\(minor).0" }
 
   public static func < (one: MinorVersion, other: MinorVersion) -> Bool {

@@ -1,4 +1,4 @@
-/// A function to keep in a task-local value. Optimised code of Swift 6.3 crashes when it binds a bare function there.
+/// Wraps a callback for use as a task-local value. Optimised Swift 6.3 builds crash on a bare task-local closure.
 package final class Observer<Event>: Sendable {
   private let receive: @Sendable (Event) -> Void
 

@@ -18,12 +18,12 @@ package final class Outage: Sendable {
   /// The latest failure, if the outage has been reported.
   package var reportedReason: EtcdError? { state.withLock { $0.isReported ? $0.reason : nil } }
 
-  package func note(_ reason: EtcdError, reportingAfter patience: Duration = .seconds(1)) {
+  package func note(_ reason: EtcdError, reportingAfter delay: Duration = .seconds(1)) {
     state.withLock { state in
       state.reason = reason
       guard state.timer == nil else { return }
       state.timer = Task { [weak self] in
-        try? await Task.sleep(for: patience)
+        try? await Task.sleep(for: delay)
         self?.reportUnlessEnded()
       }
     }
@@ -39,7 +39,7 @@ package final class Outage: Sendable {
   }
 
   private func reportUnlessEnded() {
-    // Under the lock, so that the end can't be reported first.
+    // Report while holding the lock, so that `end` can't report the recovery before the outage.
     state.withLock { state in
       if Task.isCancelled { return }
       state.isReported = true

@@ -2,8 +2,8 @@ import SwiftProtobuf
 
 /// An RPC of etcd with the types of its messages.
 ///
-/// They are messages, but the type doesn't require it: at its first use, the runtime would look for the conformances of
-/// both among all of the program's, which costs each start 0.1 ms.
+/// `Request` and `Response` are protobuf messages, but aren't constrained to `Message`. That constraint would cause a
+/// runtime conformance lookup on first use, which adds 0.1 ms to every start.
 public struct RPC<Request: Sendable, Response: Sendable>: Sendable {
   public let method: EtcdMethod
   public var path: String { method.path }
@@ -69,7 +69,7 @@ public enum RPCs {
     "etcdserverpb.Maintenance/Defragment", .writes, at: "/maintenance/defragment")
   public static let hash = RPC<HashRequest, HashResponse>(
     "etcdserverpb.Maintenance/Hash", .reads, at: "/maintenance/hash")
-  // Before 3.6 its path was Hash's, which hid it.
+  // Before etcd 3.6, HashKV shared Hash's gateway path and was unreachable there.
   public static let hashKV = RPC<HashKVRequest, HashKVResponse>(
     "etcdserverpb.Maintenance/HashKV", .reads, at: "/maintenance/hashkv")
   public static let snapshot = RPC<SnapshotRequest, SnapshotResponse>(

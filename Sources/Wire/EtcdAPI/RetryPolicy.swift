@@ -26,7 +26,7 @@ public enum RetryPolicy: Sendable {
   public enum Decision: Equatable, Sendable {
     case fail
     case again
-    /// A user who is known by a certificate has no token, and just repeats the call.
+    /// Log in again and retry. A user who is authenticated by a certificate has no token, and only retries.
     case againWithNewToken
   }
 
@@ -44,6 +44,7 @@ public enum RetryPolicy: Sendable {
     if message == EtcdError.authOldRevision.message { return .againWithNewToken }
     let isTokenRefused = message == EtcdError.invalidAuthToken.message || message == EtcdError.userEmpty.message
     if isTokenRefused && hasUser && !hasRenewedToken { return .againWithNewToken }
-    return self == .repeatable && code == .unavailable ? .again : .fail
+    let mayRetry = self == .repeatable && code == .unavailable
+    return mayRetry ? .again : .fail
   }
 }

@@ -10,8 +10,8 @@ public struct SnapshotRestore: Sendable {
   public var name: String
   public var initialMembers: [InitialMember]
   public var clusterToken: String
-  /// The number by which to raise the store's revision. If it's above 0, all history is compacted. For clients that have seen
-  /// later revisions than the snapshot's, the revision then never decreases.
+  /// The amount to add to the store's revision, so that clients never see the revision decrease. A value above 0 also
+  /// compacts all history.
   public var revisionBump: Int64
 
   public init(

@@ -21,7 +21,8 @@ public struct StorageFailure: Sendable, Equatable {
   /// The error and its cause, on one line.
   public var text: String {
     let message = error.plainMessage ?? error.message
-    return error.cause.map { "\(message): \($0)" } ?? message
+    guard let cause = error.cause else { return message }
+    return "\(message): \(cause)"
   }
 }
 

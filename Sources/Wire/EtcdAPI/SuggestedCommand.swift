@@ -1,6 +1,6 @@
 import GoText
 
-/// A command that an error or a finding offers for pasting.
+/// A command that an error or a diagnostic suggests, ready for the user to copy and run.
 ///
 /// The literal parts are syntax. Each interpolated value is exactly one argument, whatever characters it contains:
 ///
@@ -35,7 +35,6 @@ public struct SuggestedCommand: Sendable, Hashable {
     command.needsRoot = false
     return command
   }
-
 }
 
 extension SuggestedCommand: ExpressibleByStringInterpolation {
@@ -76,14 +75,14 @@ extension SuggestedCommand: ExpressibleByStringInterpolation {
 }
 
 extension SuggestedCommand {
-  /// Returns the line that shows a command to its reader, beginning with a label.
+  /// A function that formats a command as an output line, beginning with a ``Label``.
   public typealias Formatter = (SuggestedCommand) -> String
 
   /// The labels that precede a command. A line that begins with one is never wrapped.
   public enum Label: String, CaseIterable {
     /// For the shell at which the user is typing.
     case run = "run: "
-    /// For the system shell, while etch is reading the commands.
+    /// For a command that needs the system shell, shown while the user is in etch.
     case runOutsideEtch = "run outside etch: "
     /// Like ``run``, for a command that etcd may deny to the current user.
     case runWithRootRole = "run (requires the root role): "

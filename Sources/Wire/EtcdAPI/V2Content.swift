@@ -1,11 +1,11 @@
-/// Where a data directory has keys that clients wrote to etcd's v2 store. Releases from 3.6 on refuse such a directory.
+/// The parts of a data directory that hold client keys from etcd's v2 store. etcd 3.6 and later refuse such data.
 public struct V2Content: OptionSet, Sendable {
   public let rawValue: Int
 
   public init(rawValue: Int) { self.rawValue = rawValue }
 
-  /// In the last file `member/snap/*.snap`.
+  /// The newest `member/snap/*.snap` file.
   public static let snapshot = V2Content(rawValue: 1)
-  /// In the entries of the log after it.
+  /// The log entries after that snapshot.
   public static let log = V2Content(rawValue: 2)
 }

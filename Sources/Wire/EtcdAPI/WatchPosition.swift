@@ -1,16 +1,15 @@
 /// The progress of a watch: which revisions were delivered, and so where to resume after a lost connection. Decides
 /// what to do with each response, without any I/O.
 ///
-///     created @7 | events 8, 9 | progress @12 |  -- connection lost --  | created | events 13
-///     next is  8 |          10 |           13 |  asks from 13           | (kept)  |
+/// For example, after events at revisions 8 and 9 and a progress notification at 12, the watch resumes from 13.
 public struct WatchPosition: Sendable {
   public enum Outcome: Equatable, Sendable {
     case deliver(WatchResponse)
-    /// Deliver it; the watch has ended.
+    /// Deliver this final response; the watch has ended.
     case last(WatchResponse)
     /// The server refused to open the watch.
     case refused(WatchResponse)
-    /// The server has ended the watch, but it has missed nothing. Open it again.
+    /// The server cancelled the watch, but no events were missed. Open the watch again.
     case reopen
     /// Nothing to deliver: a repeated `created`, or an incomplete response.
     case nothing
@@ -21,14 +20,14 @@ public struct WatchPosition: Sendable {
   public private(set) var request: WatchCreateRequest
   private let deliversProgress: Bool
   public private(set) var isCreated = false
-  /// True if this position requested progress itself. The caller doesn't get those responses.
-  private var isAsking = false
+  /// Whether progress was requested only to advance this position. The caller doesn't get those responses.
+  private var isInternalRequest = false
   private var isCallerWaiting = false
-  /// The revision in the last such response, unless events came since.
-  private var reported: Int64?
-  /// The same from an earlier stream, which was lost before the next request. It is used only after a compaction,
-  /// because events may have been lost behind it; see ``willAskForItself()``.
-  private var reportedEarlier: Int64?
+  /// The revision in the last response to an internal progress request; nil if events have arrived since.
+  private var progressRevision: Int64?
+  /// The unconfirmed `progressRevision` of a lost stream. Events before it may not have arrived (see
+  /// ``willAskForItself()``), so it is used only if the start revision has been compacted.
+  private var previousStreamProgress: Int64?
   /// The fragments of an incomplete response. The start revision changes only when it is complete: if some events of a
   /// revision were delivered and the rest lost, the rest couldn't be requested again.
   private var fragments: WatchResponse?
@@ -42,45 +41,47 @@ public struct WatchPosition: Sendable {
   /// Call this when responses will come from a new stream.
   public mutating func reconnected() {
     fragments = nil
-    isAsking = false
+    isInternalRequest = false
     isCallerWaiting = false
-    reportedEarlier = reported.take() ?? reportedEarlier
+    previousStreamProgress = progressRevision.take() ?? previousStreamProgress
   }
 
   /// The first revision that a watch still has to deliver, if no events are on their way.
-  public var nextRevisionIfQuiet: Int64 { max(request.startRevision, (reported ?? 0) + 1) }
+  public var nextRevisionIfQuiet: Int64 { max(request.startRevision, (progressRevision ?? 0) + 1) }
 
-  /// Continues after this revision of another history.
+  /// Restarts the watch after `revision`, once the cluster has been wiped or restored.
   public mutating func restart(after revision: Int64) {
     request.startRevision = revision + 1
-    reported = nil
-    reportedEarlier = nil
+    progressRevision = nil
+    previousStreamProgress = nil
   }
 
-  /// Call this before requesting progress for the position's own sake, at intervals of more than 100 ms. Responses to it
-  /// aren't delivered, and count from the next call on: etcd before 3.5.8 may send one ahead of undelivered events, which
-  /// have arrived by then.
+  /// Call this before each internal progress request, more than 100 ms apart. The response advances the position only
+  /// at the next call, because etcd before 3.5.8 may send it ahead of earlier events.
   ///
   /// - Returns: false if a request of the caller hasn't been answered yet. Don't send another: nothing would tell the two
   ///   responses apart.
   public mutating func willAskForItself() -> Bool {
-    if let reported { request.startRevision = max(request.startRevision, reported + 1) }
-    reported = nil
-    // Only once, because etcd may drop a request of a watch that is behind.
+    if let progressRevision { request.startRevision = max(request.startRevision, progressRevision + 1) }
+    progressRevision = nil
+    // Skip only one round for the caller's request, because etcd may never answer it if the watch is behind.
     defer { isCallerWaiting = false }
-    if !isCallerWaiting { isAsking = true }
-    return isAsking
+    if !isCallerWaiting { isInternalRequest = true }
+    return isInternalRequest
   }
 
   /// Call this before requesting progress for the caller, who gets the next response.
-  public mutating func willAskForCaller() { (isAsking, isCallerWaiting) = (false, true) }
+  public mutating func willAskForCaller() {
+    isInternalRequest = false
+    isCallerWaiting = true
+  }
 
   public mutating func received(_ response: WatchResponse) -> Outcome {
     if response.canceled {
       if response.created { return .refused(response) }
-      guard let known = reportedEarlier.take(), (1...known + 1).contains(response.compactRevision) else {
-        return .last(response)
-      }
+      guard let known = previousStreamProgress.take() else { return .last(response) }
+      let canResumeAfterCompaction = (1...known + 1).contains(response.compactRevision)
+      guard canResumeAfterCompaction else { return .last(response) }
       request.startRevision = known + 1
       return .reopen
     }
@@ -92,13 +93,13 @@ public struct WatchPosition: Sendable {
     guard let whole = assembled(response) else { return .nothing }
     if let last = whole.events.last {
       request.startRevision = last.kv.modRevision + 1
-      reported = nil
-      reportedEarlier = nil
+      progressRevision = nil
+      previousStreamProgress = nil
     } else if whole.watchID != Self.everyWatch {
       request.startRevision = max(request.startRevision, whole.header.revision + 1)
       if !deliversProgress { return .nothing }
-    } else if isAsking {
-      reported = whole.header.revision
+    } else if isInternalRequest {
+      progressRevision = whole.header.revision
       return .nothing
     } else {
       isCallerWaiting = false

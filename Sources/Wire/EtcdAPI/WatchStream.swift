@@ -4,7 +4,7 @@ public struct WatchStream: Sendable {
   @TaskLocal package static var observer: Observer<WatchReport>?
 
   public private(set) var responses: ResponseStream<WatchResponse>
-  /// Nil for a node in this process, whose watches are always current.
+  /// Tracks how far a remote watch has caught up; nil for an in-process node, whose watches are always current.
   package var remote: (any RemoteWatch)?
   private let onProgress: @Sendable () async throws(EtcdError) -> Void
 
@@ -15,7 +15,7 @@ public struct WatchStream: Sendable {
     self.onProgress = requestProgress
   }
 
-  /// The same watch, with responses that are derived from its own.
+  /// Returns a copy of this watch that gets its responses from `next`.
   package func replacingResponses(
     with next: @escaping @Sendable () async throws(EtcdError) -> WatchResponse?
   ) -> WatchStream {
@@ -26,7 +26,7 @@ public struct WatchStream: Sendable {
 
   /// Returns the next response of a watch that must not miss an event.
   ///
-  /// - Throws: the reason if the watch has ended, or if the history went back.
+  /// - Throws: if the watch has ended, or if the cluster was wiped or restored.
   public func next() async throws(EtcdError) -> WatchResponse {
     guard let response = try await responses.next() else {
       throw Task.isCancelled ? .cancelled : EtcdError(.unknown, "lost watcher")
@@ -44,13 +44,14 @@ public struct WatchStream: Sendable {
   @Sendable public func cancel() { responses.cancel() }
 }
 
-/// A change in what the silence of a watch means.
+/// A change in the health of a remote watch.
 package enum WatchReport: Sendable, Equatable {
-  /// Keys may be changing unseen. The watch keeps trying.
+  /// The watch isn't receiving events because of this error, and keeps retrying.
   case notReceiving(EtcdError)
-  /// Follows ``notReceiving(_:)``.
+  /// The watch is receiving events again.
   case resumed
-  /// Also ends an outage. The watch's next response has ``WatchResponse/startsNewHistory`` set.
+  /// The cluster was wiped or restored. The watch has resumed, and its next response has
+  /// ``WatchResponse/startsNewHistory`` set.
   case historyWentBack(HistoryChange)
 }
 
@@ -61,17 +62,17 @@ package protocol RemoteWatch: Sendable {
   /// Events up to this revision arrived late: they happened before the watch was opened, or while it was
   /// disconnected or suspended.
   var lastLateRevision: Int64 { get }
-  /// False behind etcd's gRPC proxy, where ``catchUp()`` can only wait a moment.
+  /// Whether the server answers progress requests. etcd's gRPC proxy doesn't, so ``catchUp()`` just waits briefly.
   var confirmsProgress: Bool { get }
 
   /// Waits until the watch has returned the events of all writes so far. Another task must be reading them.
   ///
-  /// - Throws: the reason why the watch can't see them.
+  /// - Throws: the error that keeps the watch from receiving those events.
   func catchUp() async throws(EtcdError)
 }
 
 extension WatchResponse {
-  /// The response with which a watch continues on another history, after the revision in this header.
+  /// Creates the response that tells the reader that the watch restarts at `header` after a wipe or a restore.
   package init(startingNewHistory header: ResponseHeader) {
     self.init()
     self.header = header
@@ -79,6 +80,6 @@ extension WatchResponse {
     cancelReason = EtcdError.historyWentBack.message
   }
 
-  /// True if the history went back. Revisions from before this response mean nothing after it.
+  /// Whether the cluster was wiped or restored. Revisions from before this response are no longer valid.
   public var startsNewHistory: Bool { created && cancelReason == EtcdError.historyWentBack.message }
 }
