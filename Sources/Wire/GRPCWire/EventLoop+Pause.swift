@@ -2,14 +2,15 @@ import NIOPosix
 import NIOCore
 
 extension EventLoop {
-  /// Lets the loop read its sockets before it continues with long work. It does that only when no task is due. Call it
-  /// on the loop.
+  /// Yields during long work, and calls `resume` after the loop has polled its sockets. `execute` isn't enough, because
+  /// NIO polls only when no task is due. Must be called on the event loop.
   public func pause(then resume: @escaping () -> Void) {
     PausedWork.of(self).add(resume)
   }
 }
 
-/// Resumes one piece of work between two reads of the sockets. With a timer for each, one of them would always be due.
+/// An event loop's queue of paused work. It resumes one item per poll, using a single timer. With a timer per item,
+/// some timer would always be due and the loop would never poll.
 private final class PausedWork {
   nonisolated(unsafe) private static let current = ThreadSpecificVariable<PausedWork>()
 
@@ -37,7 +38,7 @@ private final class PausedWork {
   }
 
   private func resumeFirst() {
-    // It stays in the queue while it runs, so that pausing again starts no second timer.
+    // Keep the item queued while it runs, so that `add` doesn't start a second timer if the item pauses again.
     let resume = waiting[waiting.startIndex]
     resume()
     _ = waiting.removeFirst()

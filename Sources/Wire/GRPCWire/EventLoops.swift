@@ -3,7 +3,8 @@ import NIOPosix
 import Platform
 import Dispatch
 
-/// Starts event loops that run until the process ends. NIO itself crashes if it lacks a thread or a descriptor.
+/// Starts event loops that run until the process ends. It checks for free threads and file descriptors first, because
+/// NIO crashes without them.
 public enum EventLoops {
   private static let descriptorsPerLoop = 3
 

@@ -23,7 +23,7 @@ public struct GRPCStatus: Error, Equatable, Sendable {
     case deadlineExceeded
     /// The connection is closed; the message has the reason.
     case connectionClosed
-    /// The server refused the stream without processing it: its GOAWAY has an earlier last stream.
+    /// The server didn't process the stream, whose ID is above the last stream ID in the server's GOAWAY.
     case refused
     /// The server reset the stream with this code and sent no status.
     case reset(HTTP2ErrorCode)
@@ -81,8 +81,8 @@ extension GRPCStatus {
   init(reset code: HTTP2ErrorCode) {
     let text = "the server reset the call with \(code)"
     switch code {
-    // The code promises that nothing was processed. But HAProxy also sends it for a call that it has forwarded, if the
-    // server then closes the connection.
+    // REFUSED_STREAM should mean that the call wasn't processed, but it isn't marked safe to retry. HAProxy also sends
+    // it for a forwarded call if the server then closes the connection.
     case .refusedStream: self = .local(.unavailable, text, .reset(code))
     case .cancel: self = .local(.cancelled, text, .reset(code))
     case .enhanceYourCalm: self = .local(.resourceExhausted, text, .reset(code))
@@ -120,16 +120,16 @@ enum PercentEncoding {
     let bytes = Array(text.utf8)
     var decoded: [UInt8] = []
     decoded.reserveCapacity(bytes.count)
-    var at = 0
-    while at < bytes.count {
-      if bytes[at] == UInt8(ascii: "%"), at + 2 < bytes.count,
-        let high = hexDigit(bytes[at + 1]), let low = hexDigit(bytes[at + 2])
+    var index = 0
+    while index < bytes.count {
+      if bytes[index] == UInt8(ascii: "%"), index + 2 < bytes.count,
+        let high = hexDigit(bytes[index + 1]), let low = hexDigit(bytes[index + 2])
       {
         decoded.append(high << 4 | low)
-        at += 3
+        index += 3
       } else {
-        decoded.append(bytes[at])
-        at += 1
+        decoded.append(bytes[index])
+        index += 1
       }
     }
     return String(decoding: decoded, as: UTF8.self)

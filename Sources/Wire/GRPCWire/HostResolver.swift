@@ -15,7 +15,7 @@ public struct HostResolver: Resolver, Sendable {
 
   private static let waiters = Mutex<[String: [EventLoopPromise<[SocketAddress]>]]>([:])
 
-  /// In the system's order of preference, with port 0.
+  /// The host's addresses, in the system's order of preference and with port 0.
   public let addresses: EventLoopFuture<[SocketAddress]>
 
   public init(lookingUp host: String, on loop: any EventLoop) {
@@ -28,13 +28,15 @@ public struct HostResolver: Resolver, Sendable {
     let promise = loop.makePromise(of: [SocketAddress].self)
     addresses = promise.futureResult
     let isFirst = Self.waiters.withLock { waiters in
-      defer { waiters[host, default: []].append(promise) }
-      return waiters[host] == nil
+      let isFirst = waiters[host] == nil
+      waiters[host, default: []].append(promise)
+      return isFirst
     }
     guard isFirst else { return }
     startThread {
       let result = Result { try lookUp(host) }
-      for waiter in Self.waiters.withLock({ $0.removeValue(forKey: host) }) ?? [] { waiter.completeWith(result) }
+      let promises = Self.waiters.withLock { $0.removeValue(forKey: host) } ?? []
+      for promise in promises { promise.completeWith(result) }
     }
   }
 

@@ -45,17 +45,16 @@ public enum NetworkAddress: Sendable, Hashable {
     }
   }
 
-  /// Lets the system ask the other side of an idle TCP connection whether it is still there, and close the connection
-  /// if there is no answer within a minute. Firewalls and balancers drop idle connections without a word, and HTTP/2's
-  /// own PINGs are forbidden while no call is open.
-  func noticeDeadPeer(of channel: any Channel) {
+  /// Enables TCP keep-alive, which closes a dead idle connection within a minute. Firewalls and load balancers drop
+  /// idle connections silently, and gRPC servers reject HTTP/2 PINGs while no call is open.
+  func enableTCPKeepAlive(on channel: any Channel) {
     guard case .host = self else { return }
     #if canImport(Darwin)
       let idleTime = TCP_KEEPALIVE
     #else
       let idleTime = TCP_KEEPIDLE
     #endif
-    // Without these options, a dead connection is only noticed later.
+    // Ignore failures, which only delay the detection of a dead connection.
     _ = channel.setOption(.socketOption(.so_keepalive), value: 1)
     for (option, value) in [(idleTime, 30), (TCP_KEEPINTVL, 10), (TCP_KEEPCNT, 3)] as [(CInt, SocketOptionValue)] {
       _ = channel.setOption(.tcpOption(.init(rawValue: option)), value: value)

@@ -34,7 +34,7 @@ class Call: @unchecked Sendable {
 
   func writable() {}
 
-  /// Called once.
+  /// Called exactly once, when the call ends.
   func ended(_ status: GRPCStatus) {}
 }
 
@@ -134,7 +134,7 @@ final class StreamedCall: Call, @unchecked Sendable {
     senders.removeAll()
   }
 
-  // MARK: Called by the caller
+  // MARK: Called by GRPCConnection and GRPCStream
 
   func whenOpened(_ continuation: CheckedContinuation<Progress, Never>) {
     if let outcome {
@@ -169,7 +169,7 @@ final class StreamedCall: Call, @unchecked Sendable {
 
   /// Sends a message; nil if the sender must wait for `whenWritable`.
   func send(_ message: ByteBuffer, by handler: ClientHandler) -> Progress? {
-    guard case .open(let stream) = state else { return .failure(sendingAfterEnd) }
+    guard case .open(let stream) = state else { return .failure(sendAfterEndError) }
     defer { handler.scheduleFlush() }
     return handler.codec.send(message, on: stream) ? .success(()) : nil
   }
@@ -178,7 +178,7 @@ final class StreamedCall: Call, @unchecked Sendable {
     if case .open = state {
       senders.append(continuation)
     } else {
-      continuation.resume(returning: .failure(sendingAfterEnd))
+      continuation.resume(returning: .failure(sendAfterEndError))
     }
   }
 
@@ -192,7 +192,7 @@ final class StreamedCall: Call, @unchecked Sendable {
     status.code == .ok ? .success(nil) : .failure(status)
   }
 
-  private var sendingAfterEnd: GRPCStatus {
+  private var sendAfterEndError: GRPCStatus {
     guard let outcome, outcome.code != .ok else {
       return .local(.failedPrecondition, "the server has ended the call", .cancelled)
     }

@@ -23,7 +23,7 @@ final class ClientHandler: CodecHandler {
   private(set) var receivedBytes = 0
   private(set) var lastBulkRead = NIODeadline.distantPast
 
-  /// Less than a full packet holds, and more than pings and small responses take.
+  /// The smallest read that counts as bulk data: less than a full packet, but more than a ping or a small response.
   private static let bulkReadBytes = 1024
 
   init(
@@ -137,18 +137,18 @@ final class ClientHandler: CodecHandler {
     }
   }
 
-  /// The caller that was connecting has given up.
+  /// Closes the connection without calling `whenReady`, because the connection attempt has failed or was cancelled.
   func abandon() {
-    let forgotten = whenReady
+    let callback = whenReady
     whenReady = nil
-    withExtendedLifetime(forgotten) { close(.closedLocally) }
+    withExtendedLifetime(callback) { close(.closedLocally) }
   }
 
   private func handshakeEnded(_ error: GRPCConnectionError?) {
     // Clear the property first: releasing the closure may release the connection, which calls this again.
-    let tell = whenReady
+    let callback = whenReady
     whenReady = nil
-    tell?(error)
+    callback?(error)
   }
 
   // MARK: Events
@@ -208,11 +208,15 @@ final class ClientHandler: CodecHandler {
     receive(data, at: now)
   }
 
-  /// etcd sends a ping with most responses. After the last open call, the acknowledgement can leave with the next request.
+  /// Delays the flush while no call is open, so that acknowledging etcd's PING can share a write with the next request.
   var delaysFlushAfterRead: Bool { calls.isEmpty }
 
+  private var handshakeFailure: GRPCConnectionError {
+    if let bytes = codec.unparsed { .notHTTP2(firstBytes: bytes) } else { .closedDuringHandshake }
+  }
+
   func channelInactive(context: ChannelHandlerContext) {
-    handshakeEnded(codec.unparsed.map { .notHTTP2(firstBytes: $0) } ?? .closedDuringHandshake)
+    handshakeEnded(handshakeFailure)
     close(shutdownReason ?? .lost(nil))
     context.fireChannelInactive()
   }
@@ -221,7 +225,7 @@ final class ClientHandler: CodecHandler {
     if let sslHandler = try? context.pipeline.syncOperations.handler(type: NIOSSLClientHandler.self) {
       handshakeEnded(.tlsFailed(error, peerCertificate: sslHandler.peerCertificate))
     } else {
-      handshakeEnded(codec.unparsed.map { .notHTTP2(firstBytes: $0) } ?? .closedDuringHandshake)
+      handshakeEnded(handshakeFailure)
     }
     close(.lost(error))
   }

@@ -25,18 +25,18 @@ public final class GRPCConnection: Sendable {
     usable.load(ordering: .relaxed)
   }
 
-  /// All that has arrived so far, of whichever call.
+  /// The total number of bytes received on this connection.
   public var receivedBytes: Int {
     get async { await handler.read { $0.receivedBytes } }
   }
 
-  /// Whether a large response was arriving during this time. On a slow link, other responses wait behind it.
+  /// Whether part of a large response arrived within the last `time`. On a slow link, it delays other responses.
   public func hasReceivedBulkData(inLast time: Duration) async -> Bool {
     await handler.read { $0.lastBulkRead + TimeAmount(time) > .now() }
   }
 
-  /// Whether data is on its way, and the peer's host has acknowledged some during this time. Only the kernel knows,
-  /// because its buffer can hold many seconds of data. False except for TCP on Linux.
+  /// Whether sent data is still in flight, and the peer acknowledged some within the last `time`. This asks the kernel,
+  /// whose buffer can hold many seconds of data. Always false except for TCP on Linux.
   public func isUploading(acknowledgedInLast time: Duration) async -> Bool {
     #if os(Linux)
       let channel = await handler.read { $0.context?.channel }
@@ -121,7 +121,7 @@ struct LoopBoundHandler: Sendable {
   }
 
   /// The handler if the caller is on its event loop.
-  var here: ClientHandler? {
+  var ifOnLoop: ClientHandler? {
     bound.eventLoop.inEventLoop ? bound.value : nil
   }
 
@@ -223,11 +223,11 @@ extension GRPCConnection {
       }
     }
 
-    /// Adds the handlers only now: of a name's addresses, which are tried in parallel, only the first to answer counts.
+    /// Sets up the channel that connected first. Handlers aren't added earlier, as addresses are tried in parallel.
     private func dialled(_ channel: any Channel) {
       guard outcome == nil else { return channel.close(promise: nil) }
       isConnected = true
-      target.address.noticeDeadPeer(of: channel)
+      target.address.enableTCPKeepAlive(on: channel)
       whenDialled()
       do {
         try setUp(channel)

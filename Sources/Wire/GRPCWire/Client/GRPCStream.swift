@@ -22,11 +22,12 @@ public final class GRPCStream: Sendable {
   ///
   /// - Throws: the call's status if it has ended.
   public nonisolated(nonsending) func send(_ message: ByteBuffer) async throws(GRPCStatus) {
-    if let handler = connection.handler.here, let progress = call.send(message, by: handler) {
+    if let handler = connection.handler.ifOnLoop, let progress = call.send(message, by: handler) {
       return try progress.get()
     }
     let call = self.call
-    let isSent = connection.handler.here != nil
+    // On the event loop, the message was already queued above, and only the wait for flow control remains.
+    let isSent = connection.handler.ifOnLoop != nil
     let progress = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         connection.handler.run { handler in
@@ -53,7 +54,7 @@ public final class GRPCStream: Sendable {
   ///
   /// - Throws: the call's status unless it is `ok`, after all messages received before.
   public nonisolated(nonsending) func next() async throws(GRPCStatus) -> ByteBuffer? {
-    if let handler = connection.handler.here, let incoming = call.take(by: handler) {
+    if let handler = connection.handler.ifOnLoop, let incoming = call.take(by: handler) {
       return try incoming.get()
     }
     let call = self.call

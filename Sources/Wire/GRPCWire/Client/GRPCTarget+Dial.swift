@@ -28,9 +28,11 @@ extension GRPCConnectionError {
   init(dialling error: any Error) {
     switch error {
     case let error as NIOConnectionError:
-      self =
-        error.connectionErrors.first.map { Self(dialling: $0.error) }
-        ?? .nameNotResolved(host: error.host, error.dnsAError ?? error.dnsAAAAError ?? error)
+      if let first = error.connectionErrors.first {
+        self = Self(dialling: first.error)
+      } else {
+        self = .nameNotResolved(host: error.host, error.dnsAError ?? error.dnsAAAAError ?? error)
+      }
     case let error as IOError where error.errnoCode == ECONNREFUSED: self = .refused
     case ChannelError.connectTimeout: self = .timedOut(isConnected: false)
     case let error as GRPCConnectionError: self = error

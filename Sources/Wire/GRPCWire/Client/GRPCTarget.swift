@@ -13,7 +13,7 @@ public struct GRPCTarget: Sendable {
   public var serverHostname: String?
   /// Nil for a direct connection.
   public var proxy: HTTPProxy?
-  /// Opens the connection if it is set. The proxy is not used then.
+  /// The tunnel to connect through, if any. It takes precedence over `proxy`.
   public var tunnel: (any Tunnel)?
   public var userAgent: String
   /// Looks up the addresses of a host name; nil for the system's resolver.

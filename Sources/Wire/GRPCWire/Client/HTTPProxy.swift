@@ -6,9 +6,9 @@ public struct HTTPProxy: Sendable, Equatable {
   public enum Failure: Error, Sendable {
     case unreachable(GRPCConnectionError)
     case refused(status: Int)
-    /// It didn't respond in time.
+    /// The proxy didn't respond in time.
     case silent
-    /// It closed the connection, or its response isn't HTTP.
+    /// The proxy closed the connection, or its response isn't HTTP.
     case notHTTP
   }
 
@@ -68,7 +68,7 @@ final class TunnelOpener: ChannelInboundHandler, RemovableChannelHandler {
     guard let status = Int(String(decoding: digits, as: UTF8.self)) else { return fail(.notHTTP, context) }
     guard status == 200 else { return fail(.refused(status: status), context) }
     timer?.cancel()
-    // The callbacks add their handlers now. The server's first bytes may have come with the proxy's response.
+    // The promise's callbacks add the next handlers, which then get any bytes that followed the proxy's response.
     opened.take()?.succeed(context.channel)
     received.moveReaderIndex(to: end)
     if received.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(received)) }

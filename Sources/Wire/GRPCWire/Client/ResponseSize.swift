@@ -1,13 +1,13 @@
-/// A caller's knowledge of a response. It decides how much the server may send in the first round trip.
+/// The response size that a caller expects. It determines the stream's initial flow-control window.
 public enum ResponseSize: Sendable {
   case usual
   case large
-  /// About half of this is expected. A message of more bytes ends the call before it is received.
+  /// A hard limit in bytes, with typical responses about half as large. A larger message fails the call.
   case atMost(Int)
-  /// For a stream: messages come in fragments. However large they are, little more than the window is in memory.
+  /// Streamed messages of any size. They are delivered in fragments, so memory use stays close to `window` bytes.
   case unbounded(window: Int)
 
-  /// The size of every fragment but the last of a message, which is shorter and may be empty.
+  /// The size of a fragment. A message's last fragment is shorter, and may be empty.
   public static let fragmentSize = 128 << 10
 
   /// The window to ask for. The connection's limits may raise or lower it.

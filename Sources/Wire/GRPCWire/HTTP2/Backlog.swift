@@ -1,44 +1,44 @@
 import NIOCore
 
-/// The bytes of a stream that wait for a send window: a buffer, and behind it the rest of a large message, which stays in
-/// the array that it came in.
+/// A stream's outgoing bytes that wait for flow control: those in `buffer`, followed by those in `uncopied`. `uncopied`
+/// is the unsent part of a large message, which stays in its original array to avoid a copy.
 struct Backlog {
   private var buffer = ByteBuffer()
-  private var kept: ArraySlice<UInt8> = []
+  private var uncopied: ArraySlice<UInt8> = []
 
-  var count: Int { buffer.readableBytes + kept.count }
+  var count: Int { buffer.readableBytes + uncopied.count }
 
   mutating func add(message: UnsafeRawBufferPointer) {
-    makeRoom()
+    prepareToAppend()
     buffer.writeMessagePrefix(length: message.count)
     buffer.writeBytes(message)
   }
 
   mutating func add(keeping message: [UInt8], after head: [UInt8]) {
-    makeRoom()
+    prepareToAppend()
     buffer.writeMessagePrefix(length: head.count + message.count)
     buffer.writeBytes(head)
-    kept = message[...]
+    uncopied = message[...]
   }
 
   mutating func add(bytes: ByteBuffer) {
-    makeRoom()
+    prepareToAppend()
     buffer.writeImmutableBuffer(bytes)
   }
 
-  /// Lets more be written to the buffer, and reuses the space of what was sent.
-  private mutating func makeRoom() {
+  /// Reclaims the space of sent bytes, and moves `uncopied` into the buffer so that new bytes come after it.
+  private mutating func prepareToAppend() {
     if buffer.readerIndex > buffer.readableBytes { buffer.discardReadBytes() }
-    if !kept.isEmpty { kept.withUnsafeBytes { _ = buffer.writeBytes($0) } }
-    kept = []
+    if !uncopied.isEmpty { uncopied.withUnsafeBytes { _ = buffer.writeBytes($0) } }
+    uncopied = []
   }
 
   /// Moves the first bytes to the output. An empty backlog holds no memory.
   mutating func move(_ length: Int, to output: inout ByteBuffer) {
     let buffered = min(length, buffer.readableBytes)
     if buffered > 0 { output.writeImmutableBuffer(buffer.readSlice(length: buffered)!) }
-    kept.prefix(length - buffered).withUnsafeBytes { _ = output.writeBytes($0) }
-    kept = kept.dropFirst(length - buffered)
+    uncopied.prefix(length - buffered).withUnsafeBytes { _ = output.writeBytes($0) }
+    uncopied = uncopied.dropFirst(length - buffered)
     if count == 0 { self = Backlog() }
   }
 }

@@ -3,8 +3,8 @@ import NIOCore
 /// Connects a `ConnectionCodec` to a channel: passes received bytes to it, and writes its output once for everything
 /// that happened in a turn of the event loop.
 ///
-///     channelRead … channelRead          -> codec -> events -> handleEvents
-///     channelReadComplete, or the turn's end                   codec's output -> channel
+/// `channelRead` feeds the codec and handles its events. The output is written in `channelReadComplete`, or at the end
+/// of the turn.
 protocol CodecHandler: ChannelDuplexHandler, SendableMetatype
 where InboundIn == ByteBuffer, OutboundIn == Never, OutboundOut == ByteBuffer {
   var codec: ConnectionCodec { get set }
@@ -111,10 +111,9 @@ extension CodecHandler {
   }
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
-    // During `flush`, this is caused by its own write. Its loop continues by itself, and output added now would be
-    // lost.
+    // Ignore changes that `flush` itself causes: it is still looping, and would discard any output added now.
     guard context.channel.isWritable, !turn.isFlushing else { return }
-    // Hundreds of connections with large responses may become writable in the same turn.
+    // Yield before a large write, because hundreds of such connections may become writable in the same turn.
     if codec.backlogBytes > maxWrittenAtOnce { return flushAfterPause() }
     flush()
     handleEvents()
@@ -156,8 +155,8 @@ extension GRPCStatus {
 /// doesn't read.
 private let maxUnwritten = 1 << 20
 
-/// Without this limit, a client that reads large responses quickly would hold up all other calls of the event loop.
+/// The bytes to write before yielding, so that a fast reader of large responses can't monopolize the event loop.
 private let maxWrittenAtOnce = 1 << 20
 
-/// A write costs as much as about three responses.
+/// The number of responses to batch into one write, which costs about as much as preparing three responses.
 private let maxUnflushedResponses = 32

@@ -77,7 +77,7 @@ extension ConnectionCodec {
     }
   }
 
-  /// Ends a call after the server's side has ended or, without `endStream`, is of no more use.
+  /// Ends a call with a status. If the server hasn't ended its side (`endStream` is false), the stream is cancelled.
   mutating func finishResponse(_ id: UInt32, _ status: GRPCStatus, endStream: Bool = true) {
     if !endStream {
       reset(id, code: .cancel)

@@ -1,12 +1,12 @@
 import NIOCore
 
-/// Frames without content.
+/// Handles control frames: SETTINGS, PING, GOAWAY, RST_STREAM, PRIORITY and WINDOW_UPDATE.
 extension ConnectionCodec {
   mutating func receiveSettings(_ header: FrameHeader, _ payload: ByteBuffer, now: UInt64) throws(HTTP2Error) {
     guard header.stream == 0 else { throw HTTP2Error(.protocolError, "SETTINGS on stream \(header.stream)") }
     guard limits.settings.take(now: now) else { throw HTTP2Error(.enhanceYourCalm, "too many SETTINGS") }
     guard !header.flags.contains(.acknowledgement) else {
-      // Nothing waits for it, because our settings only permit more than the RFC's initial ones.
+      // The acknowledgement needs no action, because our settings only relax the RFC's initial ones.
       guard header.length == 0 else { throw HTTP2Error(.frameSizeError, "a SETTINGS acknowledgement with content") }
       return
     }
@@ -48,9 +48,8 @@ extension ConnectionCodec {
     }
     guard limits.pings.take(now: now) else { throw HTTP2Error(.enhanceYourCalm, "too many PINGs") }
     guard header.flags.contains(.acknowledgement) else {
-      guard pingPolicy?.permits(now: now, isIdle: streams.isEmpty) ?? true else {
-        throw HTTP2Error(.enhanceYourCalm, "too_many_pings")
-      }
+      let isPermitted = pingPolicy?.permits(now: now, isIdle: streams.isEmpty) ?? true
+      guard isPermitted else { throw HTTP2Error(.enhanceYourCalm, "too_many_pings") }
       output.writePing(content, acknowledgement: true)
       return
     }
@@ -73,7 +72,8 @@ extension ConnectionCodec {
     if role == .client {
       let refused = GRPCStatus.local(
         .unavailable, "the server is shutting down and refused the call", .refused, mayHaveBeenProcessed: false)
-      for id in streams.keys.sorted() where id > last & 0x7fff_ffff { end(id, refused) }
+      let lastProcessed = last & 0x7fff_ffff
+      for id in streams.keys.sorted() where id > lastProcessed { end(id, refused) }
     }
     checkDrained()
   }
@@ -88,7 +88,7 @@ extension ConnectionCodec {
     }
     guard let stream = streams[id] else { return try countIdleFrame(now: now) }
     end(id, GRPCStatus(reset: HTTP2ErrorCode(rawValue: code)))
-    // Go's clients renew a lease once by a stream that they reset after the response.
+    // A reset after a response isn't rate-limited, because Go's clients end each one-off lease renewal that way.
     if !stream.hasSentData { try countReset(now: now) }
   }
 

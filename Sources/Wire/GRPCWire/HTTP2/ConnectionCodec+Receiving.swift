@@ -56,7 +56,7 @@ extension ConnectionCodec {
     return true
   }
 
-  /// If a server doesn't begin with SETTINGS, it uses another protocol: HTTP/1, a TLS alert, …
+  /// Handles a first frame that isn't SETTINGS. From a server, this means another protocol, such as HTTP/1 or TLS.
   private mutating func refuseFirstFrame(_ header: FrameHeader) throws(HTTP2Error) -> Bool {
     guard role == .client else { throw HTTP2Error(.protocolError, "the first frame is not SETTINGS") }
     let first = inbound
@@ -105,6 +105,7 @@ extension ConnectionCodec {
     try countReset(now: now)
   }
 
+  /// Whether a stream has never been opened. Even IDs are for server push, which is disabled.
   func isIdle(_ id: UInt32) -> Bool {
     guard id % 2 == 1 else { return true }
     return role == .client ? id >= nextStream : id > lastPeerStream
@@ -177,7 +178,7 @@ extension ConnectionCodec {
         if let problem { return try failStream(id, problem, now: now) }
         return try receiveRequest(id, section!, endStream: endStream, now: now)
       }
-      // Trailers may cross the end of their stream, but a request needs a new one (RFC 9113, 5.1.1).
+      // Late trailers may arrive on a closed stream, but a request must use a new stream ID (RFC 9113, 5.1.1).
       if streams[id] == nil, section?.method != nil, !recentlyReset.contains(id) {
         throw HTTP2Error(.protocolError, "a request on stream \(id), after one on stream \(lastPeerStream)")
       }
@@ -252,7 +253,8 @@ extension ConnectionCodec {
 
   /// Emits the messages completed by `content`. Returns false if that ended the stream.
   private mutating func receiveMessages(_ stream: Stream, _ content: ByteBuffer) -> Bool {
-    let (id, before) = (stream.id, stream.held)
+    let id = stream.id
+    let heldBefore = stream.held
     stream.deframer.append(content)
     let maxSize = min(limits.maxMessageSize, stream.maxMessageSize)
     var failure: MessageDeframer.Failure?
@@ -265,7 +267,7 @@ extension ConnectionCodec {
       failure = error
     }
     stream.deframer.copyRemainder()
-    heldBytes += stream.held - before
+    heldBytes += stream.held - heldBefore
     if let failure {
       refuseMessage(id, failure, maxSize: maxSize)
     } else if role == .server, heldBytes > limits.maxHeld {

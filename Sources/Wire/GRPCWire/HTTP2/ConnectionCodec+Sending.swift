@@ -27,7 +27,7 @@ extension ConnectionCodec {
     return mayProduce(id)
   }
 
-  /// The same for a response that may be large, and is then copied only frame by frame.
+  /// Sends `head` and `message` as one message. A large `message` is retained, and copied only frame by frame.
   mutating func send(keeping message: [UInt8], after head: [UInt8], on id: UInt32) -> Bool {
     guard message.count > limits.maxBacklog, let stream = streams[id], case .open = stream.sending else {
       return (head.isEmpty ? message : head + message).withUnsafeBytes { send($0, on: id) }

@@ -97,7 +97,7 @@ extension ConnectionCodec {
     sendHeaders(list, on: id, endStream: false)
   }
 
-  // Constants, because ``HeaderBlocks`` recognises a list that it knows by its storage.
+  // These lists are constants so that ``HeaderBlocks`` finds them quickly: arrays that share storage compare in O(1).
   private static let responseHeaders = HeaderList(
     fields: [.init(name: ":status", value: "200"), .init(name: "content-type", value: "application/grpc")])
   private static let successTrailers = HeaderList(fields: [.init(name: "grpc-status", value: "0")])

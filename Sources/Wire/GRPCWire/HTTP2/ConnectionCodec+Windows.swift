@@ -8,7 +8,7 @@ import NIOCore
 ///
 /// A server's windows have a fixed size, because requests are small and clients are many.
 extension ConnectionCodec {
-  /// A short burst can arrive much faster than the link's sustained rate.
+  /// Limits a window's growth in one step, because a short burst can arrive much faster than the sustained rate.
   private static var maxGrowthFactor: Int { 4 }
 
   /// Lets the peer send more, if the consumer has made enough room.

@@ -21,7 +21,7 @@ import NIOCore
 /// - It costs more. With bare servers on two cores, a request took 14 µs of CPU with this codec, about 40 µs with
 ///   NIOHTTP2's frame handler, and 50 to 67 µs with its channel for each stream.
 ///
-/// NIOHPACK, its header compression, is used.
+/// The codec does use that package's header compression, NIOHPACK.
 struct ConnectionCodec {
   enum Role {
     case client
@@ -114,7 +114,7 @@ struct ConnectionCodec {
     if extra > 0 { output.writeWindowUpdate(0, increment: extra) }
   }
 
-  /// The bytes received from a peer that hasn't sent a valid preface or SETTINGS.
+  /// The bytes received while still waiting for the peer's first SETTINGS; nil if there are none.
   var unparsed: ByteBuffer? {
     phase == .awaitingSettings && inbound.readableBytes > 0 ? inbound : nil
   }
@@ -126,14 +126,18 @@ struct ConnectionCodec {
   /// Reports that the handler has written `output`.
   mutating func outputWritten() {
     let isNeededAgain = !blocked.isEmpty && sendWindow > 0
-    if output.storageCapacity > Self.keptOutput, !isNeededAgain { output = ByteBuffer() } else { output.clear() }
+    if output.storageCapacity > Self.maxRetainedCapacity, !isNeededAgain {
+      output = ByteBuffer()
+    } else {
+      output.clear()
+    }
     sendBlocked()
   }
 
   mutating func transportChanged(isWritable: Bool) {
-    let mayGoOn = isWritable && !isTransportWritable
+    let becameWritable = isWritable && !isTransportWritable
     isTransportWritable = isWritable
-    if mayGoOn { sendBlocked() }
+    if becameWritable { sendBlocked() }
   }
 
   /// Sends a PING. `pingAnswered` follows with the same payload.
@@ -158,10 +162,9 @@ struct ConnectionCodec {
     }
   }
 
-  static let shutdownPing: UInt64 = 0x6c61_7374_6361_6c6c
+  static let shutdownPing: UInt64 = 0x6c61_7374_6361_6c6c  // "lastcall"
 
-  /// Tells the peer the last stream that will be served. Until then it may open streams, because it may not have received
-  /// the first GOAWAY.
+  /// Sends the final GOAWAY of a graceful shutdown, which names the last stream that will be served.
   mutating func refuseLaterStreams() {
     guard phase != .ended, shutdown == .announced else { return }
     output.writeGoAway(lastStream: lastPeerStream, code: .noError, reason: "")
@@ -208,7 +211,6 @@ struct ConnectionCodec {
     events.append(.ended(id, status))
   }
 
-  /// Resets a stream.
   mutating func reset(_ id: UInt32, code: HTTP2ErrorCode) {
     output.writeResetStream(id, code: code)
     if recentlyReset.count == Self.rememberedResets { recentlyReset.removeFirst() }
@@ -223,8 +225,8 @@ struct ConnectionCodec {
   }
 
   private static let rememberedResets = 128
-  /// A larger buffer isn't kept, since most connections send little.
-  private static let keptOutput = 65_536
+  /// An output buffer larger than this is freed after use, since most connections send little.
+  private static let maxRetainedCapacity = 65_536
 }
 
 /// A header block with CONTINUATION frames still to come.

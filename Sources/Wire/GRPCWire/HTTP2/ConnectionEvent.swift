@@ -4,7 +4,7 @@ import NIOCore
 ///
 ///     client's stream:  (message)* ended
 ///     server's stream:  request (message)* (requestEnded | ended)     ended only if the peer or an error ends it
-///     one that isn't gRPC:  httpRequest (body)* (requestEnded | ended)
+///     plain HTTP:       httpRequest (body)* (requestEnded | ended)
 enum ConnectionEvent {
   /// The peer has sent its first SETTINGS, so it supports HTTP/2.
   case ready

@@ -44,13 +44,15 @@ final class FieldSection {
         fields.append(Field(name: name, value: value))
       }
     }
-    // Found once for all calls with the same header block (``HeaderBlocks``).
+    // Precompute these values, because ``HeaderBlocks`` reuses this object for calls with the same header block.
     metadata = fields.filter { !Self.reserved.contains($0.name) && !$0.name.hasPrefix("grpc-") }
       .map { HeaderList.Field(name: $0.name, value: $0.value) }
     isGRPC = self["content-type"].map(ContentType.isGRPC) ?? false
-    (encoding, timeout) = (self["grpc-encoding"], self["grpc-timeout"])
+    encoding = self["grpc-encoding"]
+    timeout = self["grpc-timeout"]
     for field in fields where field.name == "content-length" {
-      guard field.value.first?.isNumber == true, let length = Int(field.value), contentLength ?? length == length else {
+      let startsWithDigit = field.value.first?.isNumber ?? false
+      guard startsWithDigit, let length = Int(field.value), contentLength == nil || contentLength == length else {
         throw StreamError(.protocolError, "content-length is '\(field.value)'")
       }
       contentLength = length
@@ -58,20 +60,22 @@ final class FieldSection {
   }
 
   private func set(_ name: String, _ value: String) throws(StreamError) {
-    let isNew: Bool
+    func setOnce<Value>(_ field: inout Value?, to value: Value) throws(StreamError) {
+      guard field == nil else { throw StreamError(.protocolError, "\(name) twice") }
+      field = value
+    }
     switch name {
-    case ":method": (isNew, method) = (method == nil, value)
-    case ":scheme": (isNew, scheme) = (scheme == nil, value)
-    case ":authority": (isNew, authority) = (authority == nil, value)
-    case ":path": (isNew, path) = (path == nil, value)
+    case ":method": try setOnce(&method, to: value)
+    case ":scheme": try setOnce(&scheme, to: value)
+    case ":authority": try setOnce(&authority, to: value)
+    case ":path": try setOnce(&path, to: value)
     case ":status":
       guard value.utf8.count == 3, let number = Int(value), number >= 100 else {
         throw StreamError(.protocolError, "the status is '\(value)'")
       }
-      (isNew, status) = (status == nil, number)
+      try setOnce(&status, to: number)
     default: throw StreamError(.protocolError, "unknown pseudo-field \(name)")
     }
-    guard isNew else { throw StreamError(.protocolError, "\(name) twice") }
   }
 
   private static func check(_ name: String, _ value: String) throws(StreamError) {

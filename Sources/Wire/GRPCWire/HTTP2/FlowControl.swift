@@ -21,7 +21,7 @@ struct ReceiveWindow: Equatable {
   private(set) var available: Int
   private(set) var unconsumed = 0
 
-  /// Bytes that wait to be granted can't be in flight, so a large window must not wait for half of its capacity.
+  /// The most bytes to accumulate before a WINDOW_UPDATE. Waiting for half of a large window would reduce throughput.
   private static var maxStep: Int { 1 << 20 }
 
   init(capacity: Int) {

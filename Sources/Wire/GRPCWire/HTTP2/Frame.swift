@@ -53,16 +53,17 @@ extension ByteBuffer {
       flags: FrameFlags(rawValue: flags), stream: stream & 0x7fff_ffff)
   }
 
-  /// Writes a DATA frame with one whole message. Each write to a buffer costs more than a small message, so this is one.
+  /// Writes a DATA frame with one whole message, in a single buffer write to keep small messages cheap.
   mutating func writeDataFrame(message: UnsafeRawBufferPointer, flags: FrameFlags, stream: UInt32) {
-    let (length, headerSize) = (MessageDeframer.prefixSize + message.count, 9)
-    writeWithUnsafeMutableBytes(minimumWritableBytes: headerSize + length) { room in
-      room.storeBytes(of: (UInt32(length) << 8 | UInt32(FrameType.data.rawValue)).bigEndian, as: UInt32.self)
-      room[4] = flags.rawValue
-      room.storeBytes(of: stream.bigEndian, toByteOffset: 5, as: UInt32.self)
-      room[headerSize] = 0
-      room.storeBytes(of: UInt32(message.count).bigEndian, toByteOffset: headerSize + 1, as: UInt32.self)
-      UnsafeMutableRawBufferPointer(rebasing: room[(headerSize + MessageDeframer.prefixSize)...]).copyMemory(
+    let headerSize = FrameHeader.size
+    let length = MessageDeframer.prefixSize + message.count
+    writeWithUnsafeMutableBytes(minimumWritableBytes: headerSize + length) { bytes in
+      bytes.storeBytes(of: (UInt32(length) << 8 | UInt32(FrameType.data.rawValue)).bigEndian, as: UInt32.self)
+      bytes[4] = flags.rawValue
+      bytes.storeBytes(of: stream.bigEndian, toByteOffset: 5, as: UInt32.self)
+      bytes[headerSize] = 0  // gRPC's "compressed" flag
+      bytes.storeBytes(of: UInt32(message.count).bigEndian, toByteOffset: headerSize + 1, as: UInt32.self)
+      UnsafeMutableRawBufferPointer(rebasing: bytes[(headerSize + MessageDeframer.prefixSize)...]).copyMemory(
         from: message)
       return headerSize + length
     }

@@ -6,7 +6,7 @@ import NIOCore
 package enum Gzip {
   package enum Failure: Error, Equatable {
     case tooLong(length: Int)
-    /// With the message of Go's reader, as from etcd.
+    /// The input is invalid. The text is the error message of Go's gzip reader, to match etcd.
     case undecodable(String)
   }
 
@@ -31,7 +31,7 @@ package enum Gzip {
       guard let (crc, length) = rest.readMultipleIntegers(endianness: .little, as: (UInt32, UInt32).self) else {
         throw .undecodable("unexpected EOF")
       }
-      guard crc == checksum(content), length == UInt32(truncatingIfNeeded: content.count) else {
+      guard crc == crc32(content), length == UInt32(truncatingIfNeeded: content.count) else {
         throw .undecodable("gzip: invalid checksum")
       }
       output.writeBytes(content)
@@ -42,16 +42,20 @@ package enum Gzip {
   private static func skipHeader(_ bytes: inout ByteBuffer) -> Bool {
     guard let head = bytes.readBytes(length: 10), head.starts(with: [0x1f, 0x8b, 8]) else { return false }
     let flags = head[3]
-    if flags & 0x4 != 0 {
+    let headerCRCFlag: UInt8 = 0x2
+    let extraFlag: UInt8 = 0x4
+    let nameFlag: UInt8 = 0x8
+    let commentFlag: UInt8 = 0x10
+    if flags & extraFlag != 0 {
       guard let length = bytes.readInteger(endianness: .little, as: UInt16.self),
         bytes.readSlice(length: Int(length)) != nil
       else { return false }
     }
-    for flag: UInt8 in [0x8, 0x10] where flags & flag != 0 {
+    for flag in [nameFlag, commentFlag] where flags & flag != 0 {
       guard let end = bytes.readableBytesView.firstIndex(of: 0) else { return false }
       bytes.moveReaderIndex(to: end + 1)
     }
-    return flags & 0x2 == 0 || bytes.readInteger(as: UInt16.self) != nil
+    return flags & headerCRCFlag == 0 || bytes.readInteger(as: UInt16.self) != nil
   }
 
   /// The uncompressed length in the last four bytes.
@@ -59,11 +63,11 @@ package enum Gzip {
     Int(bytes.getInteger(at: bytes.writerIndex - 4, endianness: .little, as: UInt32.self) ?? 0)
   }
 
-  private static func checksum(_ bytes: [UInt8]) -> UInt32 {
-    ~bytes.reduce(UInt32.max) { $0 >> 8 ^ table[Int(UInt8(truncatingIfNeeded: $0) ^ $1)] }
+  private static func crc32(_ bytes: [UInt8]) -> UInt32 {
+    ~bytes.reduce(UInt32.max) { crc, byte in (crc >> 8) ^ crcTable[Int(UInt8(truncatingIfNeeded: crc) ^ byte)] }
   }
 
-  private static let table: [UInt32] = (0..<256).map { index in
-    (0..<8).reduce(UInt32(index)) { value, _ in value & 1 == 1 ? value >> 1 ^ 0xedb8_8320 : value >> 1 }
+  private static let crcTable: [UInt32] = (0..<256).map { index in
+    (0..<8).reduce(UInt32(index)) { value, _ in value & 1 == 1 ? (value >> 1) ^ 0xedb8_8320 : value >> 1 }
   }
 }

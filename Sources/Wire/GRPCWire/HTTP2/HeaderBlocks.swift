@@ -44,7 +44,7 @@ struct HeaderBlocks {
     if HPACKBlock.changesTable(block) {
       encoded.removeAll(keepingCapacity: true)
     } else {
-      if encoded.count == Self.remembered { encoded.removeFirst() }
+      if encoded.count == Self.cacheCapacity { encoded.removeFirst() }
       encoded.append((fields, block))
     }
     return block
@@ -66,16 +66,16 @@ struct HeaderBlocks {
     let changesTable = HPACKBlock.changesTable(block)
     if changesTable { decoded.removeAll(keepingCapacity: true) }
     let section = try FieldSection(headers)
-    if !changesTable, block.readableBytes <= Self.rememberedSize {
-      if decoded.count == Self.remembered { decoded.removeFirst() }
+    if !changesTable, block.readableBytes <= Self.maxCachedBlockSize {
+      if decoded.count == Self.cacheCapacity { decoded.removeFirst() }
       // Copy it, because the block is a slice that would keep the whole read buffer alive.
       decoded.append((ByteBuffer(buffer: block), section))
     }
     return section
   }
 
-  private static let remembered = 4
-  private static let rememberedSize = 512
+  private static let cacheCapacity = 4
+  private static let maxCachedBlockSize = 512
 }
 
 /// The fields of a header block to send, pseudo-fields first.
@@ -83,7 +83,7 @@ struct HeaderList {
   struct Field: Equatable {
     var name: String
     var value: String
-    /// Not added to the compression table, because its hits can reveal the value to an eavesdropper (RFC 7541, 7.1).
+    /// Whether to keep the field out of the compression table, where it could leak through sizes (RFC 7541, 7.1).
     var isSecret = false
   }
 
@@ -118,9 +118,9 @@ enum HPACKBlock {
   static func changesTable(_ block: ByteBuffer) -> Bool {
     var rest = block.readableBytesView
     while let first = rest.first {
-      if first & 0x80 != 0 {
+      if first & 0x80 != 0 {  // An indexed field.
         guard skipInteger(&rest, prefixBits: 7) != nil else { return true }
-      } else if first & 0xe0 == 0 {
+      } else if first & 0xe0 == 0 {  // A literal that isn't indexed: its value, preceded by its name if the index is 0.
         guard let index = skipInteger(&rest, prefixBits: 4) else { return true }
         for _ in 0..<(index == 0 ? 2 : 1) {
           guard let length = skipInteger(&rest, prefixBits: 7), length <= rest.count else { return true }

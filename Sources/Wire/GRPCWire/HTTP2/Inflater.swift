@@ -23,7 +23,7 @@ struct Inflater {
     var inflater = Inflater(input: input, limit: limit)
     while try inflater.readBlock() {}
     input = inflater.input
-    // Return complete bytes that were read ahead.
+    // Give back to `input` any whole bytes that were read ahead.
     input.moveReaderIndex(to: input.readerIndex - inflater.bitCount / 8)
     return inflater.output
   }
@@ -72,7 +72,7 @@ struct Inflater {
       if symbol < 256 {
         guard output.count < limit else { throw .tooLong }
         output.append(UInt8(symbol))
-      } else if symbol == 256 {
+      } else if symbol == 256 {  // The end of the block.
         return
       } else {
         guard symbol - 257 < Self.lengths.count else { throw .corrupt }
@@ -115,9 +115,11 @@ struct Inflater {
     var distances: PrefixCode
   }
 
-  /// Reads the codes at the beginning of a block of type 2, which are themselves compressed.
+  /// Reads the dynamic Huffman codes at the beginning of a block (3.2.7). Symbols 16 to 18 encode runs of lengths.
   private mutating func readCodes() throws(Failure) -> Codes {
-    let (literals, distances, lengths) = (try read(5) + 257, try read(5) + 1, try read(4) + 4)
+    let literals = try read(5) + 257
+    let distances = try read(5) + 1
+    let lengths = try read(4) + 4
     guard literals <= 257 + Self.lengths.count, distances <= Self.distances.count else { throw .corrupt }
     var codeLengths = [Int](repeating: 0, count: 19)
     for position in Self.lengthOrder.prefix(lengths) { codeLengths[position] = try read(3) }
@@ -176,7 +178,7 @@ private struct PrefixCode {
     for length in lengths where length > 0 { counts[length] += 1 }
     var unused = 1
     for length in 1...Self.maxLength {
-      unused = unused << 1 - counts[length]
+      unused = (unused << 1) - counts[length]
       guard unused >= 0 else { throw .corrupt }
     }
     for length in 1...Self.maxLength {

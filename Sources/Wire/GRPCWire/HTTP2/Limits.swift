@@ -16,24 +16,24 @@ struct Limits {
   var streamWindow = 1 << 20
   /// The bytes that the windows larger than `streamWindow` may have in total (client role).
   var windowBudget = 32 << 20
-  /// Limits only the data in flight, and costs no memory.
+  /// The connection's receive window in bytes. It limits only the data in flight, and costs no memory.
   var connectionWindow = 32 << 20
   /// The maximum size of incomplete or unconsumed messages on all streams. A call that exceeds this is ended (server role).
   var maxHeld = 128 << 20
   /// Bytes waiting for a stream's send window, above which the producer must wait.
   var maxBacklog = 65_536
 
-  /// Streams that the peer opens and resets before it gets a message (CVE-2023-44487). High, because all calls of a busy
-  /// client end like that when their deadlines pass together.
+  /// Rate-limits streams that the peer resets before getting a message (CVE-2023-44487). The limit is high, because a
+  /// busy client resets all of its calls when their deadlines pass together.
   var resets = TokenBucket(burst: 10_000, perSecond: 1000)
   var settings = TokenBucket(burst: 100, perSecond: 10)
-  /// High, because Go's gRPC sends a PING for nearly every call. A flood of PINGs could only accumulate responses,
-  /// which is prevented by not reading from a peer that doesn't read.
+  /// Rate-limits PINGs. The limit is high, because Go's gRPC sends a PING for nearly every call. A flood can't fill the
+  /// memory with acknowledgements, since reading stops while the peer doesn't read.
   var pings = TokenBucket(burst: 100_000, perSecond: 50_000)
-  /// WINDOW_UPDATEs for closed streams. High, because a client sends them while it reads a response that has already
-  /// been sent in full. Go's gRPC does so for responses as small as 16 KiB.
+  /// Rate-limits WINDOW_UPDATEs for closed streams. The limit is high, because a client sends them while it reads a
+  /// response that has already been sent in full. Go's gRPC does so for responses as small as 16 KiB.
   var lateWindowUpdates = TokenBucket(burst: 100_000, perSecond: 50_000)
-  /// An additional limit for a server's clients, in nanoseconds.
+  /// The minimum time between a client's PINGs, in nanoseconds (server role). See ``PingPolicy``.
   var minPingInterval: UInt64?
   /// Frames that cause work without content: empty DATA, PRIORITY, unknown types, frames for closed streams.
   var idleFrames = TokenBucket(burst: 10_000, perSecond: 1000)
@@ -48,29 +48,29 @@ extension Limits {
   }
 }
 
-/// A token bucket.
+/// A rate limiter that allows `burst` events at once, and `perSecond` on average.
 struct TokenBucket: Equatable {
   let burst: Int
   let perSecond: Int
-  private var left: Int
-  private var refilled: UInt64 = 0
+  private var tokens: Int
+  private var lastRefill: UInt64 = 0
 
   init(burst: Int, perSecond: Int) {
     self.burst = burst
     self.perSecond = perSecond
-    self.left = burst
+    self.tokens = burst
   }
 
   /// Takes a token; returns false if there is none. `now` is in nanoseconds on a monotonic clock.
   mutating func take(now: UInt64) -> Bool {
     let nanosecondsEach = 1_000_000_000 / UInt64(perSecond)
-    let earned = (now - refilled) / nanosecondsEach
+    let earned = (now - lastRefill) / nanosecondsEach
     if earned > 0 {
-      refilled += earned * nanosecondsEach
-      left = Int(min(UInt64(burst), UInt64(left) + min(earned, UInt64(burst))))
+      lastRefill += earned * nanosecondsEach
+      tokens = Int(min(UInt64(burst), UInt64(tokens) + min(earned, UInt64(burst))))
     }
-    guard left > 0 else { return false }
-    left -= 1
+    guard tokens > 0 else { return false }
+    tokens -= 1
     return true
   }
 }

@@ -15,8 +15,8 @@ struct MessageDeframer {
 
   /// Whether compressed messages are allowed.
   var acceptsGzip = false
-  /// A longer message is returned in fragments of this size, and then a shorter one, which may be empty. Not for
-  /// compressed messages.
+  /// The size of the fragments in which a long message is returned. The last fragment is shorter, and may be empty.
+  /// Fragments can't be combined with compression.
   var fragmentSize = Int.max
   /// The bytes that are left of a message whose first fragments have been returned.
   private var remaining: Int?

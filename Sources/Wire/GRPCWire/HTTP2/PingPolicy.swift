@@ -1,5 +1,4 @@
-/// Limits the frequency of PINGs from a server's client by the same rules as Go's gRPC, which etcd's clients are made
-/// for.
+/// Limits how often a client may send PINGs. The rules are those of Go's gRPC server, which etcd's clients expect.
 ///
 /// A PING within `minInterval` of the previous one is a strike, as is one within two hours while no call is open. After
 /// the server sends HEADERS or DATA, the next PING is allowed and the strikes are reset, because Go's clients send a
@@ -8,21 +7,22 @@ struct PingPolicy {
   let minInterval: UInt64
   private var last: UInt64?
   private var strikes = 0
-  private var hasSentSince = false
+  private var hasSentSincePing = false
 
   init(minInterval: UInt64) {
     self.minInterval = minInterval
   }
 
   mutating func sent() {
-    hasSentSince = true
+    hasSentSincePing = true
   }
 
   /// Returns false if the connection must be closed. `now` is in nanoseconds.
   mutating func permits(now: UInt64, isIdle: Bool) -> Bool {
     defer { last = now }
-    if hasSentSince {
-      (hasSentSince, strikes) = (false, 0)
+    if hasSentSincePing {
+      hasSentSincePing = false
+      strikes = 0
       return true
     }
     if let last, now < last + (isIdle ? Self.idleInterval : minInterval) { strikes += 1 }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// An open call. A class, because the codec reads its fields many times for each frame, and would copy a struct each time.
+/// The state of one HTTP/2 stream. It is a class to avoid copies, since the codec accesses it many times per frame.
 final class Stream {
   enum Sending {
     case open
@@ -23,10 +23,10 @@ final class Stream {
   var sendWindow: Int
   var receiveWindow: ReceiveWindow
   var arrivalRate = ArrivalRate()
-  /// The bytes that are missing from a request's `content-length`; nil if it has none.
+  /// The bytes still expected according to the request's `content-length`; nil if it has no such field.
   var missingContent: Int?
   var deframer = MessageDeframer()
-  /// A limit for its received messages, beside that of the connection.
+  /// The size limit for messages received on this stream. The connection's limit also applies.
   var maxMessageSize = Int.max
   /// Framed messages that wait for a send window.
   var backlog = Backlog()
@@ -53,7 +53,8 @@ final class Stream {
   /// Checks received content against `content-length` (RFC 9113, 8.1.1).
   func countContent(_ count: Int, isLast: Bool) throws(StreamError) {
     guard let missing = missingContent else { return }
-    guard isLast ? count == missing : count <= missing else {
+    let isConsistent = isLast ? count == missing : count <= missing
+    guard isConsistent else {
       throw StreamError(.protocolError, "the content is \(count > missing ? "longer" : "shorter") than content-length")
     }
     missingContent = missing - count

@@ -53,7 +53,7 @@ final class AcceptGate: ChannelInboundHandler {
     update(context.channel)
   }
 
-  /// The whole system can run out of descriptors or memory, too. Without a pause, accepting would fail in a busy loop.
+  /// Backs off for a second when descriptors or memory run out, because accepting would otherwise fail in a busy loop.
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     guard backoff == nil, let code = (error as? IOError)?.errnoCode, [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(code)
     else { return }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// Reads the messages of one call, on the call's event loop. A ``CallObserver`` gets only their sizes.
+/// Receives the contents of one call's messages, on the call's event loop. For sizes only, use a ``CallObserver``.
 public protocol CallInspector: AnyObject {
   func received(_ message: ByteBuffer)
   func sent(_ message: UnsafeRawBufferPointer)

@@ -5,13 +5,13 @@ public protocol CallRouter: Sendable {
   /// Opens a call on its connection's event loop; returns nil if the method doesn't exist.
   func open(_ call: ServerCall) -> (any CallReceiver)?
 
-  /// Whether a service exists, given as `package.Service`. Only the message of UNIMPLEMENTED depends on it.
+  /// Whether a service exists, given as `package.Service`. This only selects the text of an UNIMPLEMENTED error.
   func hasService(_ name: String) -> Bool
 }
 
-/// Handles one call on the server. All functions are called on the call's event loop, in this order:
+/// Handles one call on the server. All functions are called on the call's event loop.
 ///
-///     (received)* receivedEnd?            ended, at any time, unless the call ends by `ServerCall.finish`
+/// `received` is called for each message, then `receivedEnd`. `ended` may come at any time before `ServerCall.finish`.
 public protocol CallReceiver: AnyObject {
   func received(_ message: ByteBuffer)
   /// The client has finished its request.

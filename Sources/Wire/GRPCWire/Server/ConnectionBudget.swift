@@ -31,13 +31,13 @@ public final class ConnectionBudget: Sendable {
   /// The number of concurrent requests to one peer that the reserve allows. Each needs its own connection.
   public var maxRequestsPerPeer: Int { max(8, limit / 64) }
 
-  /// Each event loop uses up to three descriptors, so one per core could exhaust a low limit.
+  /// The most event loops to start. Each uses up to three descriptors, so one per core could exhaust a low limit.
   public var maxEventLoops: Int { max(1, limit / 64) }
 
   /// The number of connections that a listener accepts in one step, and by which it can exceed the budget.
   var acceptBatchSize: UInt { limit >= 4096 ? 4 : 1 }
 
-  /// Only the leader gets many requests, but after an election the connections to the previous one are still open.
+  /// The reserved descriptors. They cover requests to two peers: the leader and, after an election, its predecessor.
   private var reserve: Int { min(64, limit / 4) + 2 * maxRequestsPerPeer }
 
   private func guaranteedShare(of kind: PortKind) -> Int {

@@ -38,7 +38,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private var unwrittenResponses = 0
   private var isEndDeferred = false
   private var isWritingEnd = false
-  /// Lets a client that closes its output read the rest of a response. At other times, that means that it has left.
+  /// Whether a client that closes its output may still read a pending response. If false, closing disconnects it.
   private var allowsHalfClosure = false {
     didSet {
       guard allowsHalfClosure != oldValue else { return }
@@ -93,11 +93,11 @@ final class HTTP1Handler: ChannelDuplexHandler {
       method: head.method.rawValue, target: head.uri, headers: head.headers.map { ($0.name.lowercased(), $0.value) },
       peer: peer)
     let incoming = IncomingRequest(request, for: service)
-    if !receivesParts, incoming.announcesTooMuch { return refuseContent(head, incoming, context) }
+    if !receivesParts, incoming.isContentLengthTooLarge { return refuseContent(head, incoming, context) }
     state = .receiving(head, incoming)
     if head.headers.first(name: "expect")?.lowercased() == "100-continue" {
-      let goOn = HTTPResponseHead(version: head.version, status: .continue)
-      context.writeAndFlush(wrapOutboundOut(.head(goOn)), promise: nil)
+      let interimResponse = HTTPResponseHead(version: head.version, status: .continue)
+      context.writeAndFlush(wrapOutboundOut(.head(interimResponse)), promise: nil)
     }
     if receivesParts {
       hasServed = true
@@ -108,7 +108,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
   /// Responds before the request is complete, and closes the connection's output. The rest of the request is discarded:
   /// closing with unread input would reset the connection, and the client might lose the response.
   private func refuseContent(_ head: HTTPRequestHead, _ incoming: IncomingRequest, _ context: ChannelHandlerContext) {
-    (state, hasServed) = (.discarding(isLast: true), true)
+    state = .discarding(isLast: true)
+    hasServed = true
     setTimer(service.limits.handshakeTimeout)
     let text = ByteBuffer(string: incoming.refusal + "\n")
     let headers: HTTPHeaders = [
@@ -164,8 +165,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
     allowsHalfClosure = unwrittenResponses > 0
   }
 
-  /// NIO delivers the next pipelined request during this write. Postponing it keeps a long pipeline from filling the
-  /// memory or the stack.
+  /// Writes the end of a response, during which NIO delivers the next pipelined request. The write is postponed if the
+  /// channel is full or this call is nested, so that a long pipeline can't exhaust the memory or the stack.
   private func writeEnd() {
     guard let context else { return }
     isEndDeferred = !context.channel.isWritable
@@ -203,9 +204,9 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   // MARK: Back-pressure
 
-  fileprivate func pauseContent(_ holds: Bool) {
-    isContentPaused = holds
-    if holds {
+  fileprivate func pauseContent(_ isPaused: Bool) {
+    isContentPaused = isPaused
+    if isPaused {
       timer?.cancel()
     } else {
       if case .streaming = state { setTimer(service.limits.handshakeTimeout) }
@@ -262,8 +263,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
     exchange?.close()
   }
 
-  /// Drops a client that accepts nothing of a finished response for the idle timeout. NIO reports no partial writes, so
-  /// this polls.
+  /// Disconnects a client that reads none of a finished response for a whole idle timeout. NIO doesn't report partial
+  /// writes, so this polls.
   private func closeWhenStalled(unwrittenBytes: Int? = nil, since lastProgress: NIODeadline = .now()) {
     let timeout = service.limits.idleTimeout
     setTimer(timeout / Self.progressChecksPerTimeout) { [self] in
@@ -332,7 +333,7 @@ private struct HTTP1Transport: HTTPTransport {
     handler.abort()
   }
 
-  func pauseContent(_ holds: Bool) {
-    handler.pauseContent(holds)
+  func pauseContent(_ isPaused: Bool) {
+    handler.pauseContent(isPaused)
   }
 }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// A request over HTTP/2 other than gRPC. Collects its content, then passes it on.
+/// A non-gRPC request over HTTP/2. It buffers the request's content, then passes the request to the HTTP router.
 final class HTTP2Exchange: HTTPTransport {
   private(set) var exchange: HTTPExchange?
 
@@ -15,11 +15,12 @@ final class HTTP2Exchange: HTTPTransport {
   }
 
   func received(_ head: HTTPHead) {
-    let headers = head.headers + (head.authority.map { [("host", $0)] } ?? [])
+    var headers = head.headers
+    if let authority = head.authority { headers.append(("host", authority)) }
     let request = HTTPRequest(method: head.method, target: head.target, headers: headers, peer: handler.peer)
     let incoming = IncomingRequest(request, for: handler.service)
     self.incoming = incoming
-    if incoming.announcesTooMuch { open(request).refuse(413, incoming.refusal) }
+    if incoming.isContentLengthTooLarge { open(request).refuse(413, incoming.refusal) }
   }
 
   func received(_ bytes: ByteBuffer) {
@@ -83,5 +84,5 @@ final class HTTP2Exchange: HTTPTransport {
   }
 
   /// Does nothing, because the content has already arrived completely.
-  func pauseContent(_ holds: Bool) {}
+  func pauseContent(_ isPaused: Bool) {}
 }

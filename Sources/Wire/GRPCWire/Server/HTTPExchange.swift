@@ -102,13 +102,13 @@ protocol HTTPTransport {
   func respond(status: Int, headers: [(String, String)])
   /// Returns false if nothing more should be written for now.
   func write(_ bytes: ByteBuffer) -> Bool
-  /// Sends the whole response in one write. Some clients cancel their request once they have the head.
+  /// Buffers the response until `end`, because some clients cancel their request as soon as they have the head.
   func holdUntilEnd()
   func end()
   /// Closes the connection or, in HTTP/2, the stream.
   func abort()
   /// Pauses or resumes reading the request's content.
-  func pauseContent(_ holds: Bool)
+  func pauseContent(_ isPaused: Bool)
 }
 
 extension HTTPTransport {

@@ -9,7 +9,7 @@ public protocol HTTPRouter: Sendable {
   /// is large. Over HTTP/2, content always arrives as a whole.
   func receivesParts(at target: String) -> Bool
 
-  /// The limit for a request's content, if it isn't ``ServerLimits/maxBodySize``. Asked before any content is read.
+  /// The size limit for a request's content, or nil for ``ServerLimits/maxBodySize``. Called before content is read.
   func maxBodySize(for request: HTTPRequest) -> Int?
 }
 
@@ -23,7 +23,7 @@ public struct HTTPRequest: Sendable {
   public var method: String
   /// Path and query, as sent by the client.
   public var target: String
-  /// Lowercase names.
+  /// The header fields, with lowercase names.
   public var headers: [(String, String)]
   public var body: ByteBuffer
   public var peer: Peer
@@ -46,6 +46,6 @@ public struct HTTPRequest: Sendable {
 
   /// The first value of a header field, given by its lowercase name.
   public func header(_ name: String) -> String? {
-    headers.first { $0.0 == name }?.1
+    headers.first { fieldName, _ in fieldName == name }?.1
   }
 }

@@ -2,7 +2,7 @@ import NIOCore
 
 /// Collects the content of an HTTP request up to its limit.
 ///
-/// A class, because a value in the state of a handler would be shared while it grows, and so copied for each part.
+/// This is a class because a struct stored in a handler's state enum would copy its body for each appended part.
 final class IncomingRequest {
   private(set) var request: HTTPRequest
   private let limit: Int
@@ -12,7 +12,10 @@ final class IncomingRequest {
     limit = service.http.maxBodySize(for: request) ?? service.limits.maxBodySize
   }
 
-  var announcesTooMuch: Bool { request.header("content-length").flatMap { Int($0) } ?? 0 > limit }
+  var isContentLengthTooLarge: Bool {
+    let contentLength = request.header("content-length").flatMap { Int($0) } ?? 0
+    return contentLength > limit
+  }
 
   /// The text of the response to a request whose content is too large.
   var refusal: String { "the request's content is larger than the limit of \(limit) bytes" }

@@ -26,7 +26,7 @@ public final class Listener: Sendable {
   ///   - takesPlainText: whether clients may connect without TLS, too.
   ///   - sharesPort: whether other processes may listen on the same port.
   ///   - isReading: whether to accept connections at once. Otherwise they wait until ``setReading(_:)``.
-  ///   - openConnections: lists the connections, also those of other listeners.
+  ///   - openConnections: the registry to add connections to. Several listeners can share one.
   ///   - kind: the share of the ``ConnectionBudget`` that the connections use.
   ///   - report: called for connections that ended with a problem, on their event loops.
   ///   - whenFull: called when new connections have to wait, at most once a minute.
@@ -52,7 +52,7 @@ public final class Listener: Sendable {
         }
       }
       .childChannelInitializer { channel in
-        address.noticeDeadPeer(of: channel)
+        address.enableTCPKeepAlive(on: channel)
         connections.add(channel)
         let peer = openConnections.add(channel)
         return channel.eventLoop.makeCompletedFuture { try setUp(channel, peer, service, tls, takesPlainText) }
@@ -105,7 +105,7 @@ public final class Listener: Sendable {
   }
 
   deinit {
-    // If it is closed already, its event loop may no longer exist.
+    // Don't close the channel twice, because a closed channel's event loop may no longer exist.
     if channel.isActive { channel.close(promise: nil) }
     for channel in connections.shutDown() { channel.close(promise: nil) }
   }

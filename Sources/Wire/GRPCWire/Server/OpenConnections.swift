@@ -14,7 +14,7 @@ public final class OpenConnections: Sendable {
 
   public init() {}
 
-  /// - Returns: the connection's client.
+  /// Registers a connection until it closes, and returns its client.
   func add(_ channel: any Channel) -> Peer {
     let id = lastID.add(1, ordering: .relaxed).newValue
     var peer = Peer(address: channel.remoteAddress)

@@ -16,7 +16,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
   private var received = ByteBuffer()
   private var peer: Peer
   private var timer: Scheduled<Void>?
-  private var isSecured = false
+  private var isHandshakeComplete = false
   private var hasFailed = false
 
   /// - Parameter optionalTLS: for clients that start a TLS handshake; nil if the port has no TLS, or always uses it.
@@ -42,13 +42,13 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     if hasFailed { return }
     received.writeImmutableBuffer(unwrapInboundIn(data))
-    if isSecured || !peer.isSecure { sniff(context) }
+    if isHandshakeComplete || !peer.isSecure { sniff(context) }
   }
 
   private func sniff(_ context: ChannelHandlerContext) {
     if let tls = optionalTLS {
       optionalTLS = nil
-      // A TLS record that is part of a handshake.
+      // 0x16 is the content type of a TLS handshake record.
       if received.readableBytesView.first == 0x16 { return begin(tls, context) }
     }
     let preface = clientPreface.withUTF8Buffer { Array($0) }
@@ -116,12 +116,12 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private func admit(_ context: ChannelHandlerContext) {
-    isSecured = true
+    isHandshakeComplete = true
     if received.readableBytes > 0 { sniff(context) }
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    if peer.isSecure, !isSecured, !hasFailed {
+    if peer.isSecure, !isHandshakeComplete, !hasFailed {
       // Later errors would only repeat this one.
       hasFailed = true
       service.report(.tlsFailed(TLSFailure(error: error)), peer)

@@ -21,13 +21,13 @@ public final class ServerCall {
   /// Whether to pass messages to the receiver. While false, they are queued, and the client has to wait if there are
   /// many.
   public var isReceiving = true {
-    didSet { if isReceiving, !oldValue { handOverWaiting() } }
+    didSet { if isReceiving, !oldValue { deliverQueued() } }
   }
 
   private var receiver: (any CallReceiver)?
   /// Messages received while `isReceiving` was false; nil is the end of the request.
   private var waiting = ArraySlice<ByteBuffer?>()
-  private var isHandingOver = false
+  private var isDelivering = false
   private var transport: (any CallTransport)?
 
   /// Creates a call for another transport, such as the JSON gateway. The transport calls `open`, then `received` and
@@ -45,12 +45,12 @@ public final class ServerCall {
   }
 
   public func metadata(_ name: String) -> String? {
-    metadata.first { $0.0 == name }?.1
+    metadata.first { fieldName, _ in fieldName == name }?.1
   }
 
   public var hasEnded: Bool { transport == nil }
 
-  /// Sends the response's head unless it was sent already. Otherwise the first message does this.
+  /// Sends the response's head unless it was sent already. Sending the first message does this implicitly.
   public func respond(metadata: [(String, String)] = []) {
     transport?.respond(metadata: metadata)
   }
@@ -64,8 +64,8 @@ public final class ServerCall {
     if !transport.send(message) { isWritable = false }
   }
 
-  /// The same for a message that may be large, and is then not copied as a whole.
-  /// - Parameter head: the first fields of the message, if other calls share the rest. An inspector doesn't see them.
+  /// Sends `head` and `message` as one message. A large `message` is retained instead of copied, so calls can share it.
+  /// - Parameter head: leading fields that are specific to this call. The inspector doesn't see them.
   public func send(keeping message: [UInt8], after head: [UInt8] = []) {
     guard let transport else { return }
     observer?.sent(head.count + message.count)
@@ -113,19 +113,19 @@ extension ServerCall {
   public func received(_ message: ByteBuffer) {
     observer?.received(message.readableBytes)
     inspector?.received(message)
-    take(message)
+    deliverOrQueue(message)
   }
 
   public func receivedEnd() {
-    take(nil)
+    deliverOrQueue(nil)
   }
 
-  private func take(_ message: ByteBuffer?) {
+  private func deliverOrQueue(_ message: ByteBuffer?) {
     guard isReceiving, waiting.isEmpty else { return waiting.append(message) }
-    handOver(message)
+    deliver(message)
   }
 
-  private func handOver(_ message: ByteBuffer?) {
+  private func deliver(_ message: ByteBuffer?) {
     guard let message else {
       receiver?.receivedEnd()
       return
@@ -135,13 +135,13 @@ extension ServerCall {
     transport?.consumed(message)
   }
 
-  private func handOverWaiting() {
-    guard !isHandingOver else { return }
-    isHandingOver = true
-    while isReceiving, let message = waiting.popFirst() { handOver(message) }
-    // A slice keeps the elements that were taken from it.
+  private func deliverQueued() {
+    guard !isDelivering else { return }
+    isDelivering = true
+    while isReceiving, let message = waiting.popFirst() { deliver(message) }
+    // Release the storage, because an empty slice still retains the popped messages.
     if waiting.isEmpty { waiting = [] }
-    isHandingOver = false
+    isDelivering = false
   }
 
   /// The client disconnected, cancelled the call, or can't receive the response.

@@ -10,9 +10,8 @@ extension ServerHandler {
     } while resumePostponed()
   }
 
-  /// Whether to postpone an event. A client that makes calls without reading the responses gets no new calls served,
-  /// because unsent responses fill the memory. Its frames are still read, because only its WINDOW_UPDATEs can resolve
-  /// this.
+  /// Whether to postpone an event. New calls wait while a client has too many unsent responses, to limit memory use.
+  /// The client's frames are still read, because sending those responses needs its WINDOW_UPDATEs.
   private func mustPostpone(_ event: ConnectionEvent) -> Bool {
     switch event {
     case .request(let stream, _), .httpRequest(let stream, _):
@@ -35,7 +34,7 @@ extension ServerHandler {
     guard codec.backlogBytes <= Self.maxUnsent, let event = postponed.popFirst() else { return false }
     switch event {
     case .request(let stream, _), .httpRequest(let stream, _):
-      // It may have been cancelled meanwhile.
+      // Skip a request that was cancelled while it was postponed.
       if postponedStreams.contains(stream) { handle(event) }
     case .body(_, let bytes):
       bodyBytes -= bytes.readableBytes
@@ -92,21 +91,19 @@ extension ServerHandler {
       deadline: head.timeout.map { lastRead + .nanoseconds($0) }, peer: peer, eventLoop: loop,
       transport: HTTP2Call(stream: stream, handler: self))
     calls[stream] = call
-    guard call.open(service.calls) else { return call.finish(unknown(head.path)) }
+    guard call.open(service.calls) else { return call.finish(unknownMethodStatus(head.path)) }
     if isShuttingDown { call.serverStops() }
     if let deadline = call.deadline, !call.hasEnded { setTimer(deadline) }
   }
 
   /// The errors of Go's gRPC for unknown methods.
-  private func unknown(_ path: String) -> GRPCStatus {
+  private func unknownMethodStatus(_ path: String) -> GRPCStatus {
     guard path.first == "/", let slash = path.lastIndex(of: "/"), slash != path.startIndex else {
       return GRPCStatus(.resourceExhausted, "malformed method name: \"\(path)\"")
     }
     let name = String(path[..<slash].dropFirst())
-    return GRPCStatus(
-      .unimplemented,
-      service.calls.hasService(name)
-        ? "unknown method \(path[slash...].dropFirst()) for service \(name)" : "unknown service \(name)")
+    guard service.calls.hasService(name) else { return GRPCStatus(.unimplemented, "unknown service \(name)") }
+    return GRPCStatus(.unimplemented, "unknown method \(path[slash...].dropFirst()) for service \(name)")
   }
 }
 

@@ -32,14 +32,14 @@ extension ServerHandler {
   }
 
   private func sendKeepAlivePing() {
-    let asked = NIODeadline.now()
+    let pingTime = NIODeadline.now()
     codec.ping(0)
     flush()
     handleEvents()
     let bound = NIOLoopBound(self, eventLoop: loop)
     keepAliveTimer = loop.scheduleTask(in: TimeAmount(service.limits.keepAliveTimeout)) {
       let handler = bound.value
-      guard handler.lastRead < asked else { return handler.startKeepAliveTimer() }
+      guard handler.lastRead < pingTime else { return handler.startKeepAliveTimer() }
       handler.service.report(.keepAliveTimedOut, handler.peer)
       handler.context?.close(promise: nil)
     }

@@ -34,8 +34,8 @@ final class ServerHandler: CodecHandler {
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
-    // By default the kernel takes megabytes of a large response, and the events of a watch have to wait behind them. Sockets
-    // in the file system lack this option.
+    // Limit the kernel's unsent data, so that watch events don't queue behind megabytes of a large response. This fails
+    // harmlessly on Unix sockets.
     try? context.channel.syncOptions?.setOption(
       .tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: SocketOptionValue(128 << 10))
     startHandshakeTimer()
@@ -59,7 +59,7 @@ final class ServerHandler: CodecHandler {
     for (_, exchange) in exchanges.sorted(by: { $0.key < $1.key }) { exchange.exchange?.serverStops() }
     flush()
     handleEvents()
-    // A client whose machine is down never answers the PING. Don't wait for it.
+    // Wait only a second for the reply to the shutdown PING, because the client's machine may be down.
     let bound = NIOLoopBound(self, eventLoop: loop)
     shutdownTimer = loop.scheduleTask(in: .seconds(1)) {
       bound.value.codec.refuseLaterStreams()
@@ -68,8 +68,8 @@ final class ServerHandler: CodecHandler {
     }
   }
 
-  /// Closing at once would lose the end of the last response: what waits for the socket is dropped, and so is what waits in
-  /// the kernel, as soon as the client acknowledges a frame. So the client gets a second to close first.
+  /// Writes the remaining output, half-closes the connection, and gives the client a second to close it. After a full
+  /// close, any frame from the client would reset the connection and discard the end of the last response.
   func closeAfterOutput() {
     guard let context else { return }
     let rest = codec.output

@@ -8,7 +8,7 @@ public struct ServerLimits: Sendable {
   public var maxBodySize = 4 << 20
   /// Time for a client to establish HTTP/2, or to make its first HTTP/1.1 request, including TLS.
   public var handshakeTimeout = Duration.seconds(30)
-  /// Time after which an HTTP/1.1 connection is closed if it is idle, or accepts nothing of a finished response.
+  /// Time after which an HTTP/1.1 connection is closed if it is idle, or if the client has stopped reading.
   public var idleTimeout = Duration.seconds(180)
   /// Clients that send PINGs more often, without receiving data in between, are disconnected, as by Go's gRPC.
   public var minPingInterval = Duration.seconds(5)

@@ -3,12 +3,12 @@ import NIOSSL
 
 /// The TLS settings of a server.
 public struct ServerTLS: Sendable {
-  /// Called for each accepted connection, on its event loop, so each may get other certificates. The context should offer
-  /// `applicationProtocols`.
+  /// Makes the TLS configuration for each accepted connection, on its event loop, so certificates can change while the
+  /// server runs. The context should offer `applicationProtocols`.
   public var makeSide: @Sendable () throws -> TLSSide
 
-  /// Tells who the client is from its verified certificate and its address. Requests wait for the result. If it fails, the
-  /// connection is closed.
+  /// Identifies a client from its verified certificate and its address. Requests wait for the result, and a failure
+  /// closes the connection.
   public var identify: Identify?
 
   public typealias Identify =

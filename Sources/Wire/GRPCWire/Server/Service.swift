@@ -10,8 +10,7 @@ struct Service: Sendable {
 
 /// Why a server closed or refused a connection.
 public enum ConnectionProblem: Sendable {
-  /// TLS failed, detected by this side or by the client. Usually a ``TLSFailure``. Plain text from the client has this
-  /// result, too.
+  /// The TLS handshake failed on either side, or the client sent plain text. The error is usually a ``TLSFailure``.
   case tlsFailed(any Error)
   /// The client violated HTTP/2 or exceeded a limit.
   case protocolViolated(HTTP2Error)

@@ -7,7 +7,7 @@ public struct TLSFailure: Error, CustomStringConvertible {
 
   public var description: String {
     let text = "\(error)"
-    // A refusal quotes names that the client chose.
+    // Search only the TLS library's errors for codes. Other errors may quote arbitrary names from a certificate.
     guard error is NIOSSLError || error is BoringSSLError else { return text }
     func hasAny(of parts: String...) -> Bool { parts.contains(where: text.contains) }
     if hasAny(of: "PEER_DID_NOT_RETURN_A_CERTIFICATE") { return "the client sent no certificate" }
@@ -32,11 +32,8 @@ public struct TLSFailure: Error, CustomStringConvertible {
 
   /// The alert in readable form: `bad certificate` for `SSLV3_ALERT_BAD_CERTIFICATE`.
   private static func alert(in text: String) -> String {
-    guard
-      let word = text.split(whereSeparator: { !$0.isLetter && !$0.isNumber && $0 != "_" }).first(where: {
-        $0.contains("_ALERT_")
-      })
-    else { return text }
+    let words = text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }
+    guard let word = words.first(where: { $0.contains("_ALERT_") }) else { return text }
     let parts = word.split(separator: "_")
     return parts.drop { $0 != "ALERT" }.dropFirst().joined(separator: " ").lowercased()
   }

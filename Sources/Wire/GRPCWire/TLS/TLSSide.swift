@@ -2,12 +2,12 @@ import NIOCore
 import NIOSSL
 import NIOTLS
 
-/// The TLS of one end of a connection.
+/// The TLS configuration for one end of a connection.
 public struct TLSSide: Sendable {
-  /// Throws to refuse the other end. It isn't called for a client that resumes a session.
+  /// Verifies the peer's certificates, and throws to reject them. It isn't called for a client that resumes a session.
   ///
-  /// - Parameter shown: the other end's certificates in DER, its own first.
-  public typealias Verify = @Sendable (_ shown: [[UInt8]]) throws -> Void
+  /// - Parameter chain: the peer's certificates in DER, leaf first.
+  public typealias Verify = @Sendable (_ chain: [[UInt8]]) throws -> Void
 
   private let context: NIOSSLContext
   private let verify: Verify?
@@ -22,23 +22,23 @@ public struct TLSSide: Sendable {
   ///
   /// - Parameter serverName: the name to send as SNI, which can't be an IP address.
   public func clientHandlers(serverName: String?) throws -> [any ChannelHandler] {
-    guard let gate = verify.map(Gate.init) else {
+    guard let verifier = verify.map(VerificationHandler.init) else {
       return [try NIOSSLClientHandler(context: context, serverHostname: serverName)]
     }
     return [
-      try NIOSSLClientHandler(context: context, serverHostname: serverName, customVerificationCallback: gate.judge),
-      gate,
+      try NIOSSLClientHandler(context: context, serverHostname: serverName, customVerificationCallback: verifier.check),
+      verifier,
     ]
   }
 
   func serverHandlers() -> [any ChannelHandler] {
-    guard let gate = verify.map(Gate.init) else { return [NIOSSLServerHandler(context: context)] }
-    return [NIOSSLServerHandler(context: context, customVerificationCallback: gate.judge), gate]
+    guard let verifier = verify.map(VerificationHandler.init) else { return [NIOSSLServerHandler(context: context)] }
+    return [NIOSSLServerHandler(context: context, customVerificationCallback: verifier.check), verifier]
   }
 }
 
-/// Stands behind the TLS handler, and passes on the reason of a refusal instead of BoringSSL's error.
-private final class Gate: ChannelInboundHandler {
+/// Runs the custom verification. It follows the TLS handler, and replaces BoringSSL's error with the specific reason.
+private final class VerificationHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let verify: TLSSide.Verify
@@ -46,9 +46,9 @@ private final class Gate: ChannelInboundHandler {
 
   init(_ verify: @escaping TLSSide.Verify) { self.verify = verify }
 
-  func judge(_ shown: [NIOSSLCertificate], _ promise: EventLoopPromise<NIOSSLVerificationResult>) {
+  func check(_ chain: [NIOSSLCertificate], _ promise: EventLoopPromise<NIOSSLVerificationResult>) {
     do {
-      try verify(shown.map { try $0.toDERBytes() })
+      try verify(chain.map { try $0.toDERBytes() })
       promise.succeed(.certificateVerified)
     } catch {
       refusal = error
@@ -73,7 +73,7 @@ private final class Gate: ChannelInboundHandler {
 }
 
 extension ChannelPipeline.SynchronousOperations {
-  /// The other end's own certificate, verified or not; nil without TLS, or if it has shown none.
+  /// The peer's leaf certificate, verified or not; nil without TLS, or if the peer sent none.
   public var shownCertificate: NIOSSLCertificate? { (try? handler(type: NIOSSLHandler.self))?.peerCertificate }
 
   /// Closes the connection without waiting for the other end to confirm the end of TLS.
