@@ -22,7 +22,7 @@ package func askAll<Question: Sendable, Answer: Sendable>(
   return try results.map { result throws(EtcdError) in try result.get() }
 }
 
-/// The outcome of a write, from a task that Ctrl-C doesn't cancel: only the answer tells what was written.
+/// Runs a write in a task that Ctrl-C doesn't cancel, because only the response tells whether it was applied.
 func uncancelledOutcome<Answer: Sendable>(
   of call: @escaping @Sendable () async throws(EtcdError) -> Answer
 ) async -> Result<Answer, EtcdError> {
@@ -30,7 +30,7 @@ func uncancelledOutcome<Answer: Sendable>(
 }
 
 extension Array {
-  /// The elements in order, in groups of at most this many.
+  /// The elements in order, in groups of at most `size`.
   func chunks(of size: Int) -> [[Element]] {
     stride(from: 0, to: count, by: size).map { Array(self[$0..<Swift.min($0 + size, count)]) }
   }

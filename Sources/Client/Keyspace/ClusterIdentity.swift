@@ -1,19 +1,19 @@
 import EtcdAPI
 
-/// The ID and the addresses by which a cluster is recognized. Neither is proof alone: clusters with default flags share
-/// their ID, and a forwarded port may lead elsewhere tomorrow.
+/// The ID and the addresses by which a cluster is recognized. Neither is proof alone: clusters started with default
+/// flags all have the same ID, and a forwarded port may be reused for another cluster.
 package struct ClusterIdentity: Sendable {
   private var id: UInt64?
-  /// The addresses at which it was reached.
+  /// The addresses at which the cluster was reached.
   private var reached: Set<Substring>
   private var advertised: Set<Substring> = []
-  /// The machine from which the addresses were reached; nil for this one.
+  /// The SSH host through which the cluster was reached; nil for a direct connection.
   private let sshHost: String?
-  /// Names the configuration on that machine from which the addresses are read.
+  /// Identifies the etcd configuration on the SSH host from which the addresses are read.
   private var configuration: String?
-  /// True if all peer URLs are loopback addresses. The ID is derived from them, so other machines have it too.
+  /// True if all peer URLs are loopback addresses. The ID is derived from them, so it is not unique across machines.
   private var isOnOneMachine = false
-  /// The CA certificates in that configuration, which tell apart clusters that were set up with the same addresses.
+  /// The configuration's CA certificates, which tell apart clusters that were set up with the same addresses.
   private var authorities: Set<[UInt8]>
   /// The names and hosts of the members.
   private var machines: Set<Substring> = []
@@ -27,7 +27,7 @@ package struct ClusterIdentity: Sendable {
     self.configuration = configuration
   }
 
-  /// Has only the endpoints if the cluster doesn't answer soon.
+  /// Asks the cluster for its members. If it doesn't answer soon, the identity consists of the endpoints only.
   package init(of etcd: any Etcd, sshHost: String? = nil) async {
     self.init(addresses: etcd.endpoints, sshHost: sshHost)
     let list = await CommandTimeout.$current.withValue(.seconds(2)) { try? await etcd.memberList(MemberListRequest()) }
@@ -65,18 +65,20 @@ package struct ClusterIdentity: Sendable {
     return !shared.isEmpty || (configuration != nil && configuration == other.configuration)
   }
 
-  /// True if the other cluster has never answered, and is the one that runs on the machine of one of these members.
+  /// True if `other` has never answered, and runs on an SSH host that also runs a member of this cluster.
   private func hasMember(onHostOf other: ClusterIdentity) -> Bool {
     guard other.id == nil, let host = other.hostOfMember, sshHost != host, machines.contains(Self.machine(host)) else {
       return false
     }
-    // If this cluster's own machine has a name that its members don't know, equal names mean nothing.
-    return hostOfMember.map { machines.contains(Self.machine($0)) } ?? true
+    guard let ownHost = hostOfMember else { return true }
+    // A matching name is evidence only if this cluster's own SSH host also appears in its member list.
+    return machines.contains(Self.machine(ownHost))
   }
 
-  /// The SSH host, unless it is only the way to the members.
+  /// The SSH host if a member runs on it; nil if it is only a jump host.
   private var hostOfMember: String? {
-    configuration != nil || reached.allSatisfy { Self.isLocal(String($0)) } ? sshHost : nil
+    let runsMember = configuration != nil || reached.allSatisfy { Self.isLocal(String($0)) }
+    return runsMember ? sshHost : nil
   }
 
   /// Reduces a URL or a host name to an IP address, or to a name without its domain.
@@ -90,8 +92,8 @@ package struct ClusterIdentity: Sendable {
   package func isCertainly(_ other: ClusterIdentity) -> Bool {
     // Separate networks often use the same private addresses.
     guard sshHost == other.sshHost else { return false }
-    let areNeighbours = !reached.isDisjoint(with: other.advertised) && !advertised.isDisjoint(with: other.reached)
-    return id != nil && id == other.id && (areNeighbours || !numericAddresses.isDisjoint(with: other.numericAddresses))
+    let listEachOther = !reached.isDisjoint(with: other.advertised) && !advertised.isDisjoint(with: other.reached)
+    return id != nil && id == other.id && (listEachOther || !numericAddresses.isDisjoint(with: other.numericAddresses))
   }
 
   /// The addresses at which the cluster was reached, with `localhost` spelled as an IP address.
@@ -99,7 +101,7 @@ package struct ClusterIdentity: Sendable {
     Set(reached.map { $0.hasPrefix("localhost:") ? $0.replacing("localhost", with: "127.0.0.1") : $0 })
   }
 
-  /// True if the endpoint leads to whichever machine connects to it.
+  /// True for a Unix socket, a loopback address or a wildcard address.
   package static func isLocal(_ endpoint: String) -> Bool {
     if endpoint.hasPrefix("unix:") || endpoint.hasPrefix("unixs:") { return true }
     return ["127.", "localhost:", "0.0.0.0:", "[::"].contains(where: address(endpoint).hasPrefix)

@@ -11,7 +11,7 @@ extension Data {
 
   package func starts(with prefix: Data) -> Bool { count >= prefix.count && compareSharedLength(with: prefix) == 0 }
 
-  /// The key that sorts first; nil if there is none.
+  /// Returns the key that sorts first, ignoring a nil argument.
   package static func first(of one: Data?, _ other: Data?) -> Data? {
     guard let one, let other else { return one ?? other }
     return other.lexicographicallyPrecedes(one) ? other : one

@@ -12,7 +12,7 @@ package enum DirectoryPath {
     directory.isEmpty || directory.last == separator ? directory : directory + [separator]
   }
 
-  /// The directories that a key is in and another key is not, the outermost first.
+  /// The directories that contain `key` but not `other`, the outermost first.
   package static func directories(of key: Data, notContaining other: Data) -> [Data] {
     let shared = zip(key, other).prefix { $0 == $1 }.count
     return key.indices.dropFirst(max(shared, 1)).filter { key[$0] == separator }.map { Data(key[...$0]) }
@@ -27,7 +27,7 @@ package enum DirectoryPath {
     }
   }
 
-  /// The same some levels further down. A prefix such as `/app` counts as the directory `/app/`.
+  /// The entry `depth` levels below `prefix` that contains `key`. The prefix `/app` counts as the directory `/app/`.
   package static func entry(of key: Data, below prefix: Data, depth: Int64) -> Data {
     var name = key.starts(with: self.prefix(of: prefix)) ? self.prefix(of: prefix) : prefix
     for _ in 0..<min(depth, Int64(key.count)) { name = entry(of: key, below: name).name }

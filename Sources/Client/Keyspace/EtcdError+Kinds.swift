@@ -10,7 +10,7 @@ extension EtcdError {
     }
   }
 
-  /// True if etcd, its gRPC layer or a proxy has refused a request for its size, or this client a response.
+  /// True if a request was too large for etcd, gRPC or a proxy, or if a response was too large for this client.
   package var isTooLarge: Bool {
     message.contains("request is too large") || message.contains("message larger than max")
   }

@@ -24,7 +24,7 @@ extension KeyChange {
     if case nil = new { .delete } else if case nil = old { .create } else { .overwrite }
   }
 
-  /// Holds if the key is unchanged since its old side was read.
+  /// A transaction condition that holds if the key is unchanged since `old` was read.
   package var condition: Compare { WriteCondition.modified(old?.modRevision ?? 0).compare(key) }
 
   package var operation: RequestOp {
@@ -49,7 +49,7 @@ extension KeyValue {
 }
 
 extension Data {
-  /// Stands for these bytes where there are too many to keep. `hashValue` would look at the first 80 only.
+  /// A hash of all bytes and of `other`, to keep in place of large data. `hashValue` covers only the first 80 bytes.
   package func fingerprint(with other: some Hashable = 0) -> Int {
     var hasher = Hasher()
     withUnsafeBytes { hasher.combine(bytes: $0) }

@@ -50,6 +50,7 @@ package struct KeyRange: Sendable, Equatable {
     end != Self.all.end && (other.end == Self.all.end || end.lexicographicallyPrecedes(other.end))
   }
 
+  /// The non-empty intersections of this range with each of `others`.
   func parts(within others: [KeyRange]) -> [KeyRange] {
     others.compactMap { other in
       if other.isSingleKey { return contains(other.key) ? other : nil }

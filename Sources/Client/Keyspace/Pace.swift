@@ -16,7 +16,7 @@ struct Pace: Sendable {
     bytes = min(max(Int(fitting), Self.bounds.lowerBound), Self.bounds.upperBound)
   }
 
-  /// A timeout shows only that the link is too slow for this size, not by how much.
+  /// Shrinks the size by a fixed factor, because a timeout doesn't show how slow the link is.
   mutating func learn(thatTimedOut size: Int) { bytes = max(min(bytes, size) / 4, Self.bounds.lowerBound) }
 }
 

@@ -15,7 +15,7 @@ package struct ClockTime: Sendable, Comparable {
   package static func - (time: ClockTime, seconds: Int) -> ClockTime { ClockTime(seconds: time.seconds - seconds) }
   package static func - (later: ClockTime, earlier: ClockTime) -> Int { later.seconds - earlier.seconds }
 
-  /// The last time at which clocks showed this.
+  /// The most recent occurrence of a time of day: today if it has passed, otherwise yesterday.
   package static func last(hour: Int, minute: Int, second: Int, before now: ClockTime = .now) -> ClockTime {
     var parts = now.parts
     parts.tm_hour = Int32(hour)
@@ -43,9 +43,9 @@ extension ClockTime: CustomStringConvertible {
   package var description: String {
     let parts = parts
     let today = Self.now.parts
-    func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-    let time = [parts.tm_hour, parts.tm_min, parts.tm_sec].map(two).joined(separator: ":")
+    func twoDigits(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
+    let time = [parts.tm_hour, parts.tm_min, parts.tm_sec].map(twoDigits).joined(separator: ":")
     if (parts.tm_year, parts.tm_yday) == (today.tm_year, today.tm_yday) { return time }
-    return "\(two(parts.tm_mon + 1))-\(two(parts.tm_mday)) \(time)"
+    return "\(twoDigits(parts.tm_mon + 1))-\(twoDigits(parts.tm_mday)) \(time)"
   }
 }

@@ -31,7 +31,8 @@ package struct KeyChanges {
   private var batch = ValueBatch()
 
   /// - Parameters:
-  ///   - oldRevision: 0 for the newest; the same goes for `newRevision`.
+  ///   - oldRevision: 0 for the newest.
+  ///   - newRevision: 0 for the newest.
   package init(
     _ range: KeyRange, _ filter: KeyFilter, on etcd: any Etcd, from oldRevision: Int64, to newRevision: Int64
   ) {
@@ -68,10 +69,11 @@ package struct KeyChanges {
     let etcd = etcd
     let revisions = revisions
     let sides = [
-      (changes.compactMap(\.old?.key), revisions.old), (changes.compactMap(\.new?.key), revisions.new),
+      (keys: changes.compactMap(\.old?.key), revision: revisions.old),
+      (keys: changes.compactMap(\.new?.key), revision: revisions.new),
     ]
     let values = try await askAll(orFail: sides) { side async throws(EtcdError) in
-      try await etcd.pairs(of: side.0, at: side.1)
+      try await etcd.pairs(of: side.keys, at: side.revision)
     }
     batch.learn(from: values.flatMap(\.values))
     return changes.compactMap { change in

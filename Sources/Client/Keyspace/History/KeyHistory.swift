@@ -7,7 +7,7 @@ import EtcdAPI
 ///     ----+---------+-----------+-----------+---------+--> revisions
 ///      the state    the events of a watch from there on
 ///
-/// Only a watch reports deleted keys, and it doesn't mark where the past ends; see ``Replay``.
+/// The history is read with a watch (see ``Replay``), because only a watch reports deleted keys.
 package struct KeyHistory {
   /// A value of a key, or its deletion.
   package struct Entry: Sendable {
@@ -45,9 +45,10 @@ package struct KeyHistory {
         $0.keysOnly = true
       })
     var extent = Extent(last: last == 0 ? now.header.revision : last)
-    let known = now.kvs.first?.modRevision ?? 0
-    let replay = Replay(
-      range: range, etcd: etcd, known: known, last: range.isSingleKey && known > 0 ? known : extent.last)
+    let knownChange = now.kvs.first?.modRevision ?? 0
+    // An existing key has no events after its last modification.
+    let lastToReplay = range.isSingleKey && knownChange > 0 ? knownChange : extent.last
+    let replay = Replay(range: range, etcd: etcd, known: knownChange, last: lastToReplay)
     var end = try await replay.run(from: 1, show)
     if case .compacted(let revision) = end {
       if revision > extent.last { throw EtcdError.compacted }

@@ -1,7 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// The past events of a watch. A silence doesn't mean that they are over: a large response may be on its way. These do:
+/// Reads past events with a watch. etcd doesn't mark the last of them, and silence may only mean that a large response
+/// is on its way. The replay is complete when one of the following arrives:
 ///
 /// - an event of the last revision, or of a later one
 /// - the answer to a progress request, from etcd 3.4.31 and 3.5.13 on; before, it could overtake the events
@@ -23,7 +24,7 @@ package struct Replay: Sendable {
 
   /// etcd's `watchBatchMaxRevs`.
   private static let batchSize = 1000
-  /// A member gives a watch the ID that was asked for. etcd's gRPC proxy doesn't, and it answers no progress request.
+  /// Used to detect etcd's gRPC proxy, which ignores the requested watch ID and answers no progress requests.
   private static let watchID: Int64 = 7
   /// etcd sends past events at this interval.
   private static let tick = Duration.milliseconds(100)
@@ -35,7 +36,7 @@ package struct Replay: Sendable {
   /// The approximate size of an event without its key and value, in bytes.
   private static let eventOverhead = 32
 
-  /// The responses of one pass wait in memory for their turn.
+  /// Limits the slices of one pass, because all their responses are buffered in memory.
   private static let slicesMax = (count: 32, bytes: 64 << 20)
 
   /// A summary of a response, from which the next slices are planned.
@@ -101,7 +102,7 @@ package struct Replay: Sendable {
     return min(Int(needed), Self.slicesMax.count, Self.slicesMax.bytes / batch.size)
   }
 
-  /// One pass. Its last slice has no end of its own, so that it can cover a long history with few events.
+  /// Reads the slices of one pass concurrently. The last slice is open-ended, to cover a long history with few events.
   private func followSlices(
     after batch: Batch, on server: Server, _ show: (KeyHistory.Entry) async throws -> Void
   ) async throws -> Progress {
@@ -128,7 +129,7 @@ package struct Replay: Sendable {
 
   /// Reads with one watch.
   private func follow(
-    from first: Int64, through last: Int64, on server: Server, until pauses: (Batch) -> Bool,
+    from first: Int64, through last: Int64, on server: Server, until shouldPause: (Batch) -> Bool,
     _ show: (KeyHistory.Entry) async throws -> Void
   ) async throws -> Progress {
     let stream = try await etcd.watch(WatchCreateRequest(range, from: first) { $0.watchID = Self.watchID })
@@ -150,9 +151,10 @@ package struct Replay: Sendable {
         let batch = Batch(response.events, after: seen)
         seen = batch?.revisions.upperBound ?? seen
         if response.created { isProxied = response.watchID != Self.watchID }
-        let confirms = server.reportsProgress && !isProxied
+        let canConfirmEnd = server.reportsProgress && !isProxied
         // A slice without events can end only by a progress answer or by a later event.
-        let isPaused = (confirms || known >= last) && seen < last && batch.map(pauses) == true
+        let canSlice = canConfirmEnd || known >= last
+        let isPaused = canSlice && seen < last && (batch.map(shouldPause) ?? false)
         // Cancel now, before etcd makes another pass for this watch.
         if isPaused { stream.cancel() }
         for event in response.events where event.kv.modRevision <= last {
@@ -161,12 +163,12 @@ package struct Replay: Sendable {
         if isPaused, let batch { return .paused(after: batch) }
         if seen >= last { return .ended(.complete) }
         if !response.created, seen >= known, response.header.revision >= last {
-          guard let batch else { return .ended(confirms ? .complete : .unconfirmed) }
-          if !batch.isFull, server.sendsFullBatches, !confirms { return .ended(.complete) }
+          guard let batch else { return .ended(canConfirmEnd ? .complete : .unconfirmed) }
+          if !batch.isFull, server.sendsFullBatches, !canConfirmEnd { return .ended(.complete) }
         }
         waiting = Task { [seen, isProxied] in
           do {
-            try await wait(on: stream, mayEnd: seen >= known, confirms: confirms, isProxied: isProxied)
+            try await wait(on: stream, mayEnd: seen >= known, canConfirmEnd: canConfirmEnd, isProxied: isProxied)
           } catch  where !Task.isCancelled {
             stream.cancel()
             throw error
@@ -182,13 +184,13 @@ package struct Replay: Sendable {
     }
   }
 
-  /// Runs between two responses. Asks for the end, and throws if the cluster has gone, for which a watch would wait.
-  private func wait(on stream: WatchStream, mayEnd: Bool, confirms: Bool, isProxied: Bool) async throws {
+  /// Requests progress notifications between two responses. Throws if the cluster is down, which a watch won't report.
+  private func wait(on stream: WatchStream, mayEnd: Bool, canConfirmEnd: Bool, isProxied: Bool) async throws {
     for ticks in 1... {
       // etcd drops the request of a watch that is still behind.
-      if mayEnd, confirms { try await stream.requestProgress() }
+      if mayEnd, canConfirmEnd { try await stream.requestProgress() }
       try await Task.sleep(for: Self.tick)
-      if mayEnd, !confirms, ticks.isMultiple(of: Self.ticksPerProbe) {
+      if mayEnd, !canConfirmEnd, ticks.isMultiple(of: Self.ticksPerProbe) {
         // etcd opens no watch while it reads history. The progress answer then queues behind what it has read.
         try await etcd.watch(.with { $0.key = range.key }).cancel()
         try await Task.sleep(for: Self.tick)
@@ -217,7 +219,7 @@ package struct Replay: Sendable {
         version = try await etcd.call(RPCs.status, StatusRequest()).version
       } catch {
         guard error.code == .permissionDenied else { throw error }
-        // Only recent releases keep their status from users.
+        // Only recent releases deny the status call to ordinary users.
         reportsProgress = true
         return
       }

@@ -1,4 +1,4 @@
-/// The times at which the newest revision was seen. etcd keeps none, so a prompt notes them while it is open.
+/// Maps revisions to times. etcd stores no timestamps, so an interactive session samples the newest revision.
 ///
 ///     time        10:00:00   :01   :02            10:30:00   :01
 ///     revision           7     7     9   suspended      40    41
@@ -6,7 +6,7 @@
 ///     at 10:00:01     7
 ///     revision 8      about 10:00:02
 ///     revision 12     between 10:00:02 and 10:30:00
-///     revision 5      unknown, like everything before the first note
+///     revision 5      unknown, like everything before the first sample
 package struct RevisionTimes: Sendable {
   /// A revision that was the newest from `first` until `last`, at least.
   private struct Sample {
@@ -20,17 +20,20 @@ package struct RevisionTimes: Sendable {
   /// If samples are more than this many seconds apart, a revision's time is uncertain.
   private static let gapMax = 5
 
-  /// In order.
+  /// Oldest first.
   private var samples: [Sample] = []
 
   package init() {}
 
-  /// - Parameter revision: the newest at this time, on the member that is the furthest.
+  /// - Parameter revision: the newest revision of any member at `time`.
   package mutating func note(_ revision: Int64, at time: ClockTime) {
-    if let last = samples.last {
+    if let latest = samples.last {
       // A member that is behind has answered, or the clock was set back.
-      if revision < last.revision || time < last.last { return }
-      if revision == last.revision { return samples[samples.count - 1].last = time }
+      if revision < latest.revision || time < latest.last { return }
+      if revision == latest.revision {
+        samples[samples.count - 1].last = time
+        return
+      }
       if samples.count == Self.samplesMax { samples.removeFirst(Self.samplesMax / 10) }
     }
     samples.append(Sample(revision: revision, first: time, last: time))
@@ -39,15 +42,15 @@ package struct RevisionTimes: Sendable {
   /// True if the time of some revision is known.
   package var hasTimes: Bool { samples.count > 1 }
 
-  /// The newest revision that has been noted.
+  /// The newest revision that has been recorded.
   package var newest: Int64? { samples.last?.revision }
 
-  /// The time since which revisions have been noted.
+  /// The time since which revisions have been recorded.
   package var start: ClockTime? { samples.first?.first }
 
   /// The newest revision at a time, as far as it is known.
   ///
-  /// - Returns: nil if the time is before ``start``. `lastSeen` is set if nothing was heard around that time.
+  /// - Returns: nil if `time` is before ``start``. `lastSeen` is set if no sample was taken around `time`.
   package func revision(at time: ClockTime) -> (revision: Int64, lastSeen: ClockTime?)? {
     guard let index = samples.lastIndex(where: { $0.first <= time }) else { return nil }
     let found = samples[index]

@@ -9,15 +9,15 @@ package enum Kine {
     """
   package static let remedy = "change objects with kubectl, and check or back up kine's database with its own tools"
 
-  /// With this reach, ``PageRanges`` guesses no ends. kine needs three requests for a range that ends inside a
-  /// directory.
+  /// The number of keys that the range of one page may span. It is so large that ``PageRanges`` never shortens a range,
+  /// because kine needs three requests for a range that ends inside a directory.
   static let reach = Int.max / 2
 
   package static func isListed(in members: [Member]) -> Bool {
     members.count == 1 && members[0].id == 0 && members[0].name == "kine"
   }
 
-  /// kine's refusals have no common status code, so only its member list can confirm this.
+  /// True if the error looks like a refusal by kine. Only the member list can confirm that the server is kine.
   package static func mayHaveSent(_ error: EtcdError) -> Bool {
     error.code == .unimplemented || ["not supported", "unsupported"].contains(where: error.message.contains)
   }
@@ -29,5 +29,8 @@ package enum Kine {
 
 extension Etcd {
   /// True once a ``KineAdapter`` has found that its server is kine.
-  package var isKine: Bool { (self as? KineAdapter)?.hasFoundKine ?? (self as? any EtcdWrapper)?.base.isKine ?? false }
+  package var isKine: Bool {
+    if let adapter = self as? KineAdapter { return adapter.hasFoundKine }
+    return (self as? any EtcdWrapper)?.base.isKine ?? false
+  }
 }

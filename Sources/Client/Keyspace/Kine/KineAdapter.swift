@@ -13,7 +13,7 @@ package final class KineAdapter: EtcdWrapper {
 
   package let base: any Etcd
   private let watchWithoutID: OpenWatch
-  /// Nil until a response has shown whether the server is kine.
+  /// Whether the server is kine; nil until a response has shown it.
   private let verdict = Mutex<Bool?>(nil)
 
   /// - Parameter watchWithoutID: opens a watch at `base`, and lets the server choose its ID.
@@ -33,7 +33,7 @@ package final class KineAdapter: EtcdWrapper {
     }
     if Request.self == RangeRequest.self { return try await read(request as! RangeRequest) as! Response }
     if Request.self == PutRequest.self { return try await write(request as! PutRequest) as! Response }
-    if Request.self == TxnRequest.self, (request as! TxnRequest).isMisreadByKine, try await findsKine() {
+    if Request.self == TxnRequest.self, (request as! TxnRequest).isMisreadByKine, try await detectKine() {
       throw Kine.refusal("kine cannot run a transaction that involves several keys")
     }
     return try await base.call(rpc, request, at: nil)
@@ -44,9 +44,9 @@ package final class KineAdapter: EtcdWrapper {
       do throws(EtcdError) {
         return try await base.watch(request)
       } catch {
-        // kine 0.13 ignores a watch with an ID, which later releases refuse.
+        // kine 0.13 never answers a watch request that has an ID, and later releases refuse it.
         guard Kine.mayHaveSent(error) || error.code == .deadlineExceeded,
-          await CommandTimeout.$current.withValue(.seconds(1), operation: { try? await findsKine() }) == true
+          await CommandTimeout.$current.withValue(.seconds(1), operation: { try? await detectKine() }) == true
         else { throw error }
       }
     }
@@ -57,21 +57,21 @@ package final class KineAdapter: EtcdWrapper {
     if !hasFoundKine {
       switch await outcome(of: { () async throws(EtcdError) in try await base.range(request) }) {
       case .success(let response):
-        guard try await findsKine(after: response.header) else { return response }
+        guard try await detectKine(after: response.header) else { return response }
       case .failure(let error):
         // The advice for a compacted revision depends on the server.
-        if error.is(.compacted) { _ = try? await findsKine() }
+        if error.is(.compacted) { _ = try? await detectKine() }
         // The errors of kine's database have no code.
-        guard Kine.mayHaveSent(error) || error.code == .unknown, try await findsKine() else { throw error }
+        guard Kine.mayHaveSent(error) || error.code == .unknown, try await detectKine() else { throw error }
       }
     }
     return try await KineReader(kine: base).read(request)
   }
 
-  /// kine reports success for every put, but overwrites a key only if that key was the last one to be written.
+  /// Puts a key, and on kine reads it back: kine always reports success, but overwrites only the last key written.
   private func write(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
     let response = try await base.put(request)
-    guard try await findsKine(after: response.header) else { return response }
+    guard try await detectKine(after: response.header) else { return response }
     let stored = try await read(RangeRequest(KeyRange(key: request.key), at: response.header.revision)).kvs.first
     guard stored?.value == request.value, stored?.lease == request.lease else {
       throw Kine.refusal("kine did not overwrite the existing key")
@@ -79,13 +79,13 @@ package final class KineAdapter: EtcdWrapper {
     return response
   }
 
-  /// kine's responses have no cluster ID.
-  private func findsKine(after header: ResponseHeader) async throws(EtcdError) -> Bool {
+  /// Returns whether the server is kine. A header with a cluster ID rules that out without another request.
+  private func detectKine(after header: ResponseHeader) async throws(EtcdError) -> Bool {
     if header.clusterID != 0 { verdict.withLock { $0 = false } }
-    return try await findsKine()
+    return try await detectKine()
   }
 
-  private func findsKine() async throws(EtcdError) -> Bool {
+  private func detectKine() async throws(EtcdError) -> Bool {
     if let known = verdict.withLock({ $0 }) { return known }
     var isListed = false
     do throws(EtcdError) {
@@ -100,7 +100,7 @@ package final class KineAdapter: EtcdWrapper {
 }
 
 extension TxnRequest {
-  /// kine recognises the transactions of Kubernetes by their shape, and assumes that each is about a single key.
+  /// True if kine would mistake this transaction for one of Kubernetes' single-key ones, which it recognises by shape.
   fileprivate var isMisreadByKine: Bool {
     let written: KeyRange
     switch success.last?.request {
@@ -109,7 +109,7 @@ extension TxnRequest {
     default: return false
     }
     if compare.isEmpty, success.count == 2, case .requestRange = success[0].request { return !written.isSingleKey }
-    return compare.count == 1 && compare[0].target == .mod && compare[0].result == .equal && success.count == 1
-      && written != KeyRange(key: compare[0].key)
+    let comparesOneRevision = compare.count == 1 && compare[0].target == .mod && compare[0].result == .equal
+    return comparesOneRevision && success.count == 1 && written != KeyRange(key: compare[0].key)
   }
 }

@@ -58,7 +58,7 @@ struct KineReader {
     }
   }
 
-  /// Nil if the event is outside the watched range.
+  /// Converts an event to the form that etcd sends. Returns nil if its key is outside the watched range.
   private static func event(_ received: Event, for request: WatchCreateRequest) -> Event? {
     guard request.range.contains(received.kv.key) else { return nil }
     var event = received
@@ -83,7 +83,8 @@ struct KineReader {
     }
   }
 
-  /// kine matches keys with SQL's LIKE, which has wildcards and may ignore case.
+  /// Throws if a returned key is outside `range`. kine matches with SQL's LIKE, which has wildcards and may ignore
+  /// case.
   private static func check(_ response: RangeResponse, isWithin range: KeyRange) throws(EtcdError) {
     if response.kvs.allSatisfy({ range.contains($0.key) }) { return }
     throw Kine.refusal(
@@ -116,7 +117,8 @@ struct KineReader {
     return response
   }
 
-  /// If `countOnly` finds no keys, kine 0.14 counts the whole directory instead.
+  /// Counts the keys from `key` on. Avoids `countOnly`, with which kine 0.14 counts the whole directory if none is
+  /// left.
   private func count(_ model: RangeRequest, from key: Data, in directory: KeyRange) async throws(EtcdError) -> Int64 {
     var request = model
     request.key = key
@@ -127,7 +129,7 @@ struct KineReader {
   private func rest(of directory: KeyRange, _ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
     var response = try await send(request)
     try Self.check(response, isWithin: directory)
-    // kine 0.13 starts after the first key of a range.
+    // kine 0.13 omits the start key of a range, so that key is read separately.
     guard request.key != directory.key, request.key.last != 0, response.kvs.first?.key != request.key,
       let first = try await kine.range(RangeRequest(KeyRange(key: request.key), at: request.revision)).kvs.first,
       first.key == request.key
@@ -151,7 +153,7 @@ struct KineReader {
     return Self.root
   }
 
-  /// Only kine 0.16.3 and later reveal such keys.
+  /// True if `range` has keys that don't begin with a slash. Only kine 0.16.3 and later list such keys.
   private func hasKeysOutsideRoot(in range: KeyRange) async throws(EtcdError) -> Bool {
     for part in range.parts(within: Self.outsideRoot) {
       let found = try await kine.range(RangeRequest(part) { $0.limit = 3 }).kvs

@@ -8,8 +8,8 @@ import EtcdAPI
 ///     read 1    the first keys: /a, /d/1, /d/2 …         /d/ fills the page, so the rest of it is skipped
 ///     read 2    [/d0 /e) [/e /f) [/f /g) … [/z /{) [/{ …     the first keys of each gap: /e/1, /k, /x/1
 ///
-/// Large directories often have large neighbours. So the keys after one are split into gaps, which are read at once,
-/// and twenty directories take four or five round trips. Whatever the layout, the cost is bounded:
+/// Large directories often have large neighbours. So the unread range after a large directory is split into "gaps",
+/// which are read concurrently. Twenty directories take four or five round trips. For any layout, the cost is bounded:
 ///
 /// - No key is read twice.
 /// - Splitting adds at most `freeSplits` gaps, and one more for every `keysPerSplit` keys.
@@ -21,11 +21,11 @@ package struct DirectoryLister {
     package let isDirectory: Bool
     /// Whether a key has exactly this name. That can be true of a directory too.
     package let isKey: Bool
-    /// Nil for a directory that wasn't read in one piece.
+    /// The number of keys in the entry; nil for a directory that wasn't read in one piece.
     package var keyCount: Int?
   }
 
-  /// The knowledge about a part of the level.
+  /// A part of the listing: an entry that was found, or a range that is still unread.
   private enum Part {
     case entry(Entry)
     case gap(Gap)
@@ -45,12 +45,12 @@ package struct DirectoryLister {
     var receivedCount = 0
   }
 
-  /// Enough for most levels, and cheap to read.
+  /// The size of the first page, which covers most directories and is cheap to read.
   private static let firstLimit: Int64 = 100
   private static let limitMax: Int64 = 25_000
   /// Less than the 128 calls that nginx allows at once on a connection.
   private static let gapsMax = 100
-  /// etcd counts all keys in the range of a request, and so counts them once more in each generation.
+  /// Limits repeated splitting, because etcd counts all keys in a gap again after each split.
   private static let generationsMax = 6
   private static let freeSplits = 200
   private static let keysPerSplit = 500
@@ -124,7 +124,7 @@ package struct DirectoryLister {
   }
 
   private mutating func readFirstGaps(keyLimit: Int64 = .max) async throws(EtcdError) {
-    // A node in this process answers without waiting, and wouldn't notice.
+    // An embedded node answers without suspending, so it wouldn't notice the cancellation.
     if Task.isCancelled { throw .cancelled }
     var gaps: [Gap] = []
     var keysLeft = min(keyLimit, limitMax)
@@ -227,7 +227,7 @@ package struct DirectoryLister {
     let starts =
       [rest.key] + neighbours.beginnings(amongKeys: unreadCount).filter { $0 != rest.key && rest.contains($0) }
     let isAffordable = starts.count - 1 <= splitsLeft && starts.count * Self.keysPerRequest <= unreadCount
-    // For each request, kine's database goes through the rest of the directory. So one long read is the cheapest.
+    // kine scans the rest of the directory for each request, so splitting would only add to its work.
     guard isAffordable, gap.generation < Self.generationsMax, !etcd.isKine else {
       return [Gap(ranges: PageRanges(rest), limit: gap.limit, previous: directory, generation: gap.generation)]
     }

@@ -1,6 +1,6 @@
 import Essentials
 
-/// The keys of an entry in a directory, added up.
+/// The number and total size of the keys under one entry of a directory.
 package struct EntryUsage: Sendable, Equatable {
   /// A key, or a directory with its slash.
   package var name: Data
@@ -14,8 +14,8 @@ package struct EntryUsage: Sendable, Equatable {
   }
 
   package mutating func add(_ other: EntryUsage) {
-    count = count + other.count
-    keyBytes = keyBytes + other.keyBytes
-    valueBytes = valueBytes + other.valueBytes
+    count += other.count
+    keyBytes += other.keyBytes
+    valueBytes += other.valueBytes
   }
 }

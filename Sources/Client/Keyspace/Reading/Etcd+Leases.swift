@@ -13,12 +13,12 @@ extension Etcd {
     return try await leaseTimeToLive(.with { $0.id = id }).grantedTtl
   }
 
-  /// These leases, except those that have expired meanwhile.
+  /// Looks up leases by ID, omitting those that have expired.
   package func leases(_ ids: [Int64], withKeys: Bool = true) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
     var leases: [LeaseTimeToLiveResponse] = []
     // Limits the number of requests that the server gets at once.
-    for some in ids.chunks(of: 64) {
-      let found = try await askAll(orFail: some) { id async throws(EtcdError) in
+    for batch in ids.chunks(of: 64) {
+      let found = try await askAll(orFail: batch) { id async throws(EtcdError) in
         try await leaseTimeToLive(
           .with {
             $0.id = id

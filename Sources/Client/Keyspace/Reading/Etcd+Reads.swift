@@ -2,10 +2,10 @@ import Essentials
 import EtcdAPI
 
 extension Etcd {
-  /// Makes several reads at once. Those without a revision all see the same one, which their headers name.
+  /// Makes several reads concurrently. All requests for the newest revision are answered at the same revision.
   ///
-  /// A transaction would take fewer calls, but etcd 3.5.0 to 3.5.4 crash if the client of one that only reads goes away
-  /// (etcd#14149), and releases up to 3.5.6 refuse it when the database is full.
+  /// A transaction would take fewer calls, but etcd 3.5.0 to 3.5.4 crash if a client disconnects during a read-only
+  /// transaction (etcd#14149), and releases up to 3.5.6 refuse such a transaction when the database is full.
   package func ranges(_ requests: [RangeRequest]) async throws(EtcdError) -> [RangeResponse] {
     let newest = requests.indices.filter { requests[$0].revision == 0 }
     guard newest.count > 1 else { return try await separateRanges(requests) }
@@ -23,13 +23,13 @@ extension Etcd {
     if requests.count == 1 { return [try await range(requests[0])] }
     var responses: [RangeResponse] = []
     // nginx allows 128 calls at once on a connection.
-    for some in requests.chunks(of: 128) {
-      responses += try await askAll(orFail: some) { request async throws(EtcdError) in try await range(request) }
+    for batch in requests.chunks(of: 128) {
+      responses += try await askAll(orFail: batch) { request async throws(EtcdError) in try await range(request) }
     }
     return responses
   }
 
-  /// Reads the keys that exist among the given ones. Neighbours in the store take one call together.
+  /// Reads those of `keys` that exist. Keys that are adjacent in the store are read with one range request.
   ///
   /// - Parameter revision: 0 for the newest, which may change between the calls.
   package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> KeyMap<KeyValue> {
@@ -37,7 +37,7 @@ extension Etcd {
       var (ranges, mayHaveOthers) = try await runs(of: keys, at: revision)
       var lookup = KeyLookup(on: self, at: revision, keepsRevision: false)
       if mayHaveOthers, ranges.count > KeyLookup.groupMin {
-        // The keys alternate with others. Reading those too may cost less than a request for each run.
+        // The wanted keys are interleaved with others. Scanning all may cost less than a request for each range.
         try await lookup.expect(keys)
         let unread = lookup.lastKnown + [0]
         ranges.removeAll { $0.key.lexicographicallyPrecedes(unread) && !$0.contains(unread) }
@@ -48,7 +48,7 @@ extension Etcd {
       var wanted = keys[...]
       for response in responses {
         for kv in response.kvs {
-          while mayHaveOthers, wanted.first?.lexicographicallyPrecedes(kv.key) == true { wanted.removeFirst() }
+          while mayHaveOthers, let next = wanted.first, next.lexicographicallyPrecedes(kv.key) { wanted.removeFirst() }
           if !mayHaveOthers || wanted.first == kv.key { found[kv.key] = kv }
         }
       }
@@ -57,13 +57,13 @@ extension Etcd {
       guard keys.count > 1, await suggestsSmallerRead(after: error) else { throw error }
     }
     var found: KeyMap<KeyValue> = [:]
-    for some in keys.chunks(of: max(1, keys.count / 16)) {
-      found.merge(try await pairs(of: some, at: revision)) { first, _ in first }
+    for batch in keys.chunks(of: max(1, keys.count / 16)) {
+      found.merge(try await pairs(of: batch, at: revision)) { first, _ in first }
     }
     return found
   }
 
-  /// Nil if the key is missing or the revision is compacted.
+  /// Reads a key at a revision. Returns nil if the key is missing or the revision is compacted.
   package func readablePair(_ key: Data, at revision: Int64) async throws(EtcdError) -> KeyValue? {
     do throws(EtcdError) {
       return try await pairs(of: [key], at: revision)[key]
@@ -73,8 +73,8 @@ extension Etcd {
     }
   }
 
-  /// Ranges that contain these keys, as far as they exist. If the keys ascend, the ranges may also contain other keys,
-  /// but no more than were asked for.
+  /// Returns ranges that cover all existing `keys`. If `keys` is sorted, the ranges may also contain up to `keys.count`
+  /// unwanted keys, which `mayHaveOthers` indicates.
   ///
   /// - Parameter splitsLeft: how often the keys may still be divided to find ranges that the user may read. The limit
   ///   saves round trips for a user who was granted each key separately.
@@ -90,7 +90,7 @@ extension Etcd {
     var request = RangeRequest(whole, at: revision)
     let span: RangeResponse
     do throws(EtcdError) {
-      // A count comes from etcd's index, while before 3.7 even names are read from its file.
+      // Count first: a count comes from etcd's in-memory index, while before 3.7 a keys-only read goes to the disk.
       request.countOnly = true
       let count = try await range(request).count
       if count <= keys.count { return (count == 0 ? [] : [whole], true) }
@@ -116,8 +116,8 @@ extension Etcd {
     return (runs + keys.filter { last.lexicographicallyPrecedes($0) }.map { KeyRange(key: $0) }, true)
   }
 
-  /// The index of an ascending key that has the least in common with its predecessor; the middle one, if there are
-  /// several. Permissions are usually granted on prefixes.
+  /// Guesses where the permissions change in sorted keys, given that they are usually granted on prefixes. Returns the
+  /// index of the key that shares the shortest prefix with its predecessor, or the middle one of several such keys.
   private static func likelyPermissionBoundary(in keys: [Data]) -> Int {
     let commonLength = zip(keys[0], keys[keys.count - 1]).prefix { $0 == $1 }.count
     let boundaries = keys.indices.dropFirst().filter {
@@ -137,8 +137,8 @@ extension Etcd {
       ).header.revision
     } catch {
       guard error.code == .permissionDenied else { throw error }
-      // Every user may send an empty transaction. It is only the second choice, because a member that is behind answers
-      // it as well.
+      // Every user may send an empty transaction. This is only the fallback, because a lagging member answers it with a
+      // stale revision.
       return try await txn(TxnRequest()).header.revision
     }
   }
@@ -147,7 +147,7 @@ extension Etcd {
   ///
   /// etcd reports it only to a watch that asks for an older revision.
   ///
-  /// - Parameter key: one that the user may read.
+  /// - Parameter key: any key that the user may read.
   package func oldestRevision(watching key: Data = Data([0])) async -> Int64? {
     let request = WatchCreateRequest.with {
       $0.key = key

@@ -48,7 +48,7 @@ package struct FilteredScan {
     return page
   }
 
-  /// Reads to the end, and reports each entry in key order: what a pattern matches, or else what is below a prefix.
+  /// Reads all keys and reports their usage, grouped by the pattern's match, or else by their entry below `prefix`.
   ///
   /// - Parameter visit: receives each page.
   package mutating func measure(
@@ -60,7 +60,10 @@ package struct FilteredScan {
       visit(page)
       for kv in page {
         let name = filter.match(in: kv.key) ?? DirectoryPath.entry(of: kv.key, below: prefix).name
-        if name != entry?.name, let done = exchange(&entry, with: EntryUsage(name: name)) { report(done) }
+        if name != entry?.name {
+          if let finished = entry { report(finished) }
+          entry = EntryUsage(name: name)
+        }
         entry!.count += 1
         entry!.keyBytes += kv.key.count
         entry!.valueBytes += kv.value.count

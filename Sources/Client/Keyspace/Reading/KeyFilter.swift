@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 
-/// Narrows a range to the keys that a pattern selects, and that no exclusion does. etcd can only select by range.
+/// Selects the keys that match a pattern and no exclusion. It runs on the client, as etcd can only select by range.
 ///
 /// A pattern that matches a directory selects all keys in it.
 package struct KeyFilter: Sendable {
@@ -30,12 +30,12 @@ package struct KeyFilter: Sendable {
 
   package func keys(in page: [KeyValue]) -> [KeyValue] { isEmpty ? page : page.filter { contains($0.key) } }
 
-  /// The same watch without the events of other keys.
+  /// Returns a stream that delivers only the events of selected keys.
   package func applied(to stream: WatchStream) -> WatchStream {
     if isEmpty { return stream }
     return stream.replacingResponses { () async throws(EtcdError) in
       while var response = try await stream.responses.next() {
-        // A response without events is a progress report, so none may lose all of its events.
+        // Progress notifications pass through. A response that the filter empties would look like one, so drop it.
         if response.events.isEmpty { return response }
         response.events.removeAll { !contains($0.kv.key) }
         if !response.events.isEmpty { return response }

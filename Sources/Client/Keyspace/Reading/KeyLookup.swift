@@ -3,15 +3,15 @@ import EtcdAPI
 
 /// Finds the stored pairs of very many keys, in any order, with few round trips.
 ///
-/// The caller announces a group of keys, and then asks for them a page at a time. One scan from the group's lowest key
-/// to its highest answers for all of them. It jumps over a long run of other keys. If the span still holds too much
-/// else, the scan stops, and the keys after it are read by their names.
+/// The caller announces a group of keys with ``expect(_:)``, and then asks for them a page at a time. The group is
+/// prefetched with one scan from its lowest key to its highest, which jumps over long runs of unrelated keys. If the
+/// scan would still read too much unrelated data, it stops, and the remaining keys are read individually.
 package struct KeyLookup {
-  /// Fewer keys take two round trips by their names.
+  /// Groups up to this size are not scanned, because reading their keys individually takes only two round trips.
   static let groupMin = 256
   /// The scan may read this much for each key of the group. A request for one key costs about as much.
   private static let bytesPerKey = 4096
-  /// More than one value, since a jump costs a few round trips.
+  /// The unrelated data to read before jumping ahead. It exceeds one value, since a jump costs a few round trips.
   private static let bytesBeforeJump = 1536 << 10
   /// The approximate size of a pair without its key and value, in bytes.
   private static let pairOverhead = 64
@@ -27,7 +27,7 @@ package struct KeyLookup {
 
   /// - Parameters:
   ///   - revision: 0 for the newest.
-  ///   - keepsRevision: scans for all groups at the revision of the first, and so not through what the caller writes.
+  ///   - keepsRevision: scans all groups at the revision of the first, to avoid reading the caller's own writes.
   package init(on etcd: any Etcd, at revision: Int64, keepsRevision: Bool) {
     self.etcd = etcd
     self.revision = revision
@@ -35,7 +35,7 @@ package struct KeyLookup {
     scannedRevision = revision
   }
 
-  /// Replaces the group.
+  /// Prefetches a new group of keys, and forgets the previous group.
   package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
     found = [:]
     lastKnown = Data()
@@ -62,7 +62,7 @@ package struct KeyLookup {
     return pairs
   }
 
-  /// Returns the keys that are worth another scan.
+  /// Scans for `keys`. Returns the remaining keys if the scan should jump ahead to them, and otherwise none.
   private mutating func scan(for keys: [Data]) async throws(EtcdError) -> [Data] {
     guard let lowest = keys.min(by: { $0.lexicographicallyPrecedes($1) }), !lowest.isEmpty,
       let highest = keys.max(by: { $0.lexicographicallyPrecedes($1) })
@@ -83,10 +83,11 @@ package struct KeyLookup {
         }
       }
       lastKnown = page[page.count - 1].key
-      count = count + page.count
-      if count < scan.count, bytes / count * scan.count > keys.count * Self.bytesPerKey { return [] }
+      count += page.count
+      let estimatedTotalBytes = bytes / count * scan.count
+      if count < scan.count, estimatedTotalBytes > keys.count * Self.bytesPerKey { return [] }
       guard bytes - gap.bytesBefore > Self.bytesBeforeJump else { continue }
-      // Among keys that don't exist yet, a jump wouldn't lead far.
+      // Jump only if no wanted key was missing from the gap. Otherwise the next one is probably close.
       let rest = keys.filter { gap.start.lexicographicallyPrecedes($0) }
       if rest.allSatisfy({ lastKnown.lexicographicallyPrecedes($0) }) { return rest }
       gap = (lastKnown, bytes)

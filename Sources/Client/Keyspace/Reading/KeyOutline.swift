@@ -37,7 +37,8 @@ package struct KeyOutline {
       path = entry
       depth += 1
     }
-    if isKey, key.last == DirectoryPath.separator, key.count > 1 || !prefix.isEmpty {
+    let isRootKey = key.count == 1 && prefix.isEmpty
+    if isKey, key.last == DirectoryPath.separator, !isRootKey {
       lines.append(Line(depth: depth, name: Data(".".utf8)))
     }
     return lines

@@ -1,20 +1,21 @@
 import Essentials
 
-/// A pattern for keys, like a shell's for files: `*` is any text without a slash, `?` one byte, `[a-z]` one of these,
-/// `\*` a star.
+/// A glob pattern for keys: `*` matches any text without a slash, `?` one byte, `[a-z]` one byte of a set, and `\*` a
+/// literal star.
 ///
-///     port        /port  /app/port                the last segment
-///     db/*        /app/db/host                    the last two
-///     /app/*      /app/name                       all from the first slash
+///     pattern     matches                 compared with
+///     port        /port  /app/port        the last segment
+///     db/*        /app/db/host            the last two segments
+///     /app/*      /app/name               the whole key
 package struct KeyPattern: Sendable {
   private enum Part: Equatable {
     case byte(UInt8)
-    case any
-    case run
+    case anyByte
+    case star
     case set([ClosedRange<UInt8>], isNegated: Bool)
   }
 
-  /// Indexing `Data` byte by byte would take most of the time.
+  /// Matching works on raw bytes, because indexing `Data` is slow.
   private typealias Bytes = Slice<UnsafeRawBufferPointer>
 
   private var parts: [Part]
@@ -45,8 +46,8 @@ package struct KeyPattern: Sendable {
     var rest = text[...]
     while let byte = rest.popFirst() {
       switch byte {
-      case UInt8(ascii: "*"): if parts.last != .run { parts.append(.run) }
-      case UInt8(ascii: "?"): parts.append(.any)
+      case UInt8(ascii: "*"): if parts.last != .star { parts.append(.star) }
+      case UInt8(ascii: "?"): parts.append(.anyByte)
       case UInt8(ascii: "\\") where !rest.isEmpty: parts.append(.byte(rest.removeFirst()))
       case UInt8(ascii: "["): parts.append(Self.set(&rest) ?? .byte(byte))
       default: parts.append(.byte(byte))
@@ -126,7 +127,7 @@ package struct KeyPattern: Sendable {
     /// The last `*`, and the position where the text after it was tried.
     var retry: (part: Int, position: Int)?
     while position < key.endIndex {
-      if part < parts.count, case .run = parts[part] {
+      if part < parts.count, case .star = parts[part] {
         retry = (part, position)
         part += 1
       } else if part < parts.count, matches(key[position], parts[part]) {
@@ -140,14 +141,14 @@ package struct KeyPattern: Sendable {
         return false
       }
     }
-    return parts[part...].allSatisfy { $0 == .run }
+    return parts[part...].allSatisfy { $0 == .star }
   }
 
   private func matches(_ byte: UInt8, _ part: Part) -> Bool {
     switch part {
     case .byte(let expected): byte == expected
-    case .any: byte != separator
-    case .run: false
+    case .anyByte: byte != separator
+    case .star: false
     case .set(let ranges, let isNegated):
       byte != separator && ranges.contains { $0.contains(byte) } != isNegated
     }

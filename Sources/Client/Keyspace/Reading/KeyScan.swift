@@ -4,22 +4,21 @@ import EtcdAPI
 /// Reads every key of a range in order, one page at a time, all at the same revision. It returns as many keys as
 /// the server has counted for the first page, or throws.
 ///
-/// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends. A page with far
-/// larger values than expected is refused by its length, and asked for again, to be taken in parts as it arrives.
+/// The page size adapts to the size of the values and the speed of the link. ``PageRanges`` chooses where each page's
+/// range ends. A response that is far larger than expected is rejected, and requested again to be decoded in parts.
 ///
 /// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest. If it
-/// can't, small values are read with several requests at once, and large values in bulk pages, which are taken in parts.
-/// If any of this fails, the scan continues after its last key with one small page at a time. So only that way has to
-/// deal with errors.
+/// can't, small values are read with concurrent requests, and large values in bulk pages, which are decoded in parts.
+/// If any of this fails, the scan continues after its last key with one small page at a time, so only that mode has to
+/// handle errors.
 ///
-/// If the revision is compacted meanwhile, a later one takes its place, provided that the unread keys are the same
-/// there.
+/// If the revision is compacted meanwhile, the scan moves to a later one, provided that the unread keys are unchanged.
 package struct KeyScan {
   /// The bytes of values to print at a time. Their text can be several times as large, and is copied on its way out.
   package static let printedBytes = 1 << 20
 
   package typealias Progress = (done: Int, total: Int)
-  /// Is told how many keys a scan has returned, whenever its caller asks for more.
+  /// Receives the progress of a scan each time its caller asks for more keys.
   @TaskLocal package static var observer: Observer<Progress>?
 
   private typealias Page = (response: RangeResponse, time: Duration)
@@ -37,7 +36,7 @@ package struct KeyScan {
     /// The server holds a bulk page in memory. Here, flow control limits how much of it is buffered.
     var bytesInBulkPage = 32 << 20
 
-    /// Fewer than fit into a page, since a guess is rarely exact.
+    /// The number of keys to aim for in a page's range: less than a full page, since the range's end is a guess.
     var keysInRange: Int { keysInPage * 4 / 5 }
   }
 
@@ -67,15 +66,15 @@ package struct KeyScan {
   private var pending: ArraySlice<KeyValue> = []
   private var request = RangeRequest()
   private var pace = Pace()
-  /// Reads the pages of one key once a page has run out of time, since those can't be made smaller.
-  private var patientReader: (any RemoteReader)?
-  /// The average in the last page, with its value.
+  /// Set after a timeout. It reads single-key pages, which can't be made smaller, for as long as bytes keep arriving.
+  private var slowLinkReader: (any RemoteReader)?
+  /// The average size of a key and its value in the last page.
   private var bytesPerKey = 1
   private var returnedCount = 0
   /// False once the scan has moved on to a revision that may have other keys.
   private var isCountValid = true
-  /// Pages don't grow until this many keys have been returned, since a page that reached so far was too large.
-  private var carefulCount = 0
+  /// Pages don't grow until this many keys have been returned, which is where an oversized page would have ended.
+  private var growthResumesAt = 0
   private let afterCompaction: (@Sendable () -> Void)?
   /// The number of keys in the range, and the header of its response; known after the first page.
   package private(set) var count = 0
@@ -92,11 +91,14 @@ package struct KeyScan {
     _ range: KeyRange, on etcd: any Etcd, at revision: Int64 = 0, keysOnly: Bool = false, firstLimit: Int? = nil,
     afterCompaction: (@Sendable () -> Void)? = nil
   ) {
-    (self.etcd, self.revision) = (etcd, revision)
+    self.etcd = etcd
+    self.revision = revision
     ranges = PageRanges(range)
     self.afterCompaction = revision == 0 ? afterCompaction : nil
-    (request.revision, request.keysOnly) = (revision, keysOnly)
-    request.limit = range.isSingleKey ? 0 : Int64(firstLimit ?? (keysOnly ? 1000 : 32))
+    request.revision = revision
+    request.keysOnly = keysOnly
+    let defaultLimit = keysOnly ? 1000 : 32
+    request.limit = range.isSingleKey ? 0 : Int64(firstLimit ?? defaultLimit)
   }
 
   /// Returns the next keys; nil after the last.
@@ -128,7 +130,7 @@ package struct KeyScan {
 
   private mutating func receive() async throws(EtcdError) -> [KeyValue]? {
     while !isAtEnd {
-      // A node in this process answers without waiting, as a page does that has come early. Neither would notice.
+      // Embedded nodes and prefetched pages answer without suspending, so they wouldn't notice the cancellation.
       if Task.isCancelled { throw .cancelled }
       await endTrialIfFast()
       let keys =
@@ -140,7 +142,7 @@ package struct KeyScan {
           try await nextPage()
         }
       returnedCount += keys.count
-      // Before the last page is returned, so that a command doesn't act on it.
+      // Check before returning the last page, so that no command acts on an incomplete result.
       if isAtEnd, isCountValid { try EtcdError.checkComplete(returnedCount, of: count) }
       if !keys.isEmpty { return keys }
     }
@@ -159,16 +161,20 @@ package struct KeyScan {
     guard let (response, time) = page else { return [] }
     let size = Self.size(of: response)
     if header == nil {
-      (count, header) = (Int(response.count), response.header)
+      count = Int(response.count)
+      header = response.header
     } else if case .trial(let bytes, let earlier) = mode {
-      // Without the first page, which waits for the connection and for the count of all keys.
+      // The first page is not measured, because its time includes connecting and counting all keys.
       mode = .trial(bytes: bytes + size, time: earlier + time)
     }
-    if request.revision == 0 { (request.revision, revision) = (response.header.revision, response.header.revision) }
+    if request.revision == 0 {
+      revision = response.header.revision
+      request.revision = revision
+    }
     if !response.kvs.isEmpty { bytesPerKey = size / response.kvs.count }
     if response.more || size > pace.bytes {
       pace.learn(that: size, took: time)
-      let grown = returnedCount + response.kvs.count < carefulCount ? Int(request.limit) : response.kvs.count * 8
+      let grown = returnedCount + response.kvs.count < growthResumesAt ? Int(request.limit) : response.kvs.count * 8
       request.limit = Int64(max(1, min(pace.bytes / bytesPerKey, grown, limits.keysInPage)))
     }
     ranges.move(past: response, reach: reach)
@@ -187,22 +193,22 @@ package struct KeyScan {
     response.kvs.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }
   }
 
-  /// Nil for a single key, which has to be accepted.
+  /// The largest response to accept. Nil for a single key, since no smaller request is possible.
   private var pageBytesMax: Int? {
     request.limit > 1 ? max(limits.bytesInAnyPage, 2 * Int(request.limit) * bytesPerKey) : nil
   }
 
   private var canReadMoreSlowly: Bool {
-    request.limit > 1 || request.limit == 1 && patientReader == nil && etcd.remoteReader != nil
+    request.limit > 1 || (request.limit == 1 && slowLinkReader == nil && etcd.remoteReader != nil)
   }
 
-  /// Nil if the page comes in parts.
+  /// Reads the next page, retrying with smaller ones if needed. Returns nil if it has opened `largePage` instead.
   private mutating func read() async throws(EtcdError) -> Page? {
     while true {
       if Task.isCancelled { throw .cancelled }
       let start = ContinuousClock.now
-      if request.limit == 1, let patientReader,
-        let response = await PageStream(request, window: pace.bytes, from: patientReader)?.whole()
+      if request.limit == 1, let slowLinkReader,
+        let response = await PageStream(request, window: pace.bytes, from: slowLinkReader)?.whole()
       {
         return (response, .now - start)
       }
@@ -218,10 +224,11 @@ package struct KeyScan {
         } else if request.limit > 1, error.isTooLarge {
           if await openLargePage() { return nil }
           // Only the first page can't be taken in parts, so the pages after it may grow at once.
-          if header != nil || etcd.remoteReader == nil { carefulCount = returnedCount + Int(request.limit) }
+          if header != nil || etcd.remoteReader == nil { growthResumesAt = returnedCount + Int(request.limit) }
           request.limit = max(1, request.limit / 16)
         } else if canReadMoreSlowly, await etcd.suggestsSmallerRead(after: error) {
-          (request.limit, patientReader) = (max(1, request.limit / 16), etcd.remoteReader)
+          request.limit = max(1, request.limit / 16)
+          slowLinkReader = etcd.remoteReader
         } else {
           throw error
         }
@@ -229,10 +236,14 @@ package struct KeyScan {
     }
   }
 
-  /// The newest revision, if no unread key was written or deleted up to it. etcd counts the keys before it filters
-  /// them.
+  /// The newest revision, if no unread key has been written or deleted since the scan began.
   private func revisionWithSameRest() async -> Int64? {
-    let question = RangeRequest(ranges.rest) { ($0.minModRevision, $0.keysOnly, $0.limit) = (revision + 1, true, 1) }
+    // etcd counts keys before it filters them, so `kvs` reveals writes and `count` reveals deletions.
+    let question = RangeRequest(ranges.rest) {
+      $0.minModRevision = revision + 1
+      $0.keysOnly = true
+      $0.limit = 1
+    }
     guard header != nil, etcd.remoteReader != nil, let written = try? await etcd.range(question),
       written.kvs.isEmpty, written.count == count - returnedCount, written.header.revision > request.revision
     else { return nil }
@@ -241,7 +252,7 @@ package struct KeyScan {
 
   // MARK: A large page
 
-  /// Returns false if smaller pages have to do.
+  /// Requests the current page again, to be decoded in parts. Returns false if that is not possible.
   private mutating func openLargePage() async -> Bool {
     await openLargePage(limit: Int(request.limit), window: 2 * pace.bytes)
   }
@@ -300,7 +311,7 @@ package struct KeyScan {
     return part.kvs
   }
 
-  /// Nil unless the values are so large that a bulk page carries more in a round trip than several ordinary pages.
+  /// The size of a bulk page; nil unless values are so large that it carries more than several ordinary pages.
   private var keysInBulkPage: Int? {
     guard case .severalPages = mode, limits.keysInPage * bytesPerKey >= limits.bytesInBulkPage / 2 else { return nil }
     return max(1, min(limits.bytesInBulkPage / bytesPerKey, limits.keysInPage))
@@ -323,7 +334,7 @@ package struct KeyScan {
     return page
   }
 
-  /// Nil if the page comes in parts, or has to be read again.
+  /// Waits for a prefetched page. Returns nil if the page has to be read again, in parts or as smaller pages.
   private mutating func answer(of page: EarlyPage) async -> Page? {
     do {
       return try await page.answer()
@@ -336,6 +347,8 @@ package struct KeyScan {
 
   /// The link may have become slow, or the values large, so the pages begin small again.
   private mutating func fallBackToSinglePages() {
-    (mode, pace, request.limit) = (.singlePages, Pace(), min(request.limit, 32))
+    mode = .singlePages
+    pace = Pace()
+    request.limit = min(request.limit, 32)
   }
 }

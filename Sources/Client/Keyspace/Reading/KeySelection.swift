@@ -11,16 +11,16 @@ package struct KeySelection: Sendable {
   private let patterns: [KeyPattern]
   /// For each pattern without wildcards, its bytes. Comparing them is much faster than matching the pattern.
   private let literals: [Data?]
-  /// Ascending, and none begins with another.
+  /// The prefixes to read, in ascending order. None of them is a prefix of another.
   private let prefixes: [Data]
 
-  /// - Parameter names: none selects every key.
+  /// - Parameter names: an empty list selects every key.
   package init(_ names: [[UInt8]]) {
     patterns = names.map { KeyPattern(wholeKey: $0) }
     literals = patterns.map { $0.hasWildcards ? nil : $0.head }
     var prefixes: [Data] = []
-    for head in patterns.map(\.head).sorted(by: { $0.lexicographicallyPrecedes($1) })
-    where prefixes.last.map({ !head.starts(with: $0) }) ?? true {
+    for head in patterns.map(\.head).sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+      if let previous = prefixes.last, head.starts(with: previous) { continue }
       prefixes.append(head)
     }
     self.prefixes = names.isEmpty ? [Data()] : prefixes
@@ -33,7 +33,7 @@ package struct KeySelection: Sendable {
     prefixes = [prefix]
   }
 
-  /// False for every key, and for a prefix.
+  /// False if the selection is the whole store or a plain prefix.
   package var hasNames: Bool { !patterns.isEmpty }
 
   /// Ascending ranges that contain all selected keys.
@@ -71,9 +71,9 @@ package struct KeySelection: Sendable {
   package func selects(_ key: Data, byName index: Int) -> Bool {
     let pattern = patterns[index]
     if let name = literals[index] {
-      return key.starts(with: name)
-        && (key.count == name.count || name.last == DirectoryPath.separator
-          || key[key.startIndex + name.count] == DirectoryPath.separator)
+      guard key.starts(with: name) else { return false }
+      if key.count == name.count || name.last == DirectoryPath.separator { return true }
+      return key[key.startIndex + name.count] == DirectoryPath.separator
     }
     return pattern.match(in: key) != nil
   }

@@ -1,7 +1,7 @@
 import Essentials
 
-/// Describes any number of keys in a few lines, so that strays stand out: by the entries of the directory that they
-/// share.
+/// Summarises any number of keys in a few lines, so that keys selected by mistake stand out. The keys are grouped by
+/// the entries of their common directory.
 ///
 ///     /app/1 … /app/900   /app2/y   /apple/a   /apple/b         /app/ 900    /app2/y    /apple/ 2
 package struct KeyTally: Sendable {
@@ -9,16 +9,16 @@ package struct KeyTally: Sendable {
   package struct Entry: Sendable, Equatable {
     package var name: Data
     package var count = 1
-    /// The first key in it.
+    /// The first key of the entry.
     package var key: Data
   }
 
-  /// A slash sorts after `-` and `.`, and before digits and letters, so strays come first or last.
+  /// The number of entries kept at each end. Keys selected by mistake sort there: `/app-x` < `/app/…` < `/apple`.
   package static let keptAtEachEnd = 3
   private static let linesMax = 2 * keptAtEachEnd + 1
 
   package private(set) var count = 0
-  /// The number of keys between the first and the last entries.
+  /// The number of keys in the entries that were dropped from the middle.
   package private(set) var betweenCount = 0
   private var first: [Data] = []
   private var directory = Data()
@@ -26,7 +26,7 @@ package struct KeyTally: Sendable {
 
   package init() {}
 
-  /// In key order. Each key is one if there are few.
+  /// The entries in key order. If there are only a few keys, each is an entry of its own.
   package var entries: [Entry] {
     count > Self.linesMax ? grouped : first.sorted { $0.lexicographicallyPrecedes($1) }.map { Entry(name: $0, key: $0) }
   }
@@ -40,8 +40,12 @@ package struct KeyTally: Sendable {
     count += 1
     let name = DirectoryPath.entry(of: key, below: directory).name
     let position = grouped.firstIndex { !$0.name.lexicographicallyPrecedes(name) } ?? grouped.count
-    if position < grouped.count, grouped[position].name == name { return grouped[position].count += 1 }
+    if position < grouped.count, grouped[position].name == name {
+      grouped[position].count += 1
+      return
+    }
     grouped.insert(Entry(name: name, key: key), at: position)
+    // Once entries have been dropped, their count takes one of the lines.
     while grouped.count > Self.linesMax - (betweenCount == 0 ? 0 : 1) {
       betweenCount += grouped.remove(at: Self.keptAtEachEnd).count
     }
@@ -52,7 +56,7 @@ package struct KeyTally: Sendable {
     let narrower = directory
     let shared = count == 0 ? key : key.prefix(zip(key, directory).prefix { $0 == $1 }.count)
     directory = shared.lastIndex(of: DirectoryPath.separator).map { Data(shared[...$0]) } ?? Data()
-    // The entries of `/` are those of the top level too.
+    // Keys are grouped in the same way below `/` and at the top level, so that move needs no regrouping.
     guard let earlier = first.first, narrower != Data([DirectoryPath.separator]) else { return }
     grouped = [Entry(name: DirectoryPath.entry(of: earlier, below: directory).name, count: count, key: earlier)]
     betweenCount = 0

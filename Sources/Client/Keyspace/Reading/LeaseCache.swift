@@ -10,7 +10,7 @@ package struct LeaseCache {
   /// - Parameter lease: 0 stands for no lease, and always exists.
   package mutating func contains(_ lease: Int64) async throws(EtcdError) -> Bool {
     if let isAlive = known[lease] { return isAlive }
-    // The time left is 0 in a lease's last second, and less until the leader has revoked it.
+    // Test the granted TTL, because the remaining TTL reaches 0 or less before the leader revokes the lease.
     let isAlive = try await etcd.grantedTTL(ofLease: lease) > 0
     known[lease] = isAlive
     return isAlive

@@ -11,12 +11,12 @@ import EtcdAPI
 ///     none               /a/2       the guess was empty, so take the rest of /a/1
 ///     none               /a/3       earlier keys differed after /a/, so step that byte
 ///
-/// A step counts in the bytes that keys have at its position, and carries like a number: /a/29 is followed by /a/30. So
-/// while guesses find keys, the ranges of later pages can be named before the earlier ones have been read.
+/// A key is incremented like a number whose digits are the bytes seen at each position: /a/29 is followed by /a/30. As
+/// long as the guesses find keys, the ranges of later pages can be chosen before the earlier pages have been read.
 ///
 /// A wrong guess only costs a call. Together, the ranges always cover the whole one.
 struct PageRanges {
-  /// An end before that of the whole range.
+  /// A guessed end for the range of a page.
   private struct Guess {
     var end: Data
     /// The position of the byte that is stepped.
@@ -30,7 +30,7 @@ struct PageRanges {
   private let whole: KeyRange
   private var start: Data
   private var guess: Guess?
-  /// The ranges that ``upcoming(_:)`` has named after the next one, in order. A gap may open before the first.
+  /// The ranges after ``next`` that ``upcoming(_:)`` has returned, in order. The first need not adjoin ``next``.
   private var later: [(start: Data, guess: Guess)] = []
   /// The newest guess, if the one before it has found keys.
   private var trend: Guess?
@@ -39,16 +39,19 @@ struct PageRanges {
   private var forks: Set<Int> = []
   private var alphabets = Alphabets()
   /// How many bytes to drop from the prefix if no fork is known. It doubles while no keys are found.
-  private var climb = 1
+  private var backtrackLength = 1
   private(set) var isAtEnd = false
 
-  init(_ whole: KeyRange) { (self.whole, start) = (whole, whole.key) }
+  init(_ whole: KeyRange) {
+    self.whole = whole
+    start = whole.key
+  }
 
   var next: KeyRange { KeyRange(key: start, end: guess?.end ?? whole.end) }
   /// All that has not been read.
   var rest: KeyRange { KeyRange(key: start, end: whole.end) }
 
-  /// The next range, and later ones up to this number in all. Each of them will be ``next`` in its turn.
+  /// Returns up to `count` ranges for prefetching, starting with ``next``. Each will become ``next`` in turn.
   mutating func upcoming(_ count: Int) -> [KeyRange] {
     while later.count < count - 1, let trend, let from = later.last?.guess.end ?? guess?.end,
       from.count == trend.position + 1, let following = makeGuess(from: from, step: trend.step),
@@ -67,7 +70,8 @@ struct PageRanges {
     if !lastKey.isEmpty { forks.insert(Self.sharedLength(lastKey, first)) }
     if first != last { forks.insert(fork) }
     alphabets.learn(from: response.kvs, near: fork)
-    (lastKey, climb) = (last, 1)
+    lastKey = last
+    backtrackLength = 1
     guess?.keyCount += response.kvs.count
     guard response.more else { return passEnd(reach: reach) }
     start = Data(last + [0])
@@ -87,7 +91,8 @@ struct PageRanges {
 
   private mutating func passEnd(reach: Int) {
     guard let passed = guess else { return isAtEnd = true }
-    (start, trend) = (passed.end, nil)
+    start = passed.end
+    trend = nil
     if start.count == passed.position + 1 {
       if passed.keyCount == 0 {
         guess = makeGuess(toEndOf: start.dropLast())
@@ -100,8 +105,8 @@ struct PageRanges {
       if let fork = forks.filter({ $0 < min(present.position, lastKey.count) }).max() {
         guess = makeGuess(afterLastKeyAt: fork, step: 1)
       } else {
-        guess = makeGuess(toEndOf: Data(lastKey.prefix(max(0, present.position - climb))))
-        climb *= 2
+        guess = makeGuess(toEndOf: Data(lastKey.prefix(max(0, present.position - backtrackLength))))
+        backtrackLength *= 2
       }
     }
     guard let named = later.first else { return }
@@ -112,7 +117,7 @@ struct PageRanges {
     }
   }
 
-  // Each of these is nil if its end is no closer than that of the whole range.
+  // The `makeGuess` methods return nil if the guessed end is outside the whole range.
 
   private func makeGuess(from key: Data, step: Int) -> Guess? { makeGuess(from: key.map(Int.init), step: step) }
 
@@ -124,14 +129,18 @@ struct PageRanges {
     checked(Guess(end: KeyRange.end(ofPrefix: Data(prefix)), position: prefix.count))
   }
 
-  /// Steps the last byte. At the first fork any byte may come next, so a carry ends there.
+  /// Adds `step` to the last byte, with carry. The carry stops at the first position at which keys differ.
   private func makeGuess(from bytes: [Int], step: Int) -> Guess? {
-    let (step, top) = (min(max(1, step), 1 << 16), forks.min() ?? .max)
-    var (bytes, position, carry) = (bytes, bytes.count - 1, step)
-    while carry > 0, position > top {
+    let step = min(max(1, step), 1 << 16)
+    let firstFork = forks.min() ?? .max
+    var bytes = bytes
+    var position = bytes.count - 1
+    var carry = step
+    while carry > 0, position > firstFork {
       let alphabet = alphabets[position]
       let rank = alphabet.count { Int($0) < bytes[position] } + carry
-      (bytes[position], carry) = (Int(alphabet[rank % alphabet.count]), rank / alphabet.count)
+      bytes[position] = Int(alphabet[rank % alphabet.count])
+      carry = rank / alphabet.count
       if carry > 0 { position -= 1 }
     }
     bytes[position] += carry
@@ -154,7 +163,7 @@ struct PageRanges {
 private struct Alphabets {
   private var seen: [Set<UInt8>] = []
 
-  /// In order. All bytes, where none has been seen.
+  /// The expected bytes in ascending order; all 256 at a position where none has been seen.
   subscript(position: Int) -> [UInt8] { position < seen.count ? seen[position].sorted() : Array(0...0xff) }
 
   /// Looks at a sample of the keys, up to a little after the position at which they differ.

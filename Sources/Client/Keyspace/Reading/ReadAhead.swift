@@ -29,7 +29,7 @@ final class EarlyPage: Sendable {
 final class PageStream: Sendable {
   private let parts: ResponseStream<RangeResponse>
 
-  /// Nil if the server refuses. A request without a limit is streamed by the server, which needs etcd 3.7.
+  /// Starts the read; fails if the server refuses. A request without a limit uses `RangeStream`, which needs etcd 3.7.
   init?(_ request: RangeRequest, window: Int, from reader: any RemoteReader) async {
     guard let parts = try? await reader.parts(of: request, isStreamed: request.limit == 0, window: window) else {
       return nil
@@ -39,7 +39,7 @@ final class PageStream: Sendable {
 
   deinit { parts.cancel() }
 
-  /// The last part has a header. Nil after any failure, and if the stream ends before that part.
+  /// Returns the next part, or nil if the stream has failed or ended. Only the last part has a header.
   func next() async -> RangeResponse? { try? await parts.next() }
 
   /// All parts as one response. Unlike a call, this may take as long as bytes keep arriving.

@@ -13,14 +13,14 @@ package protocol RemoteReader: AnyObject, Sendable {
 }
 
 extension Etcd {
-  /// A read under a ``ResponseLimit``.
+  /// Reads a range, and fails if the response is larger than `bytes`.
   func range(_ request: RangeRequest, atMost bytes: Int?) async throws(EtcdError) -> RangeResponse {
     try await ResponseLimit.$bytes.withValue(bytes) {
       await outcome { () async throws(EtcdError) in try await range(request) }
     }.get()
   }
 
-  /// The remote client whose reads these are. Nil for a node in this process, and while writes are held back.
+  /// The network client behind all wrappers. Nil for an embedded node, or if a wrapper changes the results of reads.
   package var remoteReader: (any RemoteReader)? {
     if let reader = self as? any RemoteReader { return reader }
     guard let wrapper = self as? any EtcdWrapper, !wrapper.changesReads else { return nil }

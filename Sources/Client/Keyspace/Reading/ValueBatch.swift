@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// The number of known keys whose values are read at once. It begins small, because values may be large, and then
-/// follows their size.
+/// Chooses how many values to read at once. The count starts small, because values may be large, and then adapts to
+/// their size.
 package struct ValueBatch {
   private static let bounds = 16...4096
   private static let bytes = 1 << 20

@@ -8,7 +8,7 @@ import EtcdAPI
 ///     a range           mod(range) <= start, against new and changed keys; one for each key, against deletions
 package struct GuardedWrites: Sendable {
   package enum Failure: Error {
-    /// The key is nil if it wasn't found.
+    /// Something that was read has changed. Carries the changed key, if it could be identified.
     case conflict(Data?)
     case tooLarge(EtcdError)
     case refused(EtcdError)
@@ -16,7 +16,7 @@ package struct GuardedWrites: Sendable {
     case unknown(EtcdError)
   }
 
-  /// More than any server takes: etcd warns of a `--max-request-bytes` above this.
+  /// An upper bound for any server's request size: etcd warns of a `--max-request-bytes` above this.
   private static let bytesMax = 10 << 20
   /// The approximate encoded size of a condition without its key, in bytes.
   private static let conditionOverhead = 8
@@ -26,14 +26,14 @@ package struct GuardedWrites: Sendable {
   private let start: Int64
   private let mayNest: Bool
 
-  /// The numbers of keys that are written, and of the conditions.
+  /// The number of keys that are written.
   package var count: Int { operations.count }
   package var conditionCount: Int { conditions.count }
 
   init(of overlay: inout Overlay, rights: Rights) async throws(EtcdError) {
     start = overlay.start
     mayNest = !rights.isUnknown
-    // A deleted key has been read, so its old side is known.
+    // Skip keys that were created and deleted again. Deleting a key loads it, so `old` is reliable here.
     operations = overlay.changes.filter { $0.old != nil || $0.new != nil }.map(\.operation)
     let ranges = Self.merged(overlay.reads)
     try await overlay.load(ranges.filter(\.isSingleKey).map(\.key))
@@ -67,7 +67,7 @@ package struct GuardedWrites: Sendable {
     try await QuotaRoom.check(operations, on: overlay.base)
   }
 
-  /// The same keys in order, without overlaps.
+  /// Sorts ranges, drops empty ones, and merges those that overlap.
   private static func merged(_ reads: [KeyRange]) -> [KeyRange] {
     var ranges: [KeyRange] = []
     for range in reads.filter({ $0.contains($0.key) }).sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
@@ -106,9 +106,9 @@ package struct GuardedWrites: Sendable {
   }
 
   private func changedKey(on etcd: any Etcd) async -> Data? {
-    for some in conditions.filter(\.rangeEnd.isEmpty).chunks(of: 1000) {
-      guard let now = try? await etcd.pairs(of: some.map(\.key)) else { return nil }
-      if let unmet = some.first(where: { !$0.holds(for: now[$0.key]) }) { return unmet.key }
+    for batch in conditions.filter(\.rangeEnd.isEmpty).chunks(of: 1000) {
+      guard let now = try? await etcd.pairs(of: batch.map(\.key)) else { return nil }
+      if let unmet = batch.first(where: { !$0.holds(for: now[$0.key]) }) { return unmet.key }
     }
     for range in conditions.map(\.range) where !range.isSingleKey {
       let read = RangeRequest(range) {

@@ -1,21 +1,22 @@
 import Essentials
 import EtcdAPI
 
-/// A read that sees the keys of an overlay in the place of the store's.
+/// A read that merges the unsent writes of an ``Overlay`` into the store's response.
 struct OverlaidRead: Sendable {
   let request: RangeRequest
   let base: any Etcd
   let baseRevision: Int64
   /// The newest revision of the overlay.
   let revision: Int64
-  /// The overlay's keys in the range, in order, and the store's keys that it has replaced or deleted.
+  /// The overlay's keys in the range, in order.
   let own: [KeyValue]
+  /// The store's keys that the overlay has replaced or deleted.
   let hidden: KeySet
 
   func run() async throws(EtcdError) -> RangeResponse {
     var read = request
-    // A member that is behind may not have the revision yet.
     read.revision = baseRevision
+    // A serializable read could reach a member that doesn't have this revision yet.
     read.serializable = false
     let isOverlaid = !own.isEmpty || !hidden.isEmpty
     if isOverlaid {
@@ -64,7 +65,9 @@ struct OverlaidRead: Sendable {
       default: one.key.lexicographicallyPrecedes(other.key)
       }
     }
-    let (low, high) = request.sortOrder == .descend ? (other, one) : (one, other)
-    return isLess(low, high) || !isLess(high, low) && one.key.lexicographicallyPrecedes(other.key)
+    let (first, second) = request.sortOrder == .descend ? (other, one) : (one, other)
+    if isLess(first, second) { return true }
+    if isLess(second, first) { return false }
+    return one.key.lexicographicallyPrecedes(other.key)
   }
 }

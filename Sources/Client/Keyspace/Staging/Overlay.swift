@@ -2,8 +2,8 @@ import Essentials
 import EtcdAPI
 import Platform
 
-/// Writes that lie over one revision of a store, and have not been sent. They get the revisions that they would get if
-/// nobody else wrote.
+/// Unsent writes, held in memory on top of one revision of a store. Each write is given the revision that it would get
+/// if no other client wrote.
 ///
 ///     overlay                       put /a 2     del /b
 ///     store    … /a=1 /b=1 ----+--------+-----------+---->
@@ -11,7 +11,7 @@ import Platform
 struct Overlay: Sendable {
   private struct Write {
     var revision: Int64
-    /// Nil for a deletion. Its creation and version count only the overlay's writes.
+    /// The new pair; nil for a deletion. Its `createRevision` and `version` reflect only the overlay's writes.
     var kv: KeyValue?
     /// True if the key has been deleted since the start, so that the store's creation and version don't count.
     var isDetached: Bool
@@ -23,9 +23,9 @@ struct Overlay: Sendable {
   private var writes: KeyMap<[Write]> = [:]
   /// The keys that were written.
   private(set) var keys = SortedKeys()
-  /// The keys at the start, as far as they were needed.
+  /// A cache of the store's keys at `start`. A nil value means that the key didn't exist.
   private var stored: KeyMap<KeyValue?> = [:]
-  /// Everything that an answer has depended on.
+  /// The ranges that were read, which must be unchanged when the writes are committed.
   private(set) var reads: [KeyRange] = []
   var leases = OverlayLeases()
   /// The size of all writes, as etcd estimates it for its quota.
@@ -41,18 +41,18 @@ struct Overlay: Sendable {
 
   // MARK: Reading
 
-  mutating func noteRead(_ range: KeyRange) { if reads.last != range { reads.append(range) } }
+  mutating func recordRead(_ range: KeyRange) { if reads.last != range { reads.append(range) } }
 
   /// Fetches keys as they were at the start.
   mutating func load(_ wanted: some Sequence<Data>) async throws(EtcdError) {
     let missing = KeySet(keys: wanted.filter { stored[$0] == nil }).sortedKeys
-    for some in missing.chunks(of: 1000) {
-      let found = try await base.pairs(of: some, at: start)
-      for key in some { stored[key] = .some(found[key]) }
+    for batch in missing.chunks(of: 1000) {
+      let found = try await base.pairs(of: batch, at: start)
+      for key in batch { stored[key] = .some(found[key]) }
     }
   }
 
-  /// A key that has been loaded.
+  /// The state of a key with the overlay's writes up to `revision` applied. The key must have been loaded.
   private func pair(of key: Data, at revision: Int64 = .max) -> KeyValue? {
     guard let write = writes[key]?.last(where: { $0.revision <= revision }) else { return storedPair(of: key) }
     guard !write.isDetached, var kv = write.kv, let old = storedPair(of: key) else { return write.kv }
@@ -85,11 +85,11 @@ struct Overlay: Sendable {
       }
       for key in own { stored[key] = .some(found[key]) }
     }
-    noteRead(range)
+    recordRead(range)
     return all.sorted { $0.lexicographicallyPrecedes($1) }.compactMap { pair(of: $0) }
   }
 
-  /// Takes what a read needs from the overlay. The rest can then be fetched while other calls continue.
+  /// Copies what a read needs from the overlay, so that the read can run without exclusive access to it.
   mutating func prepare(_ request: RangeRequest) async throws(EtcdError) -> OverlaidRead {
     if request.key.isEmpty { throw .emptyKey }
     if request.revision > header.revision { throw .futureRevision }
@@ -143,7 +143,7 @@ struct Overlay: Sendable {
     case .requestRange(let request):
       let read = try await prepare(request)
       result.responseRange = try await read.run()
-      if read.baseRevision == start { noteRead(request.range) }
+      if read.baseRevision == start { recordRead(request.range) }
     case .requestPut(let request):
       let needsOld = request.ignoreValue || request.ignoreLease
       let old = needsOld || request.prevKv ? try await pairs(in: KeyRange(key: request.key)).first : nil
@@ -184,7 +184,7 @@ struct Overlay: Sendable {
     memorySize += Self.memorySize(of: size)
   }
 
-  /// Includes the copies from which the differences or the transaction are made in the end.
+  /// Estimates the memory for one pair, including the copies made for the final diff or transaction.
   private static func memorySize(of byteCount: Int) -> Int { 3 * byteCount + 1500 }
 
   private func checkMemory() throws(EtcdError) {
@@ -202,7 +202,7 @@ struct Overlay: Sendable {
     keys.remove(key)
   }
 
-  /// etcd's checks of a branch, whether or not it runs.
+  /// Applies the checks that etcd makes on both branches of a transaction.
   private static func validate(_ operations: [RequestOp]) throws(EtcdError) {
     var puts = KeySet()
     var deletions = [KeyRange]()

@@ -3,17 +3,17 @@ import EtcdAPI
 import Platform
 import SwiftProtobuf
 
-/// Holds all writes back. Reads see the revision of the first call, with those writes laid over it. In the end they are
-/// shown as differences, or committed as one transaction.
+/// Keeps all writes in memory instead of sending them. Reads see the store as of the first call, plus those writes.
+/// Finally, the writes are shown as differences, or committed as one transaction.
 package final class OverlayEtcd: EtcdWrapper {
   private struct State {
     var overlay: Overlay?
     var rights: Rights?
   }
 
-  /// Refuses the writes that can't be held back.
+  /// A read-only view of the cluster, so that writes which the overlay can't hold are refused.
   package var base: any Etcd { ReadOnlyEtcd(writable) }
-  /// The node that takes the transaction in the end.
+  /// The cluster to which the final transaction is sent.
   package let writable: any Etcd
   package let changesReads = true
   private let user: String?
@@ -35,7 +35,7 @@ package final class OverlayEtcd: EtcdWrapper {
   package func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response {
-    // A call to one member asks about that member.
+    // Calls to a specific endpoint inspect that member, so they bypass the overlay.
     if endpoint != nil { return try await base.call(rpc, request, at: endpoint) }
     let response: any Message
     switch request {
@@ -100,8 +100,8 @@ package final class OverlayEtcd: EtcdWrapper {
   private func read(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
     let read = try await withOverlay { overlay async throws(EtcdError) in try await overlay.prepare(request) }
     let response = try await read.run()
-    // The past doesn't change.
-    try await withOverlay { if read.baseRevision == $0.start { $0.noteRead(request.range) } }
+    // A read of an older revision can't conflict with later writes, so it isn't recorded.
+    try await withOverlay { if read.baseRevision == $0.start { $0.recordRead(request.range) } }
     return response
   }
 
@@ -116,16 +116,16 @@ package final class OverlayEtcd: EtcdWrapper {
     if request.mayWrite { try await rights().check(operations: request.success + request.failure) }
     return try await withOverlay { overlay async throws(EtcdError) in
       let response = try await overlay.run(request)
-      // The server doesn't report its limit, but this is far beyond any in use.
+      // The server doesn't report its request limit, but `SizeLimit.standard` is far above any limit in use.
       guard isAtomic, overlay.writtenSize > SizeLimit.standard.bytes else { return response }
       throw .requestTooLarge.explained(
         cause: "the writes do not fit into one transaction", remedy: "split the script, or run it without --atomic")
     }
   }
 
-  // MARK: The end
+  // MARK: Results
 
-  /// The last reads are at the overlay's start, a revision that the user hasn't chosen.
+  /// Like `withOverlay`, but explains a compaction error, since the user never asked for an old revision.
   private func finish<Result>(
     _ body: (inout Overlay) async throws(EtcdError) -> Result
   ) async throws(EtcdError) -> Result {
@@ -151,7 +151,7 @@ package final class OverlayEtcd: EtcdWrapper {
     }
   }
 
-  /// The transaction that makes all writes, unless something that was read has changed. Nil if there is none to make.
+  /// Builds a transaction that applies all writes if nothing that was read has changed. Nil if there are no writes.
   package func transaction() async throws(EtcdError) -> GuardedWrites? {
     guard await hasWritten else { return nil }
     // The roles may have changed while the script ran.

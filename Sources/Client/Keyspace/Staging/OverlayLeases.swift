@@ -28,8 +28,8 @@ struct OverlayLeases: Sendable {
 extension Overlay {
   mutating func grant(_ request: LeaseGrantRequest) async throws(EtcdError) -> LeaseGrantResponse {
     var id = request.id
-    // Small numbers are free, because etcd makes IDs from the member ID and the time. A dry run then prints the same
-    // each time.
+    // Take the lowest free ID, so that a dry run prints the same each time. Low IDs are rarely in use, because etcd
+    // derives its own from the member ID and the time.
     if id == 0 {
       repeat { id += 1 } while try await leases.ttl(of: id, on: base) != nil || leases.granted.contains(id)
     }

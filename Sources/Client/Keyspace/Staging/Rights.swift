@@ -3,8 +3,9 @@ import EtcdAPI
 
 /// The keys that a client may read and write, as far as it can find out.
 ///
-/// Older releases of etcd check less in a transaction than in a single request: nothing in a nested one before 3.5.28,
-/// and neither the lease nor `prev_kv` of a put before 3.5.30. They would apply what the other members refuse.
+/// The client checks permissions itself because older etcd releases skip checks in transactions: all of them in a
+/// nested transaction before 3.5.28, and those for a put's lease and `prev_kv` before 3.5.30. Such a member would apply
+/// a write that newer members refuse.
 enum Rights: Sendable {
   case all
   case ranges(user: String, readable: [KeyRange], writable: [KeyRange])
@@ -13,7 +14,7 @@ enum Rights: Sendable {
 
   init(of user: String?, on etcd: any Etcd) async throws(EtcdError) {
     do throws(EtcdError) {
-      // Every release answers this if authentication is off, and otherwise only for root.
+      // Listing users succeeds only for root, or if authentication is off.
       _ = try await etcd.userList(AuthUserListRequest())
       self = .all
     } catch {
@@ -67,7 +68,7 @@ enum Rights: Sendable {
 }
 
 extension [KeyRange] {
-  /// The ranges must be in order.
+  /// True if these ranges, which must be sorted, together contain all of `range`.
   package func cover(_ range: KeyRange) -> Bool {
     if range.isSingleKey { return contains { $0.contains(range.key) } }
     var next = range.key

@@ -14,10 +14,10 @@ struct SortedKeys: Sendable {
     var (run, offset) = position(of: range.key)
     var found: [Data] = []
     while run < runs.count {
-      let some = runs[run][offset...].prefix(while: range.contains)
-      found += some
-      if some.endIndex < runs[run].count { break }
-      run = run + 1
+      let matches = runs[run][offset...].prefix(while: range.contains)
+      found += matches
+      if matches.endIndex < runs[run].count { break }
+      run += 1
       offset = 0
     }
     return found
@@ -42,7 +42,8 @@ struct SortedKeys: Sendable {
 
   /// The position of a key, or where it belongs.
   private func position(of key: Data) -> (run: Int, offset: Int) {
-    func count(below end: Int, _ element: (Int) -> Data) -> Int {
+    /// Binary search for the first index whose element is not less than `key`.
+    func lowerBound(upTo end: Int, _ element: (Int) -> Data) -> Int {
       var low = 0
       var high = end
       while low < high {
@@ -51,7 +52,7 @@ struct SortedKeys: Sendable {
       }
       return low
     }
-    let run = count(below: runs.count - 1) { runs[$0].last! }
-    return (run, count(below: runs[run].count) { runs[run][$0] })
+    let run = lowerBound(upTo: runs.count - 1) { runs[$0].last! }
+    return (run, lowerBound(upTo: runs[run].count) { runs[run][$0] })
   }
 }

@@ -1,8 +1,8 @@
 import Synchronization
 
-/// Lends a value to one task at a time, which may suspend while it has it. An actor would let the next one in then.
+/// An async mutex. Unlike with an actor, a task keeps its exclusive access to the value while it is suspended.
 final class Turnstile<Value: Sendable>: Sendable {
-  /// The value is nil while it is lent.
+  /// `value` is nil while a task is using it.
   private let state: Mutex<(value: Value?, waiters: [CheckedContinuation<Void, Never>])>
 
   init(_ value: Value) { state = Mutex((.some(value), [])) }

@@ -35,7 +35,7 @@ extension Etcd {
   /// The client or node behind all wrappers.
   package var unwrapped: any Etcd { (self as? any EtcdWrapper)?.base.unwrapped ?? self }
 
-  /// Empty for a remote cluster.
+  /// The storage failures of embedded nodes; empty for a remote cluster.
   package var embeddedStorageFailures: [StorageFailure] {
     (unwrapped as? any StorageFailureSource)?.storageFailures ?? []
   }

@@ -21,8 +21,9 @@ package struct Fence: Sendable {
   }
 }
 
-/// Writes keys only while locks are held. A client learns too late that its lease has expired if it was suspended or
-/// cut off, so the server checks it, in one transaction with the write. Other changes are made right after a check.
+/// Writes keys only while the session's locks are held. A suspended or disconnected client learns too late that it has
+/// lost a lock, so each write becomes a transaction that also checks the locks. Requests that can't be sent that way
+/// are preceded by a separate check.
 package struct FencedEtcd: EtcdWrapper {
   package static let refusal = EtcdError(
     .failedPrecondition, "a lock has been lost", plainly: "this session lost a lock that it was holding")
@@ -62,9 +63,9 @@ package struct FencedEtcd: EtcdWrapper {
     case let deletion as DeleteRangeRequest:
       let response = try await send(.with { $0.success = [.with { $0.requestDeleteRange = deletion }] })
       return response.ownResponses[0].responseDeleteRange as! Response
-    // Other locks must still be released.
+    // Revoking is always allowed, so that the remaining locks can be released after one is lost.
     case is LeaseRevokeRequest: return try await base.call(rpc, request, at: endpoint)
-    // A lost lock would choose the second branch.
+    // A lost lock makes the failure branch run, so the lock conditions can be added only if that branch doesn't write.
     case let txn as TxnRequest where !TxnRequest.with({ $0.failure = txn.failure }).mayWrite:
       return try await send(txn) as! Response
     default:

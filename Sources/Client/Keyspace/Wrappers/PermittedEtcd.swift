@@ -3,15 +3,15 @@ import EtcdAPI
 import SwiftProtobuf
 import Synchronization
 
-/// Shows users the keys that they may read, where etcd refuses a range as a whole. For reads in key order.
+/// Narrows a range read that etcd denies to the parts that the user may read. Supports only reads in key order.
 package final class PermittedEtcd: EtcdWrapper {
   package let base: any Etcd
   private let user: String
   private let didNarrow: @Sendable ([KeyRange]) -> Void
-  /// Nil until a read has been refused.
+  /// The ranges that the user may read; nil until a read has been denied.
   private let readable = Mutex<[KeyRange]?>(nil)
 
-  /// - Parameter didNarrow: called once, with what the user may read, if something else was asked for.
+  /// - Parameter didNarrow: called with the readable ranges the first time that a read is narrowed.
   package init(_ base: any Etcd, user: String, didNarrow: @escaping @Sendable ([KeyRange]) -> Void) {
     self.base = base
     self.user = user
@@ -87,9 +87,9 @@ extension Etcd {
 }
 
 extension [AuthPermission] {
-  /// - Parameter other: the kind of permission that doesn't count.
-  func ranges(without other: AuthPermission.TypeEnum) -> [KeyRange] {
-    let granted = filter { $0.permType != other }.map { permission in
+  /// The granted ranges, sorted and merged, ignoring permissions of the type `excluded`.
+  func ranges(without excluded: AuthPermission.TypeEnum) -> [KeyRange] {
+    let granted = filter { $0.permType != excluded }.map { permission in
       KeyRange(key: permission.key.isEmpty ? KeyRange.all.key : permission.key, end: permission.rangeEnd)
     }
     var ranges: [KeyRange] = []

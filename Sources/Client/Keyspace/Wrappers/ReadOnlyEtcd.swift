@@ -1,8 +1,8 @@
 import EtcdAPI
 import SwiftProtobuf
 
-/// Refuses every call that could change the cluster. It backs the command table: a command that writes although the
-/// table says otherwise, or in a dry run, fails here.
+/// Refuses every call that could change the cluster. It is a safety net for dry runs, and for commands that are
+/// declared as read-only.
 package struct ReadOnlyEtcd: EtcdWrapper {
   package let base: any Etcd
 
@@ -27,7 +27,7 @@ package struct ReadOnlyEtcd: EtcdWrapper {
 }
 
 extension RPC {
-  /// False for reads, also those that share their method with writes.
+  /// True if the request can change the cluster. For some methods, such as `Txn`, that depends on its contents.
   package func mayWrite(_ request: Request) -> Bool {
     if method.effect == .reads { return false }
     return switch request {

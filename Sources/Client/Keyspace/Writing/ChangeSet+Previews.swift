@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 
-// The changes of requests that the server carries out by itself, in one revision. These sets are only for showing.
+// Previews of range deletions and lease revocations. They are only displayed: the real change is a single request.
 extension ChangeSet {
   static func deleting(_ ranges: [KeyRange], on etcd: any Etcd, at revision: Int64) -> ChangeSet {
     ChangeSet { take in
@@ -25,16 +25,16 @@ extension ChangeSet {
         })
       if found.grantedTtl <= 0 { throw EtcdError.leaseNotFound }
       let keys = found.keys.sorted { $0.lexicographicallyPrecedes($1) }
-      for some in keys.chunks(of: 1000) {
-        let pairs = try await etcd.pairs(of: Array(some))
-        for kv in some.compactMap({ pairs[$0] }) { try await take(Step(changes: [KeyChange(key: kv.key, old: kv)])) }
+      for batch in keys.chunks(of: 1000) {
+        let pairs = try await etcd.pairs(of: Array(batch))
+        for kv in batch.compactMap({ pairs[$0] }) { try await take(Step(changes: [KeyChange(key: kv.key, old: kv)])) }
       }
     }
   }
 }
 
 extension Compare {
-  /// Decides as etcd does: a missing key has the numbers 0, and fails every comparison of its value.
+  /// Evaluates the comparison as etcd does. A missing key fails any value comparison, and its other fields are 0.
   package func holds(for found: KeyValue?) -> Bool {
     let kv = found ?? KeyValue()
     let (isLess, isEqual) =

@@ -11,7 +11,7 @@ package struct ChangeSet: Sendable {
     /// A lease to grant first.
     package var lease: LeaseGrantRequest?
     package var remark: Remark?
-    /// True for the last steps of a set if they must not be made unless all others are.
+    /// True for a step at the end of a set that may be written only after all non-final steps have succeeded.
     package var isFinal = false
 
     package init(
@@ -29,13 +29,13 @@ package struct ChangeSet: Sendable {
     }
   }
 
-  /// A way in which a key doesn't become what the user may expect.
+  /// Something to tell the user about a key: it is written without its lease, or not written at all.
   package enum Remark: Sendable {
     case withoutLease(Data)
     case leftOut(Data)
   }
 
-  /// A number of keys, with the first of them.
+  /// A count of keys, with the first few as examples.
   package struct Sample: Sendable {
     package static let size = 5
 
@@ -54,7 +54,7 @@ package struct ChangeSet: Sendable {
     private var created = Sample()
     private var overwritten = Sample()
     private var deleted = Sample()
-    /// The steps with changes, and those without.
+    /// The number of steps that have changes. `idleCount` counts the other steps.
     package private(set) var stepCount = 0
     package private(set) var idleCount = 0
     package private(set) var withoutLease = Sample()
@@ -91,7 +91,7 @@ package struct ChangeSet: Sendable {
     }
   }
 
-  /// A survey keeps the steps of a set up to this many bytes, and computes those of a larger one again.
+  /// ``surveyed(_:)`` caches steps up to this many bytes. The steps of a larger set are computed again.
   private static let keptMax = 16 << 20
 
   package let isRepeatable: Bool

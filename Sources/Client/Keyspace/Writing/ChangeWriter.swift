@@ -17,18 +17,18 @@ package struct ChangeWriter: Sendable {
 
   /// The default of etcd's `--max-txn-ops`.
   package static let defaultOperationsMax = 128
-  /// These share a round trip, and etcd syncs its log once for all that are waiting.
+  /// The number of concurrent transactions. They share a round trip, and etcd syncs its log once for all of them.
   private static let transactionsMax = 16
   private static let pendingBytesMax = 4 << 20
 
-  /// The steps that were written, and those that were sent without an answer.
   package private(set) var writtenCount = 0
+  /// The number of steps that were sent but got no response, and so may have been written.
   package private(set) var unknownCount = 0
   package private(set) var revisions: ClosedRange<Int64>?
   /// False to send steps in smaller batches on a slow link, even if they fit into one transaction.
   package var keepsStepsTogether = true
-  /// True to let large writes outlast the timeout while their bytes keep leaving. A cancellation then ends them without
-  /// an answer, so this suits only steps that may be written again.
+  /// True to let a large write exceed the timeout while its upload makes progress. Such a write can be cancelled with
+  /// an unknown outcome, so this suits only steps that are safe to repeat.
   package var waitsForUploads = false
 
   private let etcd: any Etcd
@@ -50,7 +50,7 @@ package struct ChangeWriter: Sendable {
     }
 
     func hasRoom(for step: ChangeSet.Step, bytes: Int, operations: Int) -> Bool {
-      steps.isEmpty || size + step.size <= bytes && operationCount + step.operationCount <= operations
+      steps.isEmpty || (size + step.size <= bytes && operationCount + step.operationCount <= operations)
     }
 
     /// kine accepts only the transactions with which Kubernetes creates or updates a single key.
@@ -87,7 +87,7 @@ package struct ChangeWriter: Sendable {
     if step.changes.isEmpty { return }
     // Batches may overtake each other, and none may name a key twice.
     let isRepeated = step.changes.contains { pendingKeys.contains($0.key) }
-    // The first keys of a pipe shouldn't wait long.
+    // The first flush comes earlier, so that the first keys from a pipe are written soon.
     let operations = limits.operations * (writtenCount == 0 ? Self.transactionsMax / 2 : Self.transactionsMax)
     if isRepeated || !pending.hasRoom(for: step, bytes: Self.pendingBytesMax, operations: operations) {
       try await flush()
@@ -113,15 +113,14 @@ package struct ChangeWriter: Sendable {
     }
   }
 
-  /// Takes the batches to send at once. The first goes alone, to find the server's limits.
+  /// Removes and returns the batches to send concurrently. The very first is sent alone, to find the server's limits.
   private func batches(from steps: inout ArraySlice<ChangeSet.Step>) -> [Batch] {
     var batches: [Batch] = []
     var room = pace.bytes
     // One batch may fail while the others succeed, so final steps don't travel with earlier ones.
     let isFinal = steps.first?.isFinal
-    while batches.count < (writtenCount == 0 ? 1 : Self.transactionsMax), room > 0, let first = steps.first,
-      first.isFinal == isFinal
-    {
+    let batchesMax = writtenCount == 0 ? 1 : Self.transactionsMax
+    while batches.count < batchesMax, room > 0, let first = steps.first, first.isFinal == isFinal {
       var batch = Batch()
       while let step = steps.first, step.isFinal == isFinal,
         batch.hasRoom(for: step, bytes: min(limits.bytes, room), operations: limits.operations)
@@ -151,7 +150,7 @@ package struct ChangeWriter: Sendable {
     var failure: (any Error)?
     for (batch, answer) in zip(batches, answers) {
       switch answer {
-      case .success(let response) where response.succeeded: note(batch, writtenAt: response.header.revision)
+      case .success(let response) where response.succeeded: record(batch, writtenAt: response.header.revision)
       case .success: failure = failure ?? Conflict(conditions: batch.steps.flatMap(\.conditions))
       case .failure(let error)
       where batch.steps.count > 1 && limits.shrink(after: error, operations: batch.operationCount, bytes: batch.size):
@@ -169,7 +168,7 @@ package struct ChangeWriter: Sendable {
     return refused
   }
 
-  private mutating func note(_ batch: Batch, writtenAt revision: Int64) {
+  private mutating func record(_ batch: Batch, writtenAt revision: Int64) {
     writtenCount += batch.steps.count
     let known = revisions ?? revision...revision
     revisions = min(known.lowerBound, revision)...max(known.upperBound, revision)
@@ -177,14 +176,14 @@ package struct ChangeWriter: Sendable {
   }
 }
 
-/// A set that hashes nothing while its keys arrive in ascending runs. A store or an export gives one run, and a move
-/// gives two: the new names and the old ones. That saves a tenth of the instructions of an import.
+/// A set of keys that avoids hashing while the keys arrive in ascending runs, which makes an import a tenth cheaper. A
+/// scan or an export file yields one run. A move yields two: the new names and the old names.
 private struct BatchKeys {
   private var hashed: KeySet = []
   private var unhashed: [Data] = []
   private var runs: [(least: Data, greatest: Data)] = []
 
-  /// - Parameter run: at most one more than any run before.
+  /// - Parameter run: the index of an existing run, or the next unused index.
   mutating func insert(_ key: Data, inRun run: Int) {
     unhashed.append(key)
     if run == runs.count { return runs.append((key, key)) }

@@ -3,11 +3,11 @@ import EtcdAPI
 extension Etcd {
   /// Sends a transaction, and nests it if it has too many operations or conditions.
   ///
-  /// etcd before 3.5.33, 3.6.14 and 3.7.1 counts no nested put against its quota. It checks the quota before the number
-  /// of operations, so the flat form goes first.
+  /// The flat form is always tried first, so that etcd checks its quota, which it does before counting operations.
+  /// Before 3.5.33, 3.6.14 and 3.7.1, etcd doesn't count nested puts against the quota.
   ///
-  /// - Parameter limit: the server's `--max-txn-ops`, as far as it is known. Nil unless ``Rights`` permit all of the
-  ///   transaction: etcd before 3.5.28 checks no permissions in nested ones.
+  /// - Parameter limit: the assumed `--max-txn-ops`, or nil to forbid nesting. Pass nil unless the caller has checked
+  ///   the user's ``Rights``: etcd before 3.5.28 checks no permissions in nested transactions.
   func txn(
     conditions: [Compare] = [], operations: [RequestOp], nestingAbove limit: Int?
   ) async throws(EtcdError) -> TxnResponse {
@@ -27,10 +27,10 @@ extension Etcd {
 }
 
 extension TxnRequest {
-  /// `--max-txn-ops` limits the sum of the widths on a path from the top, so two levels hold about 64 × 64 operations,
-  /// and three 42 × 42 × 42.
+  /// Nests a transaction as shallowly as `limit` allows. etcd applies the limit to the sum of the operation counts
+  /// along each nesting path, so by default two levels hold about 64 × 64 operations, and three 42 × 42 × 42.
   ///
-  /// - Returns: nil if they don't fit at any depth.
+  /// - Returns: nil if the operations don't fit at any depth.
   fileprivate static func nesting(_ conditions: [Compare], _ operations: [RequestOp], limit: Int) -> TxnRequest? {
     var depth = 2
     while limit / depth > 1 {
@@ -43,7 +43,7 @@ extension TxnRequest {
     return nil
   }
 
-  /// The first put stays at the top, where every release sees it. All members then refuse the whole during NOSPACE.
+  /// Nests to a given depth. The first put stays at the top level, so that all releases refuse it during NOSPACE.
   ///
   ///     success:  [nested conditions]  [nested operations before]  first put  [nested operations after]
   private static func nesting(_ conditions: [Compare], _ operations: [RequestOp], depth: Int, width: Int) -> TxnRequest
@@ -68,9 +68,9 @@ extension TxnRequest {
     return request
   }
 
-  /// A condition that fails in a nested transaction only chooses its other branch. That branch reads a revision that
-  /// will never exist. etcd checks such reads before it writes anything, and refuses the whole with `futureRevision`.
-  /// The read must be nested: etcd's other members drop those at the top.
+  /// Returns a nested transaction that aborts the enclosing one unless all conditions hold. Its failure branch reads a
+  /// revision that will never exist, so etcd fails the whole request with `futureRevision` before writing anything. The
+  /// read must be nested, because members other than the one that was called skip top-level reads.
   private static func abortUnless(_ conditions: [Compare]) -> RequestOp {
     let refusal = RequestOp.with {
       $0.requestRange = .with {

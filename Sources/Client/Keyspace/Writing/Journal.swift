@@ -18,10 +18,11 @@ package final class Journal: Sendable {
     var origins: [Version: Int64] = [:]
     /// No remembered command has written at an earlier revision.
     var oldestRevision = Int64.max
+    /// Writes are numbered consecutively as they are added. This is the serial number of the newest.
     var lastSerial = 0
     /// The last write for which an attempt was made to save the previous values.
     var attemptedSerial = 0
-    /// Oldest first.
+    /// The saved previous values, oldest first, each with the serial numbers of the writes that they belong to.
     var saved: [(serials: ClosedRange<Int>, values: PreviousValues)] = []
     var savedSize = 0
 
@@ -87,7 +88,7 @@ package final class Journal: Sendable {
     let writes = state.withLock { state in
       let attempted = exchange(&state.attemptedSerial, with: state.lastSerial)
       let writes = Array(state.writes.reversed().prefix { $0.serial > attempted })
-      // From now on, these values count toward the limit.
+      // Drop the commits' own copies of the values. They move to `saved`, where they count toward the limit.
       for index in state.writes.indices.suffix(writes.count) {
         for commit in state.writes[index].commits.indices { state.writes[index].commits[commit].replaced = nil }
       }
@@ -112,7 +113,8 @@ package final class Journal: Sendable {
 
   package func add(_ write: RecordedWrite) {
     state.withLock { state in
-      if state.writes.count >= 2 * Self.depth, write.line == nil || write.line != state.writes.last?.line {
+      let startsNewLine = write.line == nil || write.line != state.writes.last?.line
+      if state.writes.count >= 2 * Self.depth, startsNewLine {
         // Keep all of a line's writes, so that `undo` never reverts only some of them.
         let line = state.writes[state.writes.count - Self.depth].line
         let start = line.flatMap { line in state.writes.firstIndex { $0.line == line } }
@@ -129,10 +131,12 @@ package final class Journal: Sendable {
   /// True if a command that is remembered here has written this value.
   package func hasWritten(_ kv: KeyValue) -> Bool {
     let revision = origin(of: kv)
-    return state.withLock { $0.writes.contains { $0.commits.contains { $0.revision == revision } } }
+    return state.withLock { state in
+      state.writes.contains { write in write.commits.contains { $0.revision == revision } }
+    }
   }
 
-  /// Notes that `undo` has restored these values, so that the next one doesn't take them for another client's.
+  /// Records that `undo` restored these values, so that the next `undo` doesn't mistake them for another client's.
   package func noteRestored(_ steps: [ChangeSet.Step], at revision: Int64) {
     state.withLock { state in
       for step in steps {

@@ -23,15 +23,15 @@ package struct PreviousValues: Sendable {
   /// Stops reading and throws ``TooLarge`` as soon as the limit is exceeded.
   init(of commits: [RecordedWrite.Commit], on etcd: any Etcd, limit: Int) async throws {
     try reserve(commits.reduce(0) { $0 + $1.puts.count + $1.deletions.count } * Self.keyOverhead, within: limit)
-    for some in commits.chunks(of: RecordedWrite.concurrentReads) {
+    for batch in commits.chunks(of: RecordedWrite.concurrentReads) {
       try Task.checkCancellation()
-      let named = try await askAll(orFail: some) { commit async throws(EtcdError) -> [KeyValue] in
+      let pairsByCommit = try await askAll(orFail: batch) { commit async throws(EtcdError) -> [KeyValue] in
         if let replaced = commit.replaced { return replaced }
         let deleted = try await etcd.pairs(of: commit.deletions.all, at: commit.revision - 1)
         let replaced = try await etcd.pairs(of: commit.puts.all, at: commit.revision - 1)
         return Array(deleted.values) + replaced.values
       }
-      for (commit, pairs) in zip(some, named) {
+      for (commit, pairs) in zip(batch, pairsByCommit) {
         try add(pairs, before: commit.revision, within: limit)
         for range in commit.deletedRanges { try await add(range, before: commit.revision, on: etcd, within: limit) }
       }

@@ -7,7 +7,7 @@ import GoText
 /// doesn't fit, etcd raises NOSPACE, and refuses the puts of all clients. So a large transaction is measured before it
 /// is sent.
 struct QuotaRoom: Sendable {
-  /// Up to this cost, the database would be full anyway, and asking isn't worth a round trip.
+  /// Writes up to this cost are not checked: they exceed the quota only if the database is practically full anyway.
   private static let smallCost: Int64 = 64 << 10
 
   /// The cost that may be sent before asking again; nil until the first query.
@@ -28,10 +28,10 @@ struct QuotaRoom: Sendable {
   /// The number of operations to send together; at least one.
   mutating func take(from operations: ArraySlice<RequestOp>, on etcd: any Etcd) async -> Int {
     let costs = operations.map(\.quotaCost)
-    // Deletions work during NOSPACE, unless they go with a put.
+    // Always check a batch with deletions (cost 0): during NOSPACE they succeed only if they are sent without puts.
     let initialAllowance = costs.contains(0) ? 0 : Self.smallCost
     if costs.count > 1, costs.reduce(0, +) > allowance ?? initialAllowance {
-      // Half, because the size that etcd reports lags behind its writes.
+      // Use only half of the space, because the size that etcd reports lags behind its writes.
       allowance = await remainingBytes(on: etcd).map { $0 / 2 } ?? .max
     }
     guard var left = allowance else { return costs.count }
@@ -46,7 +46,7 @@ struct QuotaRoom: Sendable {
   /// The bytes that are left; 0 during the alarm. Nil if there is no quota, or the server doesn't tell.
   private mutating func remainingBytes(on etcd: any Etcd) async -> Int64? {
     let status = try? await etcd.call(RPCs.status, StatusRequest())
-    if status?.errors.contains(where: { $0.contains("NOSPACE") }) == true { return 0 }
+    if let status, status.errors.contains(where: { $0.contains("NOSPACE") }) { return 0 }
     if let status, status.dbSizeQuota != 0 { quota = status.dbSizeQuota }
     var size = status?.dbSize
     // Before 3.6, only the metrics have the quota. Some releases also tell their status only to root.

@@ -8,7 +8,7 @@ package struct Reversal: Sendable {
     package enum Reason {
       /// The key is no longer as the command left it.
       case changed, deleted, expired
-      /// Its old lease has expired or was revoked. Without one, a lock or a registration would stay for ever.
+      /// The key's old lease has ended. Restored without a lease, a lock or a registration would never expire.
       case leaseEnded
     }
 
@@ -86,15 +86,15 @@ package struct Reversal: Sendable {
     commits.reduce(0) { $0 + $1.puts.count + $1.deletions.count + $1.deletedRanges.count } > 1
   }
 
-  /// Visits the newest writes first. Of one revision, deleted keys come first: a partly undone move must not lose a
+  /// Visits the newest writes first. Within a revision, deleted keys come first, so that a partly undone move loses no
   /// key.
   private func eachKey(_ visit: (Written) async throws -> Void) async throws {
-    for some in commits.chunks(of: RecordedWrite.concurrentReads) {
-      let named = try await askAll(orFail: some) { commit async throws(EtcdError) -> [Written] in
+    for batch in commits.chunks(of: RecordedWrite.concurrentReads) {
+      let keysByCommit = try await askAll(orFail: batch) { commit async throws(EtcdError) -> [Written] in
         let deleted = try await read(commit.deletions.all, at: commit.revision, isPut: false)
         return deleted + (try await read(commit.puts.all, at: commit.revision, isPut: true))
       }
-      for (commit, keys) in zip(some, named) {
+      for (commit, keys) in zip(batch, keysByCommit) {
         for range in commit.deletedRanges {
           try await eachPage(of: range, before: commit.revision) { page in
             let now = try await etcd.pairs(of: page.map(\.key))
@@ -143,14 +143,17 @@ package struct Reversal: Sendable {
     let key = written.key
     var before = written.before
     var revision = written.revision
-    // The key may have been written more than once.
-    while let own = before?.modRevision ?? lastDeletion(of: key, before: revision), revisions.contains(own) {
-      before = try await pairs(of: [key], before: own)[key]
-      revision = own
+    // If the command wrote the key more than once, go back to its state before the first write.
+    while let earlierWrite = before?.modRevision ?? lastDeletion(of: key, before: revision),
+      revisions.contains(earlierWrite)
+    {
+      before = try await pairs(of: [key], before: earlierWrite)[key]
+      revision = earlierWrite
     }
     let change = KeyChange(key: key, old: written.now, new: before)
-    let isUntouched = written.now.map(journal.origin) == (written.isPut ? written.revision : nil)
-    // Keys that came and went within one line leave nothing to undo.
+    let expectedOrigin = written.isPut ? written.revision : nil
+    let isUntouched = written.now.map(journal.origin) == expectedOrigin
+    // There is nothing to undo if another client has restored the key, or if it was created and deleted again.
     if change.isNone, !isUntouched || before == nil { return ChangeSet.Step() }
     if isUntouched, try await leases.contains(before?.lease ?? 0) { return .guarded(change) }
     if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }

@@ -10,7 +10,7 @@ package struct TransactionPreview: Sendable {
   private let etcd: any Etcd
   private let revision: Int64
   private let operations: [RequestOp]
-  /// The keys that are compared or put, as they were.
+  /// The keys that are compared or put, with their state at `revision`.
   private let keys: [KeyChange]
   private let deleted: [KeyRange]
 
@@ -43,7 +43,7 @@ package struct TransactionPreview: Sendable {
     deleted = ranges
   }
 
-  /// Succeeds only if no key that it compares, puts or deletes has been added or changed since the preview.
+  /// A request that applies the previewed branch only if none of its keys has been added or changed since the preview.
   package var guarded: TxnRequest {
     let unchanged = deleted.map { range in
       Compare(range) {

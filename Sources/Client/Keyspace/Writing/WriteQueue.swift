@@ -1,9 +1,9 @@
 import Essentials
 import EtcdAPI
 
-/// Sends puts and deletions of single keys together, and in order. One transaction is in progress at a time, so that no
-/// write is made after one that has failed. A transaction that is refused is halved until the write that causes it goes
-/// alone.
+/// Batches puts and deletions of single keys into transactions, keeping their order. One transaction is in flight at a
+/// time, so that nothing is written after a failure. A refused transaction is halved repeatedly to isolate the write
+/// that causes the refusal.
 package struct WriteQueue: Sendable {
   /// A larger transaction would keep the server's other clients waiting.
   private static let countMax = 2048
@@ -23,11 +23,11 @@ package struct WriteQueue: Sendable {
 
   package init() {}
 
-  /// A transaction may name a key only once.
+  /// True if the operation fits into the current batch, and the batch doesn't already write its key.
   package func hasRoom(for operation: RequestOp) -> Bool {
-    operations.isEmpty
-      || operations.count < Self.countMax && size + operation.size <= min(pace.bytes, limits.bytes)
-        && !keys.contains(operation.key)
+    if operations.isEmpty { return true }
+    let fits = operations.count < Self.countMax && size + operation.size <= min(pace.bytes, limits.bytes)
+    return fits && !keys.contains(operation.key)
   }
 
   package mutating func add(_ operation: RequestOp) {
@@ -45,37 +45,38 @@ package struct WriteQueue: Sendable {
 
   /// Sends the first writes, and removes them.
   ///
-  /// - Returns: their number, and their responses or the error. A refusal is that of a single write.
+  /// - Returns: the number of writes sent, and their responses or the error. A refusal always concerns a single write.
   package mutating func sendNext(on etcd: any Etcd) async -> (count: Int, result: Result<[ResponseOp], EtcdError>) {
     while true {
-      let some = Array(operations.prefix(await nextCount(on: etcd)))
+      let batch = Array(operations.prefix(await nextCount(on: etcd)))
       let start = ContinuousClock.now
       let limit = limits.operations
-      let size = some.reduce(0) { $0 + $1.size }
-      let result = await uncancelledOutcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) }
+      let size = batch.reduce(0) { $0 + $1.size }
+      let result = await uncancelledOutcome { () async throws(EtcdError) in try await Self.send(batch, limit, etcd) }
       switch result {
-      case .failure(let error) where some.count > 1 && error.isRefusal:
-        // A nested transaction has more operations than the limit that it was made for.
-        limits.shrink(after: error, operations: min(limit, some.count), bytes: size)
-        if !error.is(.tooManyOps) { window = some.count / 2 }
+      case .failure(let error) where batch.count > 1 && error.isRefusal:
+        // A nested batch has more than `limit` operations, so the count is capped to make the limit shrink.
+        limits.shrink(after: error, operations: min(limit, batch.count), bytes: size)
+        if !error.is(.tooManyOps) { window = batch.count / 2 }
         continue
       case .failure: break
       case .success:
-        if let lease = some.first?.put?.lease { permittedLeases.insert(lease) }
+        if let lease = batch.first?.put?.lease { permittedLeases.insert(lease) }
         window = min(2 * window, Self.countMax)
         pace.learn(that: size, took: .now - start)
       }
-      operations.removeFirst(some.count)
-      return (some.count, result)
+      operations.removeFirst(batch.count)
+      return (batch.count, result)
     }
   }
 
-  /// The number of writes to send together. Without all ``Rights``, only those of which every release checks all
-  /// permissions in a transaction.
+  /// The number of writes to send together. Older etcd releases skip some permission checks in transactions (see
+  /// ``Rights``), so for a restricted user, only writes that every release checks are batched.
   private mutating func nextCount(on etcd: any Etcd) async -> Int {
     let limit = limits.operations
     let checked = operations.prefix(limit).prefix { operation in
-      operation.put.map { !$0.prevKv && ($0.lease == 0 || permittedLeases.contains($0.lease)) } ?? true
+      guard let put = operation.put else { return true }
+      return !put.prevKv && (put.lease == 0 || permittedLeases.contains(put.lease))
     }
     let count = max(1, checked.count)
     if hasAllRights == nil, count < operations.count {

@@ -9,7 +9,7 @@ package struct RecordedWrite: Sendable {
   package struct Commit: Sendable {
     package var revision: Int64
     private(set) var puts = KeyList()
-    /// Tells this write from another at the same revision, after a wipe or a restore.
+    /// The hash of the first value put. It detects that a wipe or a restore has reused the revision for another write.
     private(set) var firstValueHash: Int?
     var deletions = KeyList()
     var deletedRanges: [KeyRange] = []
@@ -24,7 +24,7 @@ package struct RecordedWrite: Sendable {
 
   /// Keys in one buffer, because a command may write millions.
   struct KeyList: Sendable {
-    /// Each key after its length.
+    /// Each key is stored as a `UInt32` length followed by its bytes.
     private var bytes: [UInt8] = []
     private(set) var count = 0
 
@@ -47,17 +47,17 @@ package struct RecordedWrite: Sendable {
     }
   }
 
-  /// The reason why the commits aren't all that the command has done.
+  /// The reason why reverting the commits would not undo the whole command.
   package enum Obstacle: Sendable { case irreversible, unknownOutcome }
 
   /// The number of commits whose keys are read at once.
   static let concurrentReads = 8
 
-  /// The command, for a message.
+  /// The name of the command, as shown in messages.
   package var title: String
   /// The typed line without its secrets; nil in a script.
   package var text: String?
-  /// The number of the typed line that it was a part of; nil in a script.
+  /// The number of the typed line that ran the command; nil in a script.
   package var line: Int?
   /// True if these are the writes of several commands, of which one may put a key that another has deleted.
   package var isJoined = false
@@ -81,7 +81,7 @@ package final class WriteRecorder: EtcdWrapper {
   package let base: any Etcd
   private let isReversible: Bool
   private let keepsValues: Bool
-  private let record: Mutex<RecordedWrite>
+  private let recorded: Mutex<RecordedWrite>
 
   /// - Parameters:
   ///   - isReversible: true if restoring the keys undoes the command.
@@ -90,18 +90,18 @@ package final class WriteRecorder: EtcdWrapper {
     self.keepsValues = keepsValues
     self.base = base
     self.isReversible = isReversible
-    record = Mutex(RecordedWrite(title: title, mayHaveChangedKeys: isReversible))
+    recorded = Mutex(RecordedWrite(title: title, mayHaveChangedKeys: isReversible))
   }
 
   /// Nil if it is certain that nothing was written.
-  package var write: RecordedWrite? { record.withLock { $0.commits.isEmpty && $0.obstacle == nil ? nil : $0 } }
+  package var write: RecordedWrite? { recorded.withLock { $0.commits.isEmpty && $0.obstacle == nil ? nil : $0 } }
 
-  package var isInterrupted: Bool { record.withLock { $0.isInterrupted } }
+  package var isInterrupted: Bool { recorded.withLock { $0.isInterrupted } }
 
   package func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
     let response: PutResponse
-    do throws(EtcdError) { response = try await base.put(request) } catch { throw noted(error, for: request) }
-    note(at: response.header.revision) { $0.add(request, response) }
+    do throws(EtcdError) { response = try await base.put(request) } catch { throw recordFailure(error, for: request) }
+    record(at: response.header.revision) { $0.add(request, response) }
     return response
   }
 
@@ -111,47 +111,47 @@ package final class WriteRecorder: EtcdWrapper {
     guard rpc.mayWrite(request) else { return try await base.call(rpc, request, at: endpoint) }
     let response: Response
     do throws(EtcdError) { response = try await base.call(rpc, request, at: endpoint) } catch {
-      throw noted(error, for: request)
+      throw recordFailure(error, for: request)
     }
     switch (request, response) {
     case (let request as PutRequest, let response as PutResponse):
-      note(at: response.header.revision) { $0.add(request, response) }
+      record(at: response.header.revision) { $0.add(request, response) }
     case (let request as DeleteRangeRequest, let response as DeleteRangeResponse):
-      note(at: response.header.revision) { $0.add(request, response) }
+      record(at: response.header.revision) { $0.add(request, response) }
     case (let request as TxnRequest, let response as TxnResponse):
-      note(at: response.header.revision) { $0.add(request, response) }
-    case (is LeaseRevokeRequest, _) where !isReversible: note(.irreversible, mayHaveChangedKeys: true)
-    default: note(at: 0) { _ in }
+      record(at: response.header.revision) { $0.add(request, response) }
+    case (is LeaseRevokeRequest, _) where !isReversible: record(.irreversible, mayHaveChangedKeys: true)
+    default: record(at: 0) { _ in }
     }
     return response
   }
 
-  private func noted(_ error: EtcdError, for request: some Message) -> EtcdError {
+  private func recordFailure(_ error: EtcdError, for request: some Message) -> EtcdError {
     if !error.isRefusal {
       let changesKeys =
         request is PutRequest || request is DeleteRangeRequest || request is TxnRequest || request is LeaseRevokeRequest
-      note(.unknownOutcome, mayHaveChangedKeys: changesKeys)
+      record(.unknownOutcome, mayHaveChangedKeys: changesKeys)
     }
-    if error.code == .cancelled { record.withLock { $0.isInterrupted = true } }
+    if error.code == .cancelled { recorded.withLock { $0.isInterrupted = true } }
     return error
   }
 
-  private func note(_ obstacle: RecordedWrite.Obstacle, mayHaveChangedKeys: Bool) {
-    record.withLock { write in
+  private func record(_ obstacle: RecordedWrite.Obstacle, mayHaveChangedKeys: Bool) {
+    recorded.withLock { write in
       write.obstacle = obstacle
       if mayHaveChangedKeys { write.mayHaveChangedKeys = true }
     }
   }
 
-  private func note(at revision: Int64, _ fill: (inout RecordedWrite.Commit) -> Void) {
+  private func record(at revision: Int64, _ fill: (inout RecordedWrite.Commit) -> Void) {
     var commit = RecordedWrite.Commit(revision: revision)
     fill(&commit)
     let count = commit.puts.count + commit.deletions.count + commit.deletedRanges.count
     let hasKeys = count > 0
     if count > 1 || !keepsValues { commit.replaced = nil }
-    guard isReversible else { return note(.irreversible, mayHaveChangedKeys: hasKeys) }
+    guard isReversible else { return record(.irreversible, mayHaveChangedKeys: hasKeys) }
     guard hasKeys else { return }
-    record.withLock { [commit] in $0.commits.append(commit) }
+    recorded.withLock { [commit] in $0.commits.append(commit) }
   }
 }
 
