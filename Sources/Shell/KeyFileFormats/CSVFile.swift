@@ -36,6 +36,7 @@ struct CSVFile {
   private let delimiter: UInt8
   private var line = 1
 
+  private static let space = UInt8(ascii: " ")
   private static let newline = UInt8(ascii: "\n")
   private static let quote = UInt8(ascii: "\"")
 
@@ -54,17 +55,19 @@ struct CSVFile {
         cause: "a header row is required to identify the columns",
         remedy: "add the line `key,value` at the top, using the same delimiter as the other lines")
     }
-    // Excel's `sep=;` line needs no warning.
-    if let title = lines[..<start].firstIndex(where: {
-      $0.contains { $0 > 0x20 && $0 != header.delimiter } && !$0.starts(with: "sep=".utf8)
-    }) {
+    func isTitle(_ line: ArraySlice<UInt8>) -> Bool {
+      let hasText = line.contains { $0 > Self.space && $0 != header.delimiter }
+      // Excel's `sep=;` line needs no warning.
+      return hasText && !line.starts(with: "sep=".utf8)
+    }
+    if let title = lines[..<start].firstIndex(where: isTitle) {
       try text.warn("is above the header and is ignored", kind: "title", line: title + 1)
     }
     for (index, name) in header.names.enumerated() where index != header.key && index != header.value && !name.isEmpty {
       if name == "key" || name == "value" { throw text.flaw("has two columns named \(name)", line: start + 1) }
       let column = "has the unknown column \(Quoting.shown(Array(name.utf8)))"
       let what = "\(column), which is ignored"
-      // Without these, keys would never expire. Other columns are comments.
+      // Ignoring a TTL or a lease loses data, since the keys would never expire. Other columns count as comments.
       if name == "ttl" || name == "lease" {
         try text.reportGap("\(column), which is left out", plainly: what, line: start + 1)
       } else {
@@ -90,7 +93,7 @@ struct CSVFile {
     return list.keys
   }
 
-  /// Nil for an empty row, for the rule in a table of Markdown, and for the header if it is repeated.
+  /// The key and value of a row. Nil for an empty row, a Markdown table's `|---|` line, or a repeated header.
   private static func pair(
     in cells: [[UInt8]], below header: Header, line: Int, _ text: inout KeyFileText
   ) throws(ShellError) -> ([UInt8], [UInt8])? {
@@ -101,11 +104,13 @@ struct CSVFile {
     {
       return nil
     }
-    let isOutside = cells.indices.contains { !cells[$0].isEmpty && header.names.dropFirst($0).allSatisfy(\.isEmpty) }
-    guard cells.count > max(header.key, header.value), !isOutside else {
+    let hasExtraCells = cells.indices.contains {
+      !cells[$0].isEmpty && header.names.dropFirst($0).allSatisfy(\.isEmpty)
+    }
+    guard cells.count > max(header.key, header.value), !hasExtraCells else {
       throw text.flaw(
-        "has \(isOutside ? "more" : "fewer") cells than the header",
-        remedy: isOutside
+        "has \(hasExtraCells ? "more" : "fewer") cells than the header",
+        remedy: hasExtraCells
           ? "put quotes around values that contain the delimiter" : "include the delimiter even if the value is empty",
         line: line)
     }
@@ -121,7 +126,7 @@ struct CSVFile {
         "has blanks around the key \(Quoting.shown(key))", plainly: "has spaces around the key \(Quoting.shown(key))",
         remedy: "remove the spaces", line: line)
     }
-    if value.first == 0x20 || value.last == 0x20 {
+    if value.first == Self.space || value.last == Self.space {
       try text.warn("has spaces around a value; they are stored as part of the value", kind: " ", line: line)
     }
     return (key, value)
@@ -131,7 +136,7 @@ struct CSVFile {
   private mutating func row() -> [(bytes: [UInt8], isQuoted: Bool)]? {
     var cells: [(bytes: [UInt8], isQuoted: Bool)] = []
     repeat {
-      let start = rest.drop { $0 == 0x20 }
+      let start = rest.drop { $0 == Self.space }
       if start.first == Self.quote {
         rest = start.dropFirst()
         guard let cell = quoted() else { return nil }
@@ -151,7 +156,7 @@ struct CSVFile {
     while let byte = rest.popFirst() {
       if byte == Self.quote {
         guard rest.first == Self.quote else {
-          rest = rest.drop { $0 == 0x20 }
+          rest = rest.drop { $0 == Self.space }
           return [nil, delimiter, Self.newline].contains(rest.first) ? cell : nil
         }
         rest.removeFirst()

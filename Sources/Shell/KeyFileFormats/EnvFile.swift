@@ -6,7 +6,7 @@ import ShellLanguage
 ///
 ///     export PORT=8080          # a comment
 ///     MOTD="two\nlines"         \n \r \t \" \\ \$ \` are escapes
-///     DIR='C:\new'              nothing is
+///     DIR='C:\new'              no escapes in single quotes
 struct EnvFile {
   private var rest: ArraySlice<UInt8>
   private var line = 1
@@ -39,12 +39,14 @@ struct EnvFile {
   /// Reads up to the `=`; nil if the line is empty or a comment.
   private mutating func name(_ text: KeyFileText) throws(ShellError) -> ArraySlice<UInt8>? {
     guard let first = restOfLine.trimmed.first, first != UInt8(ascii: "#") else { return nil }
-    let lead = restOfLine.prefix { $0 != UInt8(ascii: "=") }
-    var words = lead.split { $0 == 0x20 || $0 == 0x09 }
+    let beforeEquals = restOfLine.prefix { $0 != UInt8(ascii: "=") }
+    var words = beforeEquals.split { $0 == 0x20 || $0 == 0x09 }
     isExported = words.count == 2 && words[0].elementsEqual("export".utf8)
     if isExported { words.removeFirst() }
-    guard words.count == 1, lead.count < restOfLine.count else { throw text.flaw("is not NAME=VALUE", line: line) }
-    skip(lead.count + 1)
+    guard words.count == 1, beforeEquals.count < restOfLine.count else {
+      throw text.flaw("is not NAME=VALUE", line: line)
+    }
+    skip(beforeEquals.count + 1)
     let isQuoted = words[0].count > 1 && words[0].first == words[0].last && "\"'".utf8.contains(words[0].first!)
     return isQuoted ? words[0].dropFirst().dropLast() : words[0]
   }
@@ -75,8 +77,8 @@ struct EnvFile {
     let hasVariable = source.indices.dropLast().contains { index in
       let isEscaped = quote != nil && source[..<index].last == UInt8(ascii: "\\")
       let next = source[index + 1]
-      return source[index] == UInt8(ascii: "$") && !isEscaped
-        && (next >= UInt8(ascii: "A") || next == UInt8(ascii: "("))
+      let startsExpansion = next >= UInt8(ascii: "A") || next == UInt8(ascii: "(")
+      return source[index] == UInt8(ascii: "$") && !isEscaped && startsExpansion
     }
     if hasVariable, quote != UInt8(ascii: "'") {
       try text.warn(
@@ -120,7 +122,7 @@ struct EnvFile {
     }
     guard !rest.isEmpty else { throw text.flaw("has a quote that is never closed", line: start) }
     skip(1)
-    guard restOfLine.trimmed.first ?? UInt8(ascii: "#") == UInt8(ascii: "#") else {
+    if let next = restOfLine.trimmed.first, next != UInt8(ascii: "#") {
       throw text.flaw(
         "has text after a closing quote", cause: line > start ? "the quote was opened on line \(start)" : nil,
         line: line)
@@ -144,7 +146,9 @@ extension EnvFile {
 
   /// True if the name is a valid shell variable name.
   static func isVariable(_ name: Data) -> Bool {
-    name.allSatisfy(isInWord) && name.first.map { $0 > UInt8(ascii: "9") } == true
+    guard let first = name.first else { return false }
+    let startsWithDigit = ("0"..."9").contains(Unicode.Scalar(first))
+    return !startsWithDigit && name.allSatisfy(isInWord)
   }
 
   /// True if the name contains no shell metacharacter.

@@ -12,8 +12,8 @@ package enum ExportFormat: String, FlagChoice {
   case ndjson, json, yaml, env, folder
 }
 
-/// The format, layout and names of an export. An import with the same layout, and `--into` for `--strip`, gives the
-/// keys back.
+/// The format, layout and key names of an export. Importing it with the same layout, and with `--into` set to the
+/// `--strip` directory, restores the original keys.
 package struct ExportForm {
   package var format: ExportFormat
   /// Nil for a flat map, and for the formats that are not maps.
@@ -34,7 +34,7 @@ package struct ExportForm {
     'key' and 'value'
     """
 
-  /// True if each key is written as it comes. Such a format holds any name.
+  /// True if keys can be written as they are read. These formats can represent any key name.
   var isStreamed: Bool { nesting == nil && format != .env && format != .folder }
 
   package func renamed(_ page: [KeyValue]) throws(ShellError) -> [KeyValue] {
@@ -54,13 +54,12 @@ package struct ExportForm {
     }
   }
 
-  /// The text of a nested map or a `.env` file, after the reader of `import` has found the same keys in it.
+  /// Renders a nested map or a `.env` file. Throws unless `import` would read the same keys back from it.
   func checkedText(of keys: [KeyValue], warn: WarningHandler, note: NoteHandler) async throws -> [UInt8] {
     if format == .env { try checkVariables(keys, note: note) }
     let map = nesting?.nestedMap(of: keys)
     if let text = text(of: keys, map), await readsBack(text, as: keys) {
-      if let map, UnreadFormat(map) != nil || (format == .json ? KeyRecords.isRecord(map) : KeyRecords.hasPrevious(map))
-      {
+      if let map, couldBeMisdetected(map) {
         try warn(Self.recordWarning.replacing("json", with: format.rawValue))
       }
       return text
@@ -82,6 +81,12 @@ package struct ExportForm {
       "these keys would not read back equal from a nested map",
       plainly: "the keys cannot be represented exactly in a nested map",
       remedy: "omit --nested, --depth and --spread-lists to export a flat map")
+  }
+
+  /// True if `import` without `--format` would take the map for records or for an etcd response.
+  private func couldBeMisdetected(_ map: Document) -> Bool {
+    if UnreadFormat(map) != nil { return true }
+    return format == .json ? KeyRecords.isRecord(map) : KeyRecords.hasPrevious(map)
   }
 
   private func checkVariables(_ keys: [KeyValue], note: NoteHandler) throws(ShellError) {
@@ -108,7 +113,8 @@ package struct ExportForm {
   private func text(of keys: [KeyValue], _ map: Document?) -> [UInt8]? {
     guard let map else { return EnvFile.text(of: keys) }
     if format == .yaml { return map.yaml }
-    return (try? map.json()).flatMap { PrettyJSON.layOut(Data($0.utf8), longerThan: 0) }.map { Array($0.utf8) + [0x0a] }
+    guard let json = try? map.json(), let pretty = PrettyJSON.layOut(Data(json.utf8), longerThan: 0) else { return nil }
+    return Array(pretty.utf8) + [UInt8(ascii: "\n")]
   }
 
   private func readsBack(_ text: [UInt8], as keys: [KeyValue]) async -> Bool {
@@ -118,8 +124,11 @@ package struct ExportForm {
       as: KeyFileFormat(rawValue: format.rawValue), layout: layout, in: Data())
     var found: [KeyValue] = []
     do { while let page = try await file.next() { found += page } } catch { return false }
-    let values = Dictionary(found.map { (Array($0.key), $0.value) }) { $1 }
-    return found.count == keys.count
-      && keys.allSatisfy { kv in values[Array(kv.key)].map { layout.isSame($0, kv.value) } == true }
+    let values = Dictionary(found.map { (Array($0.key), $0.value) }) { _, last in last }
+    guard found.count == keys.count else { return false }
+    return keys.allSatisfy { kv in
+      guard let value = values[Array(kv.key)] else { return false }
+      return layout.isSame(value, kv.value)
+    }
   }
 }

@@ -4,12 +4,12 @@ import EtcdAPI
 import Platform
 import ShellLanguage
 
-/// Recognises a line as `export` writes it, with or without the revisions, and builds no tree. Most large files are exports.
-/// ``KeyRecords`` reads every other line, and reports all mistakes.
+/// A fast parser for a line exactly as `export` writes it, with or without the revisions, since most large files are
+/// exports. Any other line is left to ``KeyRecords``, which also reports all mistakes.
 ///
 ///     {"key":"/a","value":"1","create_revision":2,"mod_revision":7,"version":3,"lease":"694d77aa9e38260f"}
 struct ExportedLine {
-  /// A string. Most need no decoding, and are valid as long as the line.
+  /// The bytes of a JSON string. A `plain` string points into the line's buffer, and must not outlive it.
   enum Text {
     case plain(UnsafeRawBufferPointer)
     case decoded([UInt8])
@@ -28,7 +28,7 @@ struct ExportedLine {
   private let value: Text
   private var lease: Int64 = 0
 
-  /// - Parameter needsRevisions: false if the file is known to have text. Otherwise only the revisions tell it from Base64.
+  /// - Parameter needsRevisions: true to reject a line without revision fields, whose strings might be Base64.
   init?(_ bytes: UnsafeRawBufferPointer, needsRevisions: Bool) {
     var line = Scanner(line: bytes)
     guard line.skip("{\"key\":"), let key = line.string(), key.withBytes({ !$0.isEmpty }) else { return nil }
@@ -92,6 +92,7 @@ private struct Scanner {
     while end + 8 <= line.count, Self.isPlain(line.loadUnaligned(fromByteOffset: end, as: UInt64.self)) { end += 8 }
     while end < line.count, line[end] != UInt8(ascii: "\"") {
       let isEscape = line[end] == UInt8(ascii: "\\")
+      // Read as signed, non-ASCII bytes are negative, so this finds them as well as control characters.
       if isEscape || Int8(bitPattern: line[end]) < 0x20 { isPlain = false }
       end &+= isEscape ? 2 : 1
     }

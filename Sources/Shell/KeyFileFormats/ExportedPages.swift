@@ -19,7 +19,7 @@ package struct ExportedPages {
   private var isEmpty = true
   private var isAtEnd = false
   private var hasNotedLeases = false
-  /// The members of a JSON map that could make it look like a record, and one other.
+  /// The first member of a JSON map, and those named like record fields, to check if the map looks like a record.
   private var recordLikeMembers: [Document.Member] = []
 
   package init(
@@ -39,7 +39,7 @@ package struct ExportedPages {
   /// Receives each page of keys under their stored names.
   package var willExport: ([KeyValue]) -> Void = { _ in }
 
-  /// Known after the first page.
+  /// The exported revision; known after the first page.
   package var revision: Int64 { pages.revision }
 
   private var format: ExportFormat { form.format }

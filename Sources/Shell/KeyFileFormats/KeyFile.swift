@@ -32,8 +32,8 @@ package struct KeyFile: KeyPages {
   package var leaseTTLs: [Int64: Int64] { records.leaseTTLs }
 
   /// - Parameters:
-  ///   - format: nil to tell it from the name and the first lines.
-  ///   - directory: the place of the names in a map or table. Records have whole keys.
+  ///   - format: nil to detect the format from the file's name and first lines.
+  ///   - directory: the prefix for relative names in a map or table. It doesn't apply to records.
   package init(_ text: KeyFileText, as format: KeyFileFormat?, layout: MapLayout, in directory: Data) {
     self.text = text
     requested = format
@@ -41,7 +41,7 @@ package struct KeyFile: KeyPages {
     self.directory = directory
   }
 
-  /// Nil unless the value is too large for etcd.
+  /// Returns a warning if the value exceeds etcd's default size limit.
   static func warning(ofSizeOf kv: KeyValue, in source: String) -> String? {
     guard kv.value.count > valueMax else { return nil }
     return
@@ -60,7 +60,8 @@ package struct KeyFile: KeyPages {
         page.append(kv)
       } else {
         var exported: [KeyValue] = []
-        guard let more = takeExportedLines({ exported.append($0.pair) }) ? exported : try await read() else { break }
+        let hasExportedLines = takeExportedLines { exported.append($0.pair) }
+        guard let more = hasExportedLines ? exported : try await read() else { break }
         pending = more[...]
       }
     }
@@ -74,18 +75,18 @@ package struct KeyFile: KeyPages {
   package mutating func check() async throws -> Bool {
     var last = [UInt8]()
     var ascends = true
-    func note(_ key: UnsafeRawBufferPointer) {
+    func checkOrder(_ key: UnsafeRawBufferPointer) {
       guard ascends else { return }
       ascends = last.lexicographicallyPrecedes(key)
       last.replaceSubrange(last.indices, with: key)
     }
     var whole = try await read()
-    for kv in whole ?? [] { kv.key.withUnsafeBytes(note) }
+    for kv in whole ?? [] { kv.key.withUnsafeBytes(checkOrder) }
     while true {
       try Task.checkCancellation()
-      if !takeExportedLines({ $0.key.withBytes(note) }) {
+      if !takeExportedLines({ $0.key.withBytes(checkOrder) }) {
         guard let keys = try await read() else { break }
-        for kv in keys { kv.key.withUnsafeBytes(note) }
+        for kv in keys { kv.key.withUnsafeBytes(checkOrder) }
       }
       whole = nil
     }
@@ -107,7 +108,7 @@ package struct KeyFile: KeyPages {
     return keys
   }
 
-  /// A name that begins with the directory is a whole key, as `export` wrote it there.
+  /// Prefixes relative names with the directory. A name that already begins with it or with a slash is left alone.
   private mutating func inDirectory(_ keys: [KeyValue]) throws(ShellError) -> [KeyValue] {
     if directory.isEmpty { return keys }
     let directory = directory
@@ -142,8 +143,9 @@ package struct KeyFile: KeyPages {
       throw UnreadFormat(ending: KeyFileFormat.ending(of: text.name), head: head).map(text.error) ?? error
     }
     let isJSON = format == .json || format == .ndjson
-    if content == .empty || keys?.isEmpty == true && (isMap || !isJSON) { isExplicitlyEmpty = true }
-    // Truncated JSON fails to parse.
+    let hasNoEntries = keys?.isEmpty == true && (isMap || !isJSON)
+    if content == .empty || hasNoEntries { isExplicitlyEmpty = true }
+    // JSON needs no check for truncation, because it would fail to parse.
     if isForPruning, !isJSON, text.endsWithoutNewline {
       try text.notePossibleMistake("does not end with a newline, so it may be truncated", kind: "newline", line: nil)
     }
@@ -199,7 +201,7 @@ package struct KeyFile: KeyPages {
     }
   }
 
-  /// A file that was being written during a crash may end in zeros.
+  /// Reads the rest of the file, and reports zero bytes, which a crash can leave in a file that was being written.
   private mutating func plainText() async throws -> [UInt8] {
     let bytes = try await text.rest()
     if let zero = bytes.firstIndex(of: 0) {
@@ -225,7 +227,7 @@ package struct KeyFile: KeyPages {
     let mistakes = YAMLMistakes(in: bytes)
     for document in documents { try mistakes.check(document, &text) }
     if requested == nil, let format = documents.first.flatMap(UnreadFormat.init) { throw text.error(format) }
-    if documents.count == 1, documents[0].items != nil || requested == nil && KeyRecords.hasPrevious(documents[0]) {
+    if documents.count == 1, documents[0].items != nil || (requested == nil && KeyRecords.hasPrevious(documents[0])) {
       return try records.keys(in: documents[0], &text)
     }
     if let profile = documents.dropFirst().first(where: \.isSpringProfile) {
@@ -236,10 +238,10 @@ package struct KeyFile: KeyPages {
     }
     let keys = try keys(inMaps: documents)
     // `get -w yaml` writes a document for each key, and --- before the first one too.
-    let isOfGet =
+    let isOutputOfGet =
       bytes.starts(with: "---".utf8)
       && documents.allSatisfy { $0.members?.count == 1 && $0.members?[0].value.bytes != nil }
-    if documents.count > 1, !isOfGet {
+    if documents.count > 1, !isOutputOfGet {
       let problem = "starts a second document; the keys of all YAML documents are merged"
       let line = documents[1].place?.line
       if isForPruning {

@@ -17,7 +17,9 @@ package enum KeyFileFormat: String, FlagChoice {
     let ending = Self.ending(of: name)
     let first = head.first { !$0.isEmpty && !$0.hasPrefix("#") } ?? ""
     let isYAML = ending == "yaml" || ending == "yml"
-    // `export` writes records whatever the name is.
+    var envAssignment: some RegexComponent { /(export\s+)?["']?[\w.\/-]+["']?\s*=/ }
+    var yamlStart: some RegexComponent { /---|%YAML|[-?] |("[^"]*"|'[^']*'|[^,;=\t]+):(\s|$)/ }
+    // `export` writes records by default, even to a file with another extension.
     if first.hasPrefix("{\"key") || first.hasPrefix("{\"lease\"") {
       self = .json
     } else if isYAML {
@@ -32,9 +34,9 @@ package enum KeyFileFormat: String, FlagChoice {
       self = .env
     } else if head.contains(where: CSVFile.isHeader) {
       self = .csv
-    } else if first.isEmpty || first.starts(with: /(export\s+)?["']?[\w.\/-]+["']?\s*=/) {
+    } else if first.isEmpty || first.starts(with: envAssignment) {
       self = .env
-    } else if first.starts(with: /---|%YAML|[-?] |("[^"]*"|'[^']*'|[^,;=\t]+):(\s|$)/) {
+    } else if first.starts(with: yamlStart) {
       self = .yaml
     } else {
       return nil

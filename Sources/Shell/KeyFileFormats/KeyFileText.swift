@@ -19,14 +19,14 @@ package struct KeyFileText {
   private let warn: WarningHandler
   package var showNote: NoteHandler = { _ in }
   package var showPossibleMistake: WarningHandler = { _ in }
-  /// Nil if a gap is only warned of.
+  /// If set, ``reportGap(_:plainly:line:)`` throws an error with this remedy instead of warning.
   private let remedyForGaps: String?
   private var warnings: Set<String> = []
   /// Lines that ``head()`` has read, with their numbers.
   private var ahead: ArraySlice<(number: Int, bytes: [UInt8])> = []
   /// The line that the last JSON value began in.
   package private(set) var line = 1
-  /// Counts the file, or the last JSON value, with what has been built from it.
+  /// Limits the memory for the file's text and parsed values. It is reset for each JSON value.
   var meter: InputMeter
 
   package init(_ input: any LineInput, named name: String, remedyForGaps: String?, warn: @escaping WarningHandler) {
@@ -39,7 +39,8 @@ package struct KeyFileText {
 
   var endsWithoutNewline: Bool { input.endsWithoutNewline }
 
-  /// Looks at the first lines, trimmed; nil if there are none. A pipe of JSON isn't waited for.
+  /// Peeks at the first lines, trimmed; nil if all are blank. Stops at the first line of JSON, so as not to block a
+  /// pipe.
   package mutating func head() async throws -> [String]? {
     var head: [String] = []
     var filledCount = 0
@@ -79,9 +80,9 @@ package struct KeyFileText {
     return text
   }
 
-  /// Passes on the next lines, as far as those have arrived and are as `export` writes them.
+  /// Passes buffered lines to `take` for as long as they have exactly the form that `export` writes.
   ///
-  /// - Returns: false if there was none.
+  /// - Returns: false if no line was taken.
   func takeExportedLines(needsRevisions: Bool, _ take: (ExportedLine) -> Void) -> Bool {
     guard ahead.isEmpty else { return false }
     var hasTaken = false
@@ -169,7 +170,7 @@ package struct KeyFileText {
     error("\(name) is \(format.name), which import doesn't read", remedy: format.remedy)
   }
 
-  /// - Parameter line: nil for that of the last JSON value.
+  /// An error about one line, by default the line on which the last JSON value began.
   func flaw(
     _ what: String, plainly plainText: String? = nil, cause: String? = nil, remedy: String? = nil, line: Int? = nil
   ) -> ShellError {
@@ -182,12 +183,12 @@ package struct KeyFileText {
     try warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
   }
 
-  /// Says how a line is read.
+  /// Shows a note about how a line is interpreted, once for each `kind`.
   mutating func note(_ what: String, kind: String, line: Int?) {
     if warnings.insert(kind).inserted { showNote("line \(line ?? self.line) of \(name) \(what)".escapingControls) }
   }
 
-  /// Like a warning, for what a correct file may also have.
+  /// Reports something suspicious that can also occur in a correct file.
   ///
   /// - Parameter line: nil for the whole file.
   mutating func notePossibleMistake(_ what: String, kind: String, line: Int?) throws(ShellError) {

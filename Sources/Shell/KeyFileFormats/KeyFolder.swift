@@ -19,7 +19,7 @@ package struct KeyFolder {
   private static let slash = DirectoryPath.separator
   /// etcd warns of a `--max-request-bytes` above this.
   private static let fileSizeMax = 10 << 20
-  /// The file that is in the folder while an export changes it, and stays if that fails.
+  /// A marker file that exists while an export is writing, and is left behind if the export fails.
   private static let unfinishedMark = ".etch.unfinished"
   /// Linux's and macOS's `NAME_MAX`.
   private static let nameSizeMax = 255
@@ -30,9 +30,11 @@ package struct KeyFolder {
 
   /// True for a member's data directory and for its `member` subdirectory.
   package var isDataDirectory: Bool {
-    ["/member", ""].contains { inner in
-      (try? disk.list("\(path)\(inner)/wal"))?.contains { $0.hasSuffix(".wal") } == true
-        || (try? disk.open("\(path)\(inner)/snap/db", .read).read(20, at: 0)).map(ForeignFile.isDatabase) == true
+    ["/member", ""].contains { subdirectory in
+      let member = path + subdirectory
+      if let files = try? disk.list("\(member)/wal"), files.contains(where: { $0.hasSuffix(".wal") }) { return true }
+      guard let head = try? disk.open("\(member)/snap/db", .read).read(20, at: 0) else { return false }
+      return ForeignFile.isDatabase(head: head)
     }
   }
 
@@ -52,7 +54,7 @@ package struct KeyFolder {
   // MARK: Listing
 
   private struct Listing {
-    /// Paths from the folder.
+    /// Paths relative to the folder.
     var files: [String] = []
     var hidden: [String] = []
     var empty: [String] = []
@@ -109,7 +111,7 @@ package struct KeyFolder {
 
   // MARK: Reading
 
-  /// - Parameter directory: the place of the keys.
+  /// Reads all files as keys, whose names are prefixed with `directory`.
   package func keys(in directory: Data, warn: WarningHandler, note: NoteHandler) throws -> KeptKeys {
     do {
       let listing = try listing(followsLinks: true)
@@ -169,8 +171,11 @@ package struct KeyFolder {
   }
 
   private static func hasBOMOrCRLF(_ value: [UInt8]) -> Bool {
-    value.starts(with: [0xef, 0xbb, 0xbf]) || value.starts(with: [0xff, 0xfe]) || value.starts(with: [0xfe, 0xff])
-      || value.firstIndex(of: 0x0a).map { value[..<$0].last == 0x0d } == true && !value.contains(0)
+    let hasBOM =
+      value.starts(with: [0xef, 0xbb, 0xbf]) || value.starts(with: [0xff, 0xfe]) || value.starts(with: [0xfe, 0xff])
+    if hasBOM { return true }
+    guard let lineEnd = value.firstIndex(of: UInt8(ascii: "\n")) else { return false }
+    return value[..<lineEnd].last == UInt8(ascii: "\r") && !value.contains(0)
   }
 
   private func value(in name: String) throws -> [UInt8] {
@@ -250,8 +255,8 @@ package struct KeyFolder {
     }
   }
 
-  /// A service that can read all the existing keys must be able to read a new one. Nil if the files differ, because
-  /// some keys are then secret.
+  /// The access rights that all these files share, which new files inherit so that the same services can read them. Nil
+  /// if the rights differ, because some keys are then secret.
   private func commonRights(of names: [String]) -> AccessRights? {
     let distinct = Set(
       names.compactMap { name in

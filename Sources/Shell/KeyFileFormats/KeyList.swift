@@ -6,16 +6,16 @@ import ShellLanguage
 /// The keys of a file that is read whole. In a file written by hand, a duplicate key is probably a mistake.
 struct KeyList {
   private(set) var keys: [KeyValue] = []
-  /// `Data` would hash only its first 80 bytes.
+  /// Where each key first occurred. Keyed by byte arrays, because `Data` hashes only its first 80 bytes.
   private var seen: [[UInt8]: (index: Int, line: Int?)] = [:]
 
-  /// - Parameter lastWins: true if the format says what a repeated key means.
+  /// - Parameter lastWins: true to keep the last value of a repeated key and warn, instead of throwing.
   mutating func add(
     _ key: Data, _ value: Data, line: Int?, lastWins: Bool = false, _ text: inout KeyFileText
   ) throws(ShellError) {
     guard !key.isEmpty else { throw text.flaw("has an empty key", line: line) }
     guard let first = seen[Array(key)] else {
-      // The value has been counted as text, but a name in a nested map can be far longer than its text.
+      // Only the key is metered. The value was counted with the file's text, but nesting can make a key far longer.
       try text.meter.add(key: key.count, value: 0)
       seen[Array(key)] = (keys.count, line)
       return keys.append(KeyValue(key, value))

@@ -3,11 +3,11 @@ import EtcdAPI
 import Keyspace
 import ShellLanguage
 
-/// The reason why a source may have given no keys.
+/// What a source of keys contained, which explains why it may have yielded no keys.
 package enum SourceContent {
   /// Not a single line.
   case nothing
-  /// An empty map or list, as an export of no keys is; or a store or folder.
+  /// An empty map or list. This is also the default for sources that aren't text, such as a store or a folder.
   case empty
   /// Anything else, even if no keys were found in it.
   case text
@@ -15,17 +15,17 @@ package enum SourceContent {
 
 /// Keys that come a page at a time.
 package protocol KeyPages {
-  /// The time to live of the leases that have been met, in seconds.
+  /// The time to live of each lease read so far, in seconds.
   var leaseTTLs: [Int64: Int64] { get }
   /// True if it is certain that the keys ascend, so that none comes twice.
   var isAscending: Bool { get }
   var content: SourceContent { get }
-  /// The names that the source has but leaves out, each as a directory. It says nothing about the keys at or below
-  /// them.
+  /// The names that the source skipped, such as hidden files, each with a final slash. Their contents are unknown.
   var skipped: [Data] { get }
   /// The directories of Git submodules that are not checked out.
   var missingSubmodules: [Data] { get }
-  /// True for a valid file without entries, such as `{}` or only comments. A failed program doesn't leave such a file.
+  /// True for a valid file without entries, such as `{}` or only comments, as opposed to a failed program's empty
+  /// output.
   var isExplicitlyEmpty: Bool { get }
 
   /// Returns the next keys; nil at the end.
@@ -54,10 +54,10 @@ package struct KeptKeys: KeyPages {
       rest = keys[...]
       return
     }
-    // The sort is stable.
+    // The sort is stable, so duplicate keys keep their order.
     let sorted = keys.sorted { $0.key.lexicographicallyPrecedes($1.key) }
-    rest =
-      sorted.indices.filter { $0 + 1 == sorted.count || sorted[$0].key != sorted[$0 + 1].key }.map { sorted[$0] }[...]
+    let lastOccurrences = sorted.indices.filter { $0 + 1 == sorted.count || sorted[$0].key != sorted[$0 + 1].key }
+    rest = lastOccurrences.map { sorted[$0] }[...]
   }
 
   package mutating func next() -> [KeyValue]? {

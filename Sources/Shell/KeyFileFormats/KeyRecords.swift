@@ -13,7 +13,7 @@ import ShellLanguage
 struct KeyRecords {
   /// The time to live of each lease, in seconds.
   private(set) var leaseTTLs: [Int64: Int64] = [:]
-  /// True if the last record that showed its origin was etcdctl's, which leaves out empty values.
+  /// True if the records were last detected as etcdctl's, which uses Base64 and omits empty values.
   private(set) var isBase64 = false
   /// True if the user or an earlier record has shown that a record which looks like Base64 is text.
   var isMeantAsText = false
@@ -25,16 +25,16 @@ struct KeyRecords {
       "type", "prev",
     ].map { Array($0.utf8) })
 
-  /// False for a map of keys.
+  /// True if the object is a record or an etcd response, rather than a map from keys to values.
   static func isRecord(_ object: Document) -> Bool {
     if isResponse(object) || object["key_base64"] != nil { return true }
     if object["key"]?.bytes != nil, object["value"] != nil || object["value_base64"] != nil { return true }
-    // A record that lacks something is refused, and not taken for a map.
-    let isPart = ["key", "value", "lease"].contains { object[$0]?.bytes != nil }
-    return isPart && object.members?.allSatisfy { fields.contains($0.key) } == true
+    // An incomplete record counts too, so that it is reported as an error instead of being imported as a map.
+    let hasRecordField = ["key", "value", "lease"].contains { object[$0]?.bytes != nil }
+    return hasRecordField && object.members?.allSatisfy { fields.contains($0.key) } == true
   }
 
-  /// etcdctl leaves out an empty list.
+  /// True for an etcd response. A header is enough, because etcdctl omits an empty `kvs`.
   private static func isResponse(_ object: Document) -> Bool {
     object["kvs"]?.items != nil || object["header"]?["revision"] != nil || object["header"]?["cluster_id"] != nil
       || hasPrevious(object)
@@ -71,7 +71,11 @@ struct KeyRecords {
     let value = first.index(of: "value")
     let revision = first.index(of: "create_revision")
     guard let key, let value else { return }
-    if let revision, revision > key { return isBase64 = revision < value }
+    if let revision, revision > key {
+      // etcdctl puts the revisions before the value, and `export` puts them after it.
+      isBase64 = revision < value
+      return
+    }
     isBase64 = false
     let couldBeBase64 = records.allSatisfy { $0["key"]?.base64 != nil && ($0["value"] ?? .text([])).base64 != nil }
     if couldBeBase64, revision != nil {
@@ -117,7 +121,7 @@ struct KeyRecords {
     return keys
   }
 
-  /// Nil for the record of a lease.
+  /// Parses the record of a key. For the record of a lease, stores its TTL and returns nil.
   private mutating func key(in record: Document, isBase64: Bool, _ text: inout KeyFileText) throws(ShellError)
     -> KeyValue?
   {

@@ -19,11 +19,11 @@ package struct MapLayout: Equatable {
     self.spreadsLists = spreadsLists
   }
 
-  /// The YAML reader refuses more than 100 levels. Names and values get half of them each.
+  /// The nesting limit for key names, and again for values. Together they fit the YAML reader's limit of 100 levels.
   private static let levelsMax = 50
   private static let slash = DirectoryPath.separator
 
-  /// A map can't keep the spacing of a JSON value, so with a depth the spacing doesn't count.
+  /// Compares two values. With a depth, JSON whitespace is ignored, because a map doesn't preserve it.
   package func isSame(_ one: Data, _ other: Data) -> Bool {
     if one == other { return true }
     guard depth != nil, let one = try? Self.structure(in: one)?.json(),
@@ -32,7 +32,7 @@ package struct MapLayout: Equatable {
     return one.utf8.elementsEqual(other.utf8)
   }
 
-  /// Nil unless the value is a JSON object or array.
+  /// Parses a value that is a JSON object or array; nil for any other value.
   private static func structure(in value: Data) -> Document? {
     guard let first = value.first(where: { $0 > 0x20 }), "{[".utf8.contains(first) else { return nil }
     return try? Document(json: Array(value))
@@ -68,7 +68,7 @@ package struct MapLayout: Equatable {
       let line = member.place?.line
       var name: String { Quoting.shown(Array(key)) }
       if level < depth ?? .max, let inner = parts(of: member.value) {
-        // The author has written out a key, so the map is likely to be its value.
+        // A name with an inner slash looks like a complete key, so the map may be meant as its value.
         if depth == nil, member.value.members != nil, member.key.dropFirst().dropLast().contains(Self.slash) {
           text.note(
             "has a map at \(name), which is split into keys; use --depth \(level) to store it as one JSON value",
@@ -85,12 +85,13 @@ package struct MapLayout: Equatable {
           "has a list at \(name); lists are stored as JSON in one key, unless you pass --spread-lists", kind: "list",
           line: line)
       }
-      let value = try depth != nil && member.value.bytes == nil ? member.value.withJSONLiterals(&text) : member.value
+      let becomesJSON = depth != nil && member.value.bytes == nil
+      let value = becomesJSON ? try member.value.withJSONLiterals(&text) : member.value
       try list.add(key, value.storedValue(in: text), line: line, &text)
     }
   }
 
-  /// Nil for a value that stays one key.
+  /// The members into which a map or list is split; nil for a value that stays one key.
   private func parts(of value: Document) -> [Document.Member]? {
     if spreadsLists, let items = value.items {
       return items.enumerated().map { Document.Member(String($0).utf8, $1, at: $1.place) }
@@ -106,7 +107,7 @@ package struct MapLayout: Equatable {
     .map(members(of: keys.map { (ArraySlice($0.key), $0.value) }, level: 1))
   }
 
-  /// A map can't have both a value and a map under one name, so the keys below such a name keep their slashes.
+  /// Groups entries by their first segment. If that segment is also a key, the entries below it stay ungrouped.
   private func members(of entries: [Entry], level: Int) -> [Document.Member] {
     let names = Set(entries.map(\.name))
     var members: [Document.Member] = []
@@ -138,7 +139,7 @@ package struct MapLayout: Equatable {
     name.indices.dropFirst().dropLast().first { name[$0] == slash && name[$0 - 1] != slash && name[$0 + 1] != slash }
   }
 
-  /// Nil unless the names are 0, 1, 2 and so on.
+  /// Converts members named 0, 1, 2 and so on to a list; nil for any other names.
   private static func list(of members: [Document.Member]) -> Document? {
     var items = [Document](repeating: .null, count: members.count)
     for member in members {
@@ -166,7 +167,8 @@ extension Document {
   }
 
   fileprivate func fits(in levels: Int) -> Bool {
-    (items ?? members?.map(\.value)).map { levels > 0 && $0.allSatisfy { $0.fits(in: levels - 1) } } ?? true
+    guard let children = items ?? members?.map(\.value) else { return true }
+    return levels > 0 && children.allSatisfy { $0.fits(in: levels - 1) }
   }
 
   /// Gives YAML's `~` and `True` their JSON spellings. Readers of YAML disagree on `no` and `007`, so these stay texts.
@@ -182,7 +184,7 @@ extension Document {
       if meaning == .text { return self }
       if ["true", "false"].contains(word.lowercased()) { return .plain(word.lowercased()) }
       if (try? json()) != word {
-        // Digits may be a password, unlike `no` and `off`.
+        // A word with digits is not repeated in the warning, because it may be a password.
         let subject = word.contains(where: \.isNumber) ? "a number that" : "the value \(word), which"
         try text.warn(
           "has \(subject) is not valid JSON, so it is stored as a quoted string", kind: "word",

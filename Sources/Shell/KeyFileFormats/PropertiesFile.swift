@@ -19,15 +19,17 @@ enum PropertiesFile {
     var list = KeyList()
     var lines = bytes.split(omittingEmptySubsequences: false) { $0 == 0x0a || $0 == 0x0d }[...]
     while var part = lines.popFirst()?.drop(while: isBlank) {
+      // `popFirst` has advanced `startIndex`, which is now the one-based number of this line.
       let number = lines.startIndex
       guard let first = part.first, !"#!".utf8.contains(first) else { continue }
-      // Any line is a property to Java.
+      // Java would silently read a conflict marker as a property.
       if part.starts(with: "<<<<<<< ".utf8) {
         throw text.flaw(
           "begins a conflict of git", plainly: "has a git conflict marker", remedy: "resolve the merge conflict first",
           line: number)
       }
       var line: [UInt8] = []
+      // An odd number of final backslashes continues the line.
       while !part.reversed().prefix(while: { $0 == backslash }).count.isMultiple(of: 2) {
         line += part.dropLast()
         part = lines.popFirst()?.drop(while: isBlank) ?? []
@@ -36,7 +38,7 @@ enum PropertiesFile {
       var end = 0
       while end < line.count, !isBlank(line[end]), !isSeparator(line[end]) { end += line[end] == backslash ? 2 : 1 }
       var value = line[end...].drop(while: isBlank)
-      if value.first.map(isSeparator) == true {
+      if let next = value.first, isSeparator(next) {
         value = value.dropFirst().drop(while: isBlank)
       } else {
         try text.warn("has no = or : after the key, so the key ends at the first space", kind: "=", line: number)
@@ -56,7 +58,7 @@ enum PropertiesFile {
     -> Data
   {
     guard typed.contains(backslash) else { return Data(typed) }
-    // Java writes a character above U+FFFF as two escapes.
+    // Decode as UTF-16, because Java escapes a character above U+FFFF as a surrogate pair.
     var rest = ArraySlice(String(decoding: typed, as: UTF8.self).utf16)
     var units = [UInt16]()
     while let unit = rest.popFirst() {

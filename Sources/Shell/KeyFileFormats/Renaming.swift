@@ -16,14 +16,15 @@ package struct Renaming {
   }
 
   package var isNone: Bool { strip.isEmpty && into.isEmpty }
-  /// Without a directory to take off, `a` and `/a` get the same name.
+  /// True if renamed keys stay distinct and in order. With `--into` alone, `a` and `/a` get the same name.
   package var keepsOrder: Bool { into.isEmpty || !strip.isEmpty }
 
-  /// Nil for a key that is outside the stripped directory, or has no name without it.
+  /// The renamed key; nil if the key is outside the stripped directory, or its new name would be empty.
   package func newName(of key: Data) -> Data? {
     if strip.isEmpty { return into.isEmpty ? key : joined(into, key) }
-    guard key.starts(with: strip), case let name = into + key.dropFirst(strip.count), !name.isEmpty else { return nil }
-    return name
+    guard key.starts(with: strip) else { return nil }
+    let name = into + key.dropFirst(strip.count)
+    return name.isEmpty ? nil : name
   }
 
   /// The keys that would get this name.
@@ -38,7 +39,7 @@ package struct Renaming {
     if strip.isEmpty { return key }
     guard key.starts(with: strip) else { return nil }
     let rest = key.dropFirst(strip.count)
-    // `joined` swallows one leading slash.
+    // On import, `joined` absorbs one leading slash, so these names need an extra one.
     return rest.isEmpty || rest.first == DirectoryPath.separator ? [DirectoryPath.separator] + rest : Data(rest)
   }
 }

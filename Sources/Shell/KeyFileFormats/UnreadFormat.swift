@@ -24,8 +24,8 @@ struct UnreadFormat {
     }
   }
 
-  /// Names a file that could not be read. The name alone is no reason to refuse: a simple TOML file is a good `.env`
-  /// file.
+  /// Identifies a file by its extension or its `[section]` lines. Call this only after parsing has failed, because a
+  /// simple TOML file is also a valid `.env` file.
   init?(ending: String, head: [String]) {
     let names = [
       "toml": "TOML", "ini": "INI", "xml": "XML", "hcl": "HCL", "tf": "HCL", "tfvars": "HCL", "json5": "JSON5",
@@ -44,10 +44,10 @@ struct UnreadFormat {
 
   /// Detects etcd responses that could be mistaken for a map of keys.
   init?(_ map: Document) {
-    let isRevised = if case .integer? = map["revision"]?.meaning { true } else { false }
+    let hasRevision = if case .integer? = map["revision"]?.meaning { true } else { false }
     if map["Header"]?["revision"] != nil, map["Events"] != nil {
       self.init("a list of changes from `watch` or `log`", remedy: Self.dumpRemedy)
-    } else if map["responses"]?.items != nil, isRevised || map["header"]?["revision"] != nil {
+    } else if map["responses"]?.items != nil, hasRevision || map["header"]?["revision"] != nil {
       self.init("the output of `txn`", remedy: Self.dumpRemedy)
     } else if map["action"]?.string == "get",
       map["node"]?["nodes"]?.items != nil || map["node"]?["modifiedIndex"] != nil

@@ -7,8 +7,9 @@ import ShellLanguage
 ///     pw: &Passw0rd         an anchor
 ///     {?name: 1}            the mark of a key
 struct YAMLMistakes {
-  /// Only the lines with one of these characters, by their numbers. Columns count Unicode scalars.
+  /// The lines that contain `#`, `&` or `?`, by line number. They hold Unicode scalars, which is what columns count.
   private var lines: [Int: [Unicode.Scalar]] = [:]
+  /// The names that follow a `*` anywhere in the file, and so may refer to an anchor.
   private let aliases: Set<ArraySlice<UInt8>>
 
   init(in bytes: [UInt8]) {
@@ -20,8 +21,8 @@ struct YAMLMistakes {
       lines[index + 1] = Array(line)
     }
     aliases = Set(
-      bytes.indices.lazy.filter { bytes[$0] == UInt8(ascii: "*") }.map {
-        bytes[($0 + 1)...].prefix { Self.isInAnchor(Unicode.Scalar($0)) }
+      bytes.indices.lazy.filter { bytes[$0] == UInt8(ascii: "*") }.map { star in
+        bytes[(star + 1)...].prefix { Self.isInAnchor(Unicode.Scalar($0)) }
       })
   }
 
@@ -29,10 +30,14 @@ struct YAMLMistakes {
     scalar.isASCII && (scalar.properties.isAlphabetic || ("0"..."9").contains(scalar) || scalar == "-" || scalar == "_")
   }
 
+  private func scalar(before place: Document.Place) -> Unicode.Scalar? {
+    lines[place.line]?.prefix(place.column - 1).last
+  }
+
   func check(_ document: Document, _ text: inout KeyFileText) throws(ShellError) {
     if lines.isEmpty { return }
     for member in document.members ?? [] {
-      if let place = member.place, lines[place.line]?.prefix(place.column - 1).last == "?" {
+      if let place = member.place, scalar(before: place) == "?" {
         throw text.flaw("has a name that begins with ?", remedy: "put the name in quotes", line: place.line)
       }
       try check(member.value, &text)
@@ -40,7 +45,7 @@ struct YAMLMistakes {
     for item in document.items ?? [] { try check(item, &text) }
     guard let value = document.bytes, let place = document.place, let line = lines[place.line] else { return }
     let typed = line.dropFirst(place.column - 1).drop { $0 == " " }
-    if value.isEmpty, typed.first == "#", typed.dropFirst().first?.properties.isWhitespace == false {
+    if value.isEmpty, typed.first == "#", let next = typed.dropFirst().first, !next.properties.isWhitespace {
       try text.warn(
         "has a value that begins with #, which YAML treats as a comment; put the value in quotes to keep it", kind: "#",
         line: place.line)
