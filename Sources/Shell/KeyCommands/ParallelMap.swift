@@ -3,23 +3,24 @@ import Synchronization
 
 /// Spreads the work on a page of keys over several cores, while the connection's event loop receives the next page.
 enum ParallelMap {
-  /// Limited, because each thread needs memory of its own.
+  /// One thread per core, but at most four, because each thread needs memory of its own.
   static let threadCount = min(4, max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
 
-  /// Returns the results in the order of the elements.
+  /// Transforms the elements in parallel, and returns the results in the same order.
   ///
-  /// A cancellation takes effect at once, and leaves each thread to finish its current element alone. That may take
-  /// forever, so these are not the threads that run tasks.
+  /// A cancellation returns at once, while each thread finishes its current element in the background. A transform such
+  /// as a backtracking regex may never finish, so the work uses dedicated threads instead of Swift's cooperative pool.
   ///
   /// - Parameter meanwhile: other work, which the caller does while the threads run.
   static func run<Element: Sendable, Output: Sendable>(
     _ elements: [Element], threadCount: Int = threadCount,
     _ transform: @escaping @Sendable (Element, _ thread: Int) -> Output, meanwhile: () -> Void = {}
   ) async throws -> [Output] {
-    // Otherwise each large value is rendered into fresh pages from the system.
+    // Reuse freed memory, so that each large value doesn't need fresh pages from the operating system.
     Heap.keepFreedBuffers()
-    // Each thread takes the next element, so that none waits for another that has larger values or a busier core.
+    // The threads claim elements one at a time from a shared counter, which balances uneven work.
     let next = Atomic(0)
+    // On return, exhaust the counter to stop any thread that is still running.
     defer { next.store(elements.count, ordering: .relaxed) }
     var parts: [AsyncStream<[(index: Int, output: Output)]>] = []
     for thread in 0..<min(threadCount, elements.count) {
@@ -27,7 +28,9 @@ enum ParallelMap {
       parts.append(part)
       try startDedicatedThread { @Sendable in
         var outputs: [(index: Int, output: Output)] = []
-        while case let index = next.add(1, ordering: .relaxed).oldValue, index < elements.count {
+        while true {
+          let index = next.add(1, ordering: .relaxed).oldValue
+          guard index < elements.count else { break }
           outputs.append((index, transform(elements[index], thread)))
         }
         continuation.yield(outputs)

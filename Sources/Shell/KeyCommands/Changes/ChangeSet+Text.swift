@@ -16,12 +16,12 @@ extension KeyChange.Kind {
 extension ChangeSet.Sample {
   var detachmentNote: String { "these keys are detached from their leases and will no longer expire: \(listed)" }
 
-  /// The item that ends a list of the first keys; none if that has them all.
+  /// The "… and N more" item to append to the sampled keys; empty if the sample has all keys.
   var overflowNote: [String] { count > first.count ? ["… and \(count - first.count) more"] : [] }
 }
 
 extension ChangeSet.Summary {
-  /// Prints the first keys of each kind, in the form that scripts know.
+  /// Prints the first keys of each kind of change. Scripts depend on this format.
   func announceFirstKeys(by invocation: Invocation) {
     for kind in KeyChange.Kind.allCases {
       func announce(_ text: String, _ fields: Record) {

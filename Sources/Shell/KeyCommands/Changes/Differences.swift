@@ -6,12 +6,12 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-/// Reports changes of keys, for `diff` and for dry runs. A struct would copy the invocation for each change.
+/// Reports changes of keys, for `diff` and for dry runs. It is a class to avoid copying the invocation per change.
 final class Differences: Sendable {
   private static let mask = Data(Secrets.mask.utf8)
 
   private let invocation: Invocation
-  /// Nobody has asked for the values in a dry run.
+  /// True in a dry run, which prints values that the user hasn't explicitly asked to see.
   private let hidesSecrets: Bool
   private let decodesValues: Bool
 
@@ -20,10 +20,10 @@ final class Differences: Sendable {
     hidesSecrets = isDryRun || invocation.flags[DryRun.flag]
     // At the prompt, a person also reads the output of `diff … | head`.
     let isPipedToPerson = invocation.typedPipeline != nil && !invocation.isHex
-    decodesValues = invocation.decodesValues || isPipedToPerson && invocation.session.settings.decodesValues
+    decodesValues = invocation.decodesValues || (isPipedToPerson && invocation.session.settings.decodesValues)
   }
 
-  /// Without this, a mistyped prefix would look like one without changes.
+  /// Reports that a prefix has no keys, so that a mistyped prefix isn't mistaken for an unchanged one.
   func informOfEmptyPrefix(_ prefix: Data) {
     let relation = invocation.filter.isEmpty ? "begins with" : "is selected by"
     invocation.console.writeErrorLine("no key \(relation) \(invocation.quoted(prefix)) at either revision")
@@ -46,7 +46,7 @@ final class Differences: Sendable {
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
     let (old, new) = (change.old?.value, change.new?.value)
     let needed = neededEvidence
-    // An import marks its keys while their changes are being shown.
+    // The policy is read for each change, because an import marks keys as secret while it runs.
     let secretPolicy = hidesSecrets ? invocation.secretPolicy : SecretPolicy(showsSecrets: true)
     let hidden = secretPolicy.hiddenSides(from: old, to: new, named: change.key, on: needed)
     let isSecret = hidden.old || hidden.new
@@ -71,17 +71,17 @@ final class Differences: Sendable {
         if old != new { write("@@ ", Data("\(fields.heading) @@".utf8), TerminalStyle.dim) }
         return write(fields.lines)
       }
-      let texts = LineDifference.comparable(old, new, decodes: decodesValues)
+      let (oldText, newText) = LineDifference.comparable(old, new, decodes: decodesValues)
       guard hidden.old != hidden.new else {
-        return write(LineDifference.lines(from: texts.0, to: texts.1), isMasked: isSecret)
+        return write(LineDifference.lines(from: oldText, to: newText), isMasked: isSecret)
       }
-      // A line in common would show a part of the hidden side.
-      write(LineDifference.lines(from: texts.0, to: nil), isMasked: hidden.old)
-      write(LineDifference.lines(from: nil, to: texts.1), isMasked: hidden.new)
+      // Print the sides separately, because a common line would reveal a part of the hidden side.
+      write(LineDifference.lines(from: oldText, to: nil), isMasked: hidden.old)
+      write(LineDifference.lines(from: nil, to: newText), isMasked: hidden.new)
     }
   }
 
-  /// Where the values are a result that programs read, it takes more than a suspicion to replace one.
+  /// The evidence needed to mask a value as secret. Output that programs read needs stronger evidence.
   private var neededEvidence: SecretEvidence {
     if invocation.showsExtras { .appearance } else if invocation.printsFields { .name } else { .token }
   }

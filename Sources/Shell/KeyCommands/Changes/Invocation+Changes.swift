@@ -19,7 +19,7 @@ extension Invocation {
     audience == .person && format == .simple && !isHex && !flags[WholeValues.flag]
   }
 
-  /// A key in a list that scripts get too. They keep the quoting that they know.
+  /// A key quoted for a list of changes. Scripts depend on their quoting, so it differs from that for a person.
   func label(ofKey key: Data) -> String { audience.hasPerson ? Quoting.name(key, isKey: true) : Quoting.quoted(key) }
 
   /// A change in one line or a few, between a head and a tail that may have colours.
@@ -29,7 +29,7 @@ extension Invocation {
       .lines(after: head, before: tail)
   }
 
-  /// A change with its values, which nobody has asked to see, unless they may be secret.
+  /// The lines for a change, with values that may be secret masked.
   func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
     let head = head ?? change.kind.sign + label(ofKey: change.key)
     let hidden = secretPolicy.hiddenSides(from: change.old?.value, to: change.new?.value, named: change.key)
@@ -59,15 +59,15 @@ extension Invocation {
     console.writeRaw(lines(of: change, after: head, before: tail).map { $0 + "\n" }.joined())
   }
 
-  /// `15:24:07 PUT /app/port@7 8080 → 9090`
+  /// Prints a watch event, such as `15:24:07 PUT /app/port@7 8080 → 9090`.
   ///
   /// - Returns: the number of lines.
-  func show(_ event: Event, after lead: String) -> Int {
+  func show(_ event: Event, after prefix: String) -> Int {
     let style = terminalStyle
     let key = event.kv.key
     let lines = lines(
       of: KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
-      after: "\(style.paint(lead, TerminalStyle.dim))\(style.paint(event.type)) "
+      after: "\(style.paint(prefix, TerminalStyle.dim))\(style.paint(event.type)) "
         + style.paint(Quoting.name(key, at: event.kv.modRevision), TerminalStyle.key),
       before: style.paint(event.leaseNote, TerminalStyle.dim))
     console.writeRaw(lines.map { $0 + "\n" }.joined())
@@ -76,7 +76,7 @@ extension Invocation {
 }
 
 extension Event {
-  /// etcd doesn't say whether a deleted key has expired.
+  /// Describes a change of the key's lease. For a deletion, this is the only sign that the key may have expired.
   fileprivate var leaseNote: String {
     guard hasPrevKv, prevKv.lease != kv.lease else { return "" }
     if type == .delete { return "  had lease \(leaseText(prevKv.lease))" }

@@ -22,7 +22,7 @@ struct OwnerCheck {
     }
   }
 
-  /// Each lookup reads the names of all objects of a kind.
+  /// Limits the lookups of owners, because each one reads the names of all objects of a kind.
   private static let lookupsMax = 50
 
   /// The key of one dependent object for each list of owners.
@@ -52,15 +52,18 @@ struct OwnerCheck {
     }
   }
 
-  /// False if no API server keeps its objects above this key.
+  /// True if none of the owners exists. False if the key isn't under the storage prefix of an API server.
   private static func areMissing(_ owners: [Owner], of key: Data, in etcd: any Etcd) async throws -> Bool {
-    let landmark = Data("namespaces/kube-system".utf8)
-    let candidates = key.indices.filter { key[$0] == DirectoryPath.separator }.map { Data(key[...$0]) + landmark }
-    guard let root = try await etcd.pairs(of: candidates).values.first?.key.dropLast(landmark.count) else {
+    // The storage prefix is the parent directory that contains the kube-system namespace.
+    let systemNamespace = Data("namespaces/kube-system".utf8)
+    let candidates = key.indices.filter { key[$0] == DirectoryPath.separator }.map {
+      Data(key[...$0]) + systemNamespace
+    }
+    guard let root = try await etcd.pairs(of: candidates).values.first?.key.dropLast(systemNamespace.count) else {
       return false
     }
     for owner in owners {
-      // A directory has the plural of the kind, whose last letter may change. Nodes kept their earlier name.
+      // Directories are plurals, so the last letter is dropped (policy, policies). Nodes are stored as "minions".
       let stem = owner.kind == "Node" ? "minions" : String(owner.kind.lowercased().dropLast())
       let ending = Data("/\(owner.name)".utf8)
       for directory in [stem, "\(owner.group)/"] {

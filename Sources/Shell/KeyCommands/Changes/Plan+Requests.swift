@@ -4,9 +4,9 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 
-// A plan for one request, whose changes the server works out by itself. etch computes them only for a preview.
+// Plans that consist of a single request. The individual changes are computed only for a preview.
 extension Plan {
-  /// After a question, the transaction is sent with the condition that its keys are still as they were shown.
+  /// Sends a transaction. After a confirmation, it gets the extra condition that its keys are still as they were shown.
   ///
   /// - Parameter send: sends the request without that condition.
   /// - Returns: nil after a dry run.
@@ -24,7 +24,7 @@ extension Plan {
     }
   }
 
-  /// The same for a deletion, which becomes a transaction only if it needs the condition.
+  /// Sends a deletion, as a conditional transaction if it was confirmed. Returns nil after a dry run.
   func carryOut(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
     guard isPreviewed || isWide else { return try await invocation.etcd.deleteRange(request) }
     let response = try await carryOut(TxnRequest(deleting: request)) {
@@ -33,7 +33,7 @@ extension Plan {
     return response?.onlyDeletion
   }
 
-  /// The dry run and the question for a request that can have no condition. Its keys are read again after a yes.
+  /// Previews or confirms a request that can't be made conditional. After a confirmation, checks its keys for changes.
   ///
   /// - Returns: false after a dry run.
   func confirmUnguarded(_ preview: ChangeSet, asking question: (ChangeSet.Summary) -> String) async throws -> Bool {
@@ -81,7 +81,7 @@ extension Plan {
     do throws(EtcdError) {
       var response = try await invocation.etcd.txn(preview.guarded)
       if response.succeeded {
-        // That was the added condition. The user wants to know about the request's own.
+        // Report the result of the user's own comparisons, not that of the added condition.
         response.succeeded = preview.holds
         return response
       }

@@ -13,7 +13,7 @@ extension Plan {
     return try await transaction?.deletedValuesExceed(room) ?? false
   }
 
-  /// The changes must be safe to compute twice.
+  /// Tells the user if the changes are too large to undo. The changes must be safe to compute twice.
   func informOfUndoLimit(before changes: ChangeSet) async throws {
     try await informIfExceeded { try await exceedsUndoLimit(try await survey(changes)) }
   }

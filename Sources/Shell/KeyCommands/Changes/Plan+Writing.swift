@@ -42,7 +42,7 @@ extension Plan {
       let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
       if let revisions, revisions.count > 1 { informOfSplit(into: revisions) }
       showRemarks(of: summary)
-      // Only now is it known which owners of restored Kubernetes objects have come back too.
+      // Checked last, because the owners of restored Kubernetes objects may be among the written keys.
       await owners.report(for: invocation)
       return Outcome(summary: summary, revision: revisions?.upperBound)
     }
@@ -58,7 +58,7 @@ extension Plan {
 
   // MARK: Failures
 
-  /// etcd doesn't say which key has made a request too large.
+  /// Adds the step's key and size to a "request too large" error, since etcd names no key.
   private func blaming(_ step: ChangeSet.Step, ifTooLarge error: any Error) -> any Error {
     guard let refusal = error as? EtcdError, refusal.isTooLarge, let kv = step.changes.first?.new else { return error }
     return ShellError(refusal).rewording { "\($0): \(Quoting.quoted(kv.key)) has \(kv.value.count) bytes" }
@@ -68,7 +68,7 @@ extension Plan {
     if writer.writtenCount + writer.unknownCount > 0 {
       return invocation.failure(await explained(error), leaving: progressText(of: writer, done))
     }
-    // Any other error before the first write speaks for itself.
+    // Nothing was written. That needs saying only after a conflict or a cancellation.
     guard error is ChangeWriter.Conflict || Task.isCancelled else { return error }
     return invocation.failure(await explained(error), leaving: "nothing was written")
   }
@@ -88,7 +88,7 @@ extension Plan {
     if writer.unknownCount > 0 {
       progress += "; etcd did not confirm \(writer.unknownCount) more, which may also have been \(done)"
     }
-    // A revision such as -1 or 5m means another one by now.
+    // A command with a revision may not be repeatable: -1 or 5m would now refer to a different revision.
     let isRepeatable =
       !invocation.isGiven(Revision.start) && !invocation.command.parameters.contains { $0.kind == .pastKey }
     if Task.isCancelled, isRepeatable { progress += "; run the same command again to finish" }

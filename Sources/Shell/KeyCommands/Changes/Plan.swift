@@ -29,7 +29,7 @@ struct Plan: Sendable {
   struct Outcome {
     var summary: ChangeSet.Summary
     var revision: Int64?
-    /// False if the keys were written without a look at whether they existed.
+    /// False if the keys were written without checking whether they existed.
     var areOverwritesKnown = true
 
     var fields: Record {
@@ -42,9 +42,9 @@ struct Plan: Sendable {
   }
 
   let invocation: Invocation
-  /// False if the line names each key, so that a question would tell nothing new.
+  /// True if the changes need confirmation. False if the command line names each affected key.
   var isWide = true
-  /// Prints a change in a dry run, for a command with a form of its own.
+  /// Overrides how a dry run prints each change.
   var show: (@Sendable (KeyChange) -> Void)?
 
   var mode: Mode {
@@ -56,8 +56,7 @@ struct Plan: Sendable {
 
   var isDryRun: Bool { invocation[DryRun.flag] }
 
-  /// True if the user sees the changes first. Their set must then know each key as it is, and give the same steps
-  /// twice.
+  /// True if the user sees the changes first. The change set must then include each key's old state, and be repeatable.
   var isPreviewed: Bool { mode != .direct }
 
   /// The revision to compute the changes from: a fixed one for a preview, otherwise 0.
@@ -85,7 +84,7 @@ struct Plan: Sendable {
 
   // MARK: The dry run
 
-  /// A node that answers writes as the real one would, and keeps them to itself.
+  /// A client that answers writes as the cluster would, without sending them.
   var dryRunEtcd: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.node.user, isAtomic: false) }
 
   func showDryRun(of changes: ChangeSet) async throws {
@@ -161,7 +160,8 @@ extension ShellError {
     ShellError(
       "\(key.map { Quoting.quoted($0) } ?? "a key") was changed in the meantime",
       cause: "the keys no longer match the list that you confirmed, so nothing was written",
-      remedy: "run the command again to see the new list"
-        + (Question.askInView == nil ? ", or add -y to skip the confirmation" : ""))
+      remedy: Question.askInView == nil
+        ? "run the command again to see the new list, or add -y to skip the confirmation"
+        : "run the command again to see the new list")
   }
 }

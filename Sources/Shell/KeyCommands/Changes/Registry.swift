@@ -5,11 +5,11 @@ import ShellCore
 import ShellLanguage
 import StoredValues
 
-/// The keys of Kubernetes. One wrong value there breaks the API server's list of all objects of that kind.
+/// Checks writes to Kubernetes' keys, where one invalid value stops the API server from listing that kind of object.
 enum Registry {
   private static let prefix = Array(KubernetesClock.prefix)
 
-  /// Every put of a script asks this, and `Data`'s own iterator is slow.
+  /// True for a key under Kubernetes' prefix. It compares raw bytes for speed, because it runs for every put.
   static func contains(_ key: Data) -> Bool { key.withUnsafeBytes { $0.starts(with: prefix) } }
 
   /// The harm that a value would do at this key; nil if none is known.
@@ -17,6 +17,7 @@ enum Registry {
   /// - Parameter neighbours: other keys of the same resource, if some were read.
   static func harm(of value: Data, at key: Data, beside neighbours: [KeyValue] = []) -> String? {
     guard contains(key), EncryptedValue(value) == nil else { return nil }
+    // An encrypted neighbour belongs to Kubernetes, but its kind is unknown and left empty.
     let kinds = neighbours.compactMap { EncryptedValue($0.value) == nil ? KubernetesObject($0.value)?.kind : "" }
     // Other programs keep a /registry too.
     if kinds.isEmpty, !neighbours.isEmpty { return nil }
@@ -44,7 +45,7 @@ extension Invocation {
     try await confirm(Question("\(harm); write it anyway?"), otherwise: state)
   }
 
-  /// For every command that writes stored values again.
+  /// Warns if a step restores a Kubernetes object that is marked for deletion.
   ///
   /// - Parameter history: the store that the values were read from, if any.
   func warnOfDeletionMarks(in step: ChangeSet.Step, from history: (any Etcd)?) async throws(ShellError) {
@@ -58,7 +59,7 @@ extension Invocation {
     }
   }
 
-  /// Says why Kubernetes would delete an object that the user has saved, as with `put KEY < FILE`.
+  /// Warns if Kubernetes would delete the object that this put restores, as with `put KEY < FILE`.
   func checkObjectStays(in put: PutRequest) async throws(ShellError) {
     guard KubernetesObject.mayBe(put.value) else { return }
     let kv = KeyValue(put.key, put.value, lease: put.lease)
@@ -67,7 +68,7 @@ extension Invocation {
     owners.add(step)
     await owners.report(for: self)
     guard PendingDeletion(kv) != nil else { return }
-    // Changing an object that exists is no recovery.
+    // Warn only if the put recreates the object, not if it updates an existing one.
     guard (try? await etcd.pairs(of: [put.key], at: 0))?.isEmpty == true else { return }
     try await warnOfDeletionMarks(in: step, from: nil)
   }
@@ -75,8 +76,10 @@ extension Invocation {
   func harm(of value: Data, at key: Data) async -> String? {
     var directory = key[...]
     var neighbours: [KeyValue] = []
-    // The namespace may have no other object of this kind.
-    for _ in 0..<(KubernetesObject(value)?.path?.contains("/") == true ? 2 : 1) where neighbours.isEmpty {
+    // A namespace may have no other object of this kind, so the parent directory is searched too.
+    let isNamespaced = KubernetesObject(value)?.path?.contains("/") ?? false
+    let levels = isNamespaced ? 2 : 1
+    for _ in 0..<levels where neighbours.isEmpty {
       guard let slash = directory.dropLast().lastIndex(of: DirectoryPath.separator) else { break }
       directory = directory[...slash]
       let request = RangeRequest(KeyRange(prefix: Data(directory))) {

@@ -5,19 +5,19 @@ import ShellCore
 import ShellLanguage
 import ShellOutput
 
-/// A change set as a question shows it.
+/// A summary of a change set for a confirmation prompt.
 ///
 ///     + /new/ (900 keys)
 ///     - /app/ (900 keys)
 ///     - /apple/billing
 struct Survey {
   let summary: ChangeSet.Summary
-  /// The same steps again.
+  /// The surveyed steps, to be written after the confirmation.
   let changes: ChangeSet
   /// The memory that `undo` needs for the previous values, as far as the steps include them.
   let undoSize: Int
   private let tallies: [KeyChange.Kind: KeyTally]
-  /// The first value for the keys of Kubernetes that looks harmful, or else the first of all.
+  /// The write to Kubernetes' keys that is checked in depth: the first that looks harmful, or else simply the first.
   private let suspect: KeyValue?
 
   init(of changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void) async throws {

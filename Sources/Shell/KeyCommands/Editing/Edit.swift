@@ -28,7 +28,8 @@ extension Command {
     examples: ["put /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
   ) { invocation in
     var editing = try await Editing(invocation)
-    while try await !editing.tryOnce() {}
+    var isDone = false
+    while !isDone { isDone = try await editing.tryOnce() }
   }
 }
 
@@ -94,7 +95,7 @@ private struct Editing {
       invocation.console.writeErrorLine("your text is in \(file.path)")
       return true
     }
-    // In git, an emptied file means "never mind".
+    // The user may have emptied the file to cancel the edit, as one does in git.
     if new.allSatisfy(" \n".utf8.contains) {
       try await invocation.confirm("the edited value is empty; write it anyway?")
     }

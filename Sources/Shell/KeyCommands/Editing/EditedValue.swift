@@ -66,7 +66,7 @@ struct EditedValue {
   /// True for JSON that is stored on one line, where a line diff would show the entire value.
   var isLaidOut: Bool { if case .json(_?) = form { true } else { false } }
 
-  /// False if the text is another form of the value, so that `put` of it would do harm.
+  /// True if the editor's text could be stored with `put`. A Kubernetes object has to be encoded again first.
   var isTextStorable: Bool { if case .kubernetes = form { false } else { true } }
 
   /// The value to store; the old one if the text has the same data.
@@ -77,7 +77,9 @@ struct EditedValue {
     case .json(let spacing):
       _ = try Document(json: Array(edited))
       guard let spacing, let line = PrettyJSON.text(of: edited, spacing: spacing) else { return edited }
-      if PrettyJSON.text(of: stored, spacing: spacing)?.utf8.elementsEqual(line.utf8) == true { return stored }
+      if let oldLine = PrettyJSON.text(of: stored, spacing: spacing), oldLine.utf8.elementsEqual(line.utf8) {
+        return stored
+      }
       return Data(line.utf8) + (stored.last == .newline ? [.newline] : [])
     case .yaml: _ = try Document.all(inYAML: Array(edited))
     case .protobuf where FragileForm(of: edited) != .protobuf:

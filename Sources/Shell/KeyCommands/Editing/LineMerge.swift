@@ -2,11 +2,13 @@ import Essentials
 
 /// A three-way merge of lines, as in git. Conflicting changes are kept between conflict markers.
 enum LineMerge {
-  private static let marks = ["<<<<<<< yours", "=======", ">>>>>>> theirs"].map { Data($0.utf8) }
+  private static let startMarker = Data("<<<<<<< yours".utf8)
+  private static let middleMarker = Data("=======".utf8)
+  private static let endMarker = Data(">>>>>>> theirs".utf8)
 
-  /// The number of the first line that is a mark; nil if none is left.
+  /// The line number of the first conflict marker; nil if none is left.
   static func markedLine(in text: Data) -> Int? {
-    lines(of: text).firstIndex { $0 == marks[0] || $0 == marks[2] }.map { $0 + 1 }
+    lines(of: text).firstIndex { $0 == startMarker || $0 == endMarker }.map { $0 + 1 }
   }
 
   static func merged(_ yours: Data, _ theirs: Data, from base: Data) -> Data {
@@ -34,13 +36,13 @@ enum LineMerge {
   private static func joined(_ yours: [Data], _ theirs: [Data], from base: [Data]) -> [Data] {
     if yours == base || yours == theirs { return theirs }
     if theirs == base { return yours }
-    // Two fields in neighbouring lines are no conflict.
+    // Unlike in git, edits to different but adjacent lines don't conflict.
     if base.count > 1, yours.count == base.count, theirs.count == base.count,
       base.indices.allSatisfy({ yours[$0] == base[$0] || theirs[$0] == base[$0] })
     {
       return base.indices.map { yours[$0] == base[$0] ? theirs[$0] : yours[$0] }
     }
-    return Array([[marks[0]], yours, [marks[1]], theirs, [marks[2]]].joined())
+    return Array([[startMarker], yours, [middleMarker], theirs, [endMarker]].joined())
   }
 
   /// Where each line of the base is in an edited text; nil if it is gone.

@@ -47,20 +47,21 @@ extension Command {
 /// The work of `cp` and `mv`.
 private struct Transfer {
   let invocation: Invocation
+  private var destinationWord: Word { invocation.words[1] }
 
   /// Writes each key under its new name, and reports how many there were.
   func run(isMove: Bool) async throws {
     let old = invocation.words[0].data
     let isPrefix = invocation[Scope.prefix]
-    let destination = invocation.words[1].data
+    let destination = destinationWord.data
     let isIntoDirectory = !isPrefix && destination.last == DirectoryPath.separator
     let name = old.split(separator: DirectoryPath.separator, omittingEmptySubsequences: false).last ?? Data()
     let new = destination + (isIntoDirectory ? name : Data())
-    // Keys of the past don't change, so the copy may replace their present values.
+    // A copy from a past revision may overlap its source, because writing doesn't change that revision.
     let past = isMove ? 0 : invocation.viewpoint.revision
     if isPrefix, past == 0, old != new { try refuseOverlap(old, new) }
     if old == new, past == 0 {
-      throw ShellError.badArguments("the source and the destination are the same key", at: invocation.words[1])
+      throw ShellError.badArguments("the source and the destination are the same key", at: destinationWord)
     }
     try refuseDotSegments()
     try await invocation.refusePlaceholder(at: [past])
@@ -70,18 +71,17 @@ private struct Transfer {
     if replaced == 0, target != nil {
       throw ShellError("\(invocation.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
     }
-    // The line doesn't name the key that a move into a directory replaces.
-    let plan = Plan(
-      invocation: invocation, isWide: isPrefix || isIntoDirectory && target != nil || Registry.contains(new))
+    // Confirm overwriting a key inside a directory, since the command line doesn't name that key.
+    let overwritesUnnamedKey = isIntoDirectory && target != nil
+    let plan = Plan(invocation: invocation, isWide: isPrefix || overwritesUnnamedKey || Registry.contains(new))
     let revision = try await plan.baseRevision()
     let lookup = try await TargetLookup(
       for: isPrefix ? KeyRange(prefix: new) : KeyRange(key: new), in: plan, foundAtPrompt: target)
     let changes = ChangeSet { take in
-      // Each key is guarded, so a later revision will do after a compaction.
+      // The scan may continue at a later revision after a compaction, because each write checks its source key.
       var scan = FilteredScan(
         isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), invocation.filter, on: invocation.etcd,
-        at: past == 0 ? revision : past
-      ) {}
+        at: past == 0 ? revision : past, afterCompaction: {})
       var trace = RenamingTrace(from: old, to: new, isCopy: true, by: invocation)
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
@@ -106,7 +106,7 @@ private struct Transfer {
                 $0.modRevision = min(replaced, .max - 1) + 1
               })
           } else if plan.isPreviewed {
-            // Otherwise the new names are overwritten as by `put`.
+            // The target must still be as it was shown. Without a preview, it is overwritten unconditionally.
             conditions.append(target.condition)
           }
           let step = ChangeSet.Step(changes: isMove ? [target, source] : [target], conditions: conditions)
@@ -126,7 +126,7 @@ private struct Transfer {
     let moved = outcome.summary.stepCount
     let place = invocation.showsExtras && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
     invocation.report("\(keyCount(moved)) \(done)\(place)", ["keys": .count(moved)] + outcome.fields)
-    // JSON has the count, and a script may parse both streams together.
+    // Skip the notes for a script that reads JSON: it has the counts, and may parse stdout and stderr together.
     if invocation.printsFields, !invocation.isAttended { return }
     if !plan.isPreviewed { reportOverwritten(outcome.summary[.overwrite]) }
     if outcome.summary.detached.count > 0 { invocation.note(outcome.summary.detached.detachmentNote) }
@@ -143,7 +143,7 @@ private struct Transfer {
   /// The key that would be replaced. Refuses a directory that was typed without its slash.
   private func existingTarget(_ name: Data, isIntoDirectory: Bool) async throws -> KeyValue? {
     // A user may write a key without the right to read it.
-    if let found = try? await invocation.etcd.pair(name).0 { return found }
+    if let found = try? await invocation.etcd.pair(name).kv { return found }
     guard !isIntoDirectory, !invocation.isGiven(Command.replacedRevision),
       (try? await invocation.etcd.isDirectoryEmpty(name)) == false
     else { return nil }
@@ -153,22 +153,22 @@ private struct Transfer {
         add a slash to put the key inside the directory (or --if-rev 0 to create a key with the directory's name)
         """,
       run: invocation.correctedLines(replacing: [1: name + [DirectoryPath.separator]]),
-      status: ExitStatus.conditionFailed, at: invocation.words[1])
+      status: ExitStatus.conditionFailed, at: destinationWord)
   }
 
-  /// `.` and `..` lead somewhere only at the start of a name, after `cd`. Elsewhere they would become part of the key.
+  /// Refuses `.` and `..` segments that would become part of the key. Only leading ones are resolved, after `cd`.
   private func refuseDotSegments() throws(ShellError) {
-    let segments = invocation.words[1].bytes.split(separator: DirectoryPath.separator)
+    let segments = destinationWord.bytes.split(separator: DirectoryPath.separator)
     guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),
       !invocation.isGiven(Command.replacedRevision)
     else { return }
     try invocation.refuseIfTyped(
       .badArguments(
-        "the dots in \(invocation.words[1].shown) would become part of a key's name",
+        "the dots in \(destinationWord.shown) would become part of a key's name",
         cause: ". and .. refer to directories only at the start of a name, and only after you have used `cd`",
         remedy:
           "specify the destination directory with a trailing slash, or add --if-rev 0 to keep the dots in the name",
-        at: invocation.words[1]))
+        at: destinationWord))
   }
 
   private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {
@@ -180,6 +180,6 @@ private struct Transfer {
       remedy: isNested
         ? "do this in two steps, through a temporary prefix that does not overlap either prefix"
         : "end both prefixes with a slash, as in /app/ /app2/",
-      at: invocation.words[1])
+      at: destinationWord)
   }
 }

@@ -24,7 +24,7 @@ extension Command {
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
     output: .plain, wordsMessage: "del command needs one argument as key and an optional argument as range_end",
-    plainWrite: plainDelete, options: DeleteOptions.self
+    plainWrite: batchedDelete, options: DeleteOptions.self
   ) { options, invocation in
     let request = options.request(for: invocation)
     // At the prompt, `del /app/` must not delete only a key of that name, and leave the directory.
@@ -43,7 +43,7 @@ extension Command {
   }
 
   /// The operation for `--batch`; nil if the line has to run by itself.
-  private static func plainDelete(_ invocation: Invocation) throws -> RequestOp? {
+  private static func batchedDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try DeleteOptions(invocation).request(for: invocation)
     guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, invocation.audience != .person else { return nil }
     return .with { $0.requestDeleteRange = request }
@@ -79,7 +79,7 @@ extension Invocation {
     hint("use `undo` to restore \(keys)")
   }
 
-  /// A name that selected nothing may have been meant as a pattern or a directory.
+  /// Suggests a pattern or a directory that the user may have meant by a name that selected nothing.
   fileprivate func hintAtIntendedKeys(insteadOf range: KeyRange) async {
     if let found = await wildcardHint(for: range.key) {
       hint(found.textWithRemedy, run: found.commands)
@@ -90,7 +90,7 @@ extension Invocation {
 }
 
 extension Etcd {
-  /// False also if the member doesn't tell soon.
+  /// True if the member reports the NOSPACE alarm within half a second.
   fileprivate var isFull: Bool {
     get async {
       let status = await CommandTimeout.$current.withValue(.milliseconds(500)) {

@@ -27,10 +27,10 @@ extension Command {
   ) { options, invocation in
     var request = options.request(for: invocation)
     var printer = try GetPrinter(for: request, options, invocation)
-    // A table has sizes and leases. With `keysOnly`, no release sends the former, and etcd 3.7 not the latter.
+    // A table shows sizes and leases. `keysOnly` omits the values, and in etcd 3.7 the leases too.
     if printer.form == .table { request.keysOnly = false }
 
-    // A read that fails midway still prints what it has received. After Ctrl-C, nobody wants another page.
+    // If the read fails midway, print the YAML that is still buffered, except after Ctrl-C.
     defer { if !Task.isCancelled { printer.printYAML() } }
     let reader = RangeReader(invocation: invocation, isStreamed: options.isStreamed)
     let response = try await reader.read(request) { page in try await printer.add(page: page) }
@@ -70,7 +70,7 @@ extension Invocation {
     await hintAtWildcard(in: request.key)
   }
 
-  /// Two arguments are a range. A person who means two keys gets only the first, and may not notice.
+  /// Points out that the range's end exists but isn't shown, in case `get a b` was meant to read two keys.
   fileprivate func informOfExcludedEnd(of request: RangeRequest) async throws {
     guard audience.hasPerson else { return }
     let end = RangeRequest(KeyRange(key: request.rangeEnd), at: request.revision) { $0.countOnly = true }

@@ -72,7 +72,7 @@ struct GetOptions: CommandOptions {
   }
 }
 
-/// Limits for a revision, of which 0 is no limit.
+/// A lower and an upper bound for a revision. 0 means unbounded.
 private struct RevisionBounds {
   let lowest: Int64
   let highest: Int64

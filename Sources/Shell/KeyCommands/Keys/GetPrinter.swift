@@ -13,7 +13,7 @@ struct GetPrinter {
     case table
     /// One value without its key, so that a program can read it as JSON, or a file can be put back as it was.
     case bareValue
-    /// Kubernetes objects for `-w json | jq .spec`. This replaces `response` if the first keys have such fields.
+    /// Kubernetes objects as JSON, for `-w json | jq .spec`. It depends on the values, so the first page decides.
     case objects
   }
 
@@ -79,7 +79,7 @@ struct GetPrinter {
     try await print(rest, isLast: true)
   }
 
-  /// Each page but the first is printed while the next one is rendered, so that a pipe's reader leaves no core idle.
+  /// Renders a page in parallel while the previous page is printed. The first page is printed at once.
   private mutating func renderYAML(of kvs: [KeyValue]) async throws {
     invocation.willPrint(kvs)
     let documents = try await ParallelMap.run(kvs) { kv, _ in
@@ -92,13 +92,14 @@ struct GetPrinter {
     hasPrinted = true
   }
 
-  /// Prints the page that is rendered but still waits for the next one.
+  /// Prints the rendered page that is still buffered.
   mutating func printYAML() {
     let documents = exchange(&unprintedYAML, with: [])
     if !documents.isEmpty { invocation.console.write { for document in documents { $0 += document } } }
   }
 
   private mutating func print(_ response: RangeResponse, isLast: Bool) async throws {
+    // Unlike the other forms, this one can be chosen only once the first values are known.
     if form == .response, !hasPrinted, invocation.pipeNamesFields(of: response.kvs, isOneKey: isOneKey) {
       form = .objects
     }

@@ -23,8 +23,8 @@ extension Invocation {
     if let problem { try await confirm("\(problem); write it anyway?") }
   }
 
-  /// Describes the syntax error in a value that is meant as JSON. Brackets alone, as in `[::1]:80` or `{{name}}`, show
-  /// that intent only if the current value is JSON. So does `port=9090`, which is an attempt to change one field.
+  /// Describes the syntax error in a value that seems to be meant as JSON. A value that merely has brackets or an
+  /// equals sign, such as `[::1]:80` or `port=9090`, is reported only if the key's current value is JSON.
   private func jsonProblem(of put: PutRequest) async -> String? {
     let value = put.value
     let mayMeanJSON = value.hasOuterBracket || value.contains(UInt8(ascii: "="))

@@ -57,7 +57,7 @@ struct KeyRows {
       let limit = KeyRows.previewWidths.upperBound * 4
       var head = value.prefix(limit).prefix { $0 != UInt8(ascii: "\n") }
       if head.count == limit {
-        // The last character may be incomplete.
+        // Drop the last UTF-8 sequence, which may be incomplete: its continuation bytes, and then its leading byte.
         while let last = head.last, last & 0xc0 == 0x80 { head.removeLast() }
         if let last = head.last, last >= 0xc0 { head.removeLast() }
       }

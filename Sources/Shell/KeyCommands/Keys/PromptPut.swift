@@ -45,7 +45,7 @@ struct PromptPut {
   /// Returns the write for `get K | jq … | put K`, which holds only if the key is as it was before the pipeline ran.
   private func requestFromPipeline() async throws -> (request: PutRequest, revision: Int64) {
     var request = options.requestWithoutValue(for: invocation)
-    let old = try await invocation.etcd.pair(request.key).0
+    let old = try await invocation.etcd.pair(request.key).kv
     let result = KeptResult(errors: invocation.session.console)
     let output = Console(sink: result, to: .redirection())
     let trace = ValueTrace(for: invocation)
@@ -73,7 +73,8 @@ struct PromptPut {
     return (request, old.modRevision)
   }
 
-  /// Some versions of jq turn every number into a floating-point one, which changes large IDs.
+  /// Asks for confirmation if large integers were rounded, as by versions of jq that use floating point for all
+  /// numbers.
   private func confirmRounding(in change: KeyChange) async throws {
     let exactIntegerMax = 0x1p53
     let rounded = change.fields.filter { field in
@@ -87,7 +88,7 @@ struct PromptPut {
       "the pipeline seems to have rounded \(rounded.map(\.name).joined(separator: ", ")); write it anyway?")
   }
 
-  /// As with `edit`, JSON keeps its spacing, a Kubernetes object its encoding, and any text its final newline.
+  /// Converts the output to the old value's form, as `edit` does: JSON spacing, Kubernetes encoding and final newline.
   private func inStoredForm(_ text: Data, of old: KeyValue) throws(ShellError) -> Data {
     let newline = UInt8(ascii: "\n")
     let value = try EditedValue(old.value, of: invocation.words[0], decodes: true)
@@ -121,7 +122,8 @@ struct PromptPut {
     if let old, old.lease != 0, options.lease == .none, !request.ignoreLease { informOfDetachment(from: old.lease) }
   }
 
-  /// Repeats a typed value, because a comment or an operator may have cut it short. A variable may hold a secret.
+  /// The report for a new key. It echoes a literal value to show how it was parsed, but no variable, which may be
+  /// secret.
   private func line(forCreated kv: KeyValue) -> String {
     let head = "OK, created \(Quoting.name(kv.key, isKey: true))"
     let isLiteral = invocation.words.count > 1 && invocation.words[1].valueParts.isEmpty

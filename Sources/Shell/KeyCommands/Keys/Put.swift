@@ -31,7 +31,7 @@ extension Command {
     // With a value or --ignore-value, standard input is not read.
     except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
     output: .plain, wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments",
-    plainWrite: plainPut, options: PutOptions.self
+    plainWrite: batchedPut, options: PutOptions.self
   ) { options, invocation in
     if invocation.isAttended { return try await PromptPut(options: options, invocation: invocation).run() }
     let request = try await options.request(for: invocation)
@@ -43,7 +43,7 @@ extension Command {
   }
 
   /// The operation for `--batch`; nil if the line has to run by itself.
-  private static func plainPut(_ invocation: Invocation) async throws -> RequestOp? {
+  private static func batchedPut(_ invocation: Invocation) async throws -> RequestOp? {
     if PutFlags.notInTransactions.contains(where: invocation.flags.isGiven) { return nil }
     let request = try await PutOptions(invocation).request(for: invocation)
     try await invocation.checkObjectStays(in: request)
@@ -52,7 +52,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// - Parameter current: the key as the server found it at that revision; nil if it was missing.
+  /// The error for a failed `--if-absent` or `--if-rev`. `current` is the key at `revision`; nil if it was missing.
   func error(forUnmet condition: PutOptions.Condition, _ current: KeyValue?, at revision: Int64) -> ShellError {
     let key = words[0]
     guard case .ifRevision(let expected) = condition else {

@@ -113,7 +113,7 @@ extension Invocation {
     guard let input = try await session.input.remainingBytes() else {
       throw missingValue(remedy: "use the form `put KEY VALUE`")
     }
-    // Input that never came, as from a program that failed, must not replace the value by an empty one.
+    // Empty input usually comes from a program that failed, so it must not erase the value.
     guard !input.isEmpty else {
       throw missingValue(cause: "standard input is empty", remedy: "to store an empty value, use `put KEY ''`")
     }

@@ -5,10 +5,10 @@ import ShellCore
 /// Sends the request of a `get` outside a transaction.
 struct RangeReader {
   let invocation: Invocation
-  /// True with `--stream`. A scan in pages chooses a stream by itself.
+  /// True with `--stream`. It has no effect on a paged read, which decides by itself whether to stream.
   let isStreamed: Bool
 
-  /// - Parameter receive: gets the keys of a plain range as they arrive, and the response then has none.
+  /// - Parameter receive: called with each page if the range is read in pages. The response then contains no keys.
   func read(_ request: RangeRequest, passingPagesTo receive: (RangeResponse) async throws -> Void) async throws
     -> RangeResponse
   {
@@ -44,8 +44,8 @@ struct RangeReader {
     return response
   }
 
-  /// For a pattern or `--exclude`, which the server doesn't know. It sends the sorted names of the whole range, and then
-  /// the values of those that are selected and within the limit.
+  /// Applies a pattern or `--exclude` on the client: reads all names in the range, and then the values of the keys that
+  /// are selected and within the limit.
   private func readFiltered(_ request: RangeRequest) async throws -> RangeResponse {
     var names = request
     names.limit = 0

@@ -14,7 +14,7 @@ struct Removal {
 
   init(_ plan: Plan) { self.plan = plan }
 
-  /// `rm`. Deletes nothing unless every argument selects a key, since a stray word may be half of a name with a space.
+  /// Runs `rm`. Deletes nothing unless every argument selects a key, in case a name with a space was left unquoted.
   func run() async throws {
     var selected: KeySet = []
     for index in invocation.words.indices {
@@ -25,7 +25,7 @@ struct Removal {
     invocation.report("deleted \(keyCount(outcome.summary.stepCount))", outcome.fields)
   }
 
-  /// `del`.
+  /// Runs `del` with a pattern or `--exclude`.
   ///
   /// - Returns: nil after a dry run.
   func run(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
@@ -45,18 +45,18 @@ struct Removal {
       var rest = keys[...]
       var batch = ValueBatch()
       while !rest.isEmpty {
-        let some = Array(rest.prefix(batch.count))
-        rest = rest.dropFirst(some.count)
-        let found = try await invocation.etcd.pairs(of: some, at: revision)
+        let batchKeys = Array(rest.prefix(batch.count))
+        rest = rest.dropFirst(batchKeys.count)
+        let found = try await invocation.etcd.pairs(of: batchKeys, at: revision)
         batch.learn(from: found.values)
-        for kv in some.compactMap({ found[$0] }) { try await take(.guarded(KeyChange(key: kv.key, old: kv))) }
+        for kv in batchKeys.compactMap({ found[$0] }) { try await take(.guarded(KeyChange(key: kv.key, old: kv))) }
       }
     }
     try await plan.informOfUndoLimit(before: changes)
     return try await plan.carryOut(changes, as: "deleted")
   }
 
-  /// As in a Unix shell, the directories that match are deleted only with -r.
+  /// The keys that a pattern argument selects. As in a Unix shell, matching directories are included only with -r.
   private func keys(matchingAt index: Int, mayBeNone: Bool = false) async throws -> [Data] {
     let word = invocation.words[index]
     let filter = invocation.filter(at: index)
@@ -70,7 +70,8 @@ struct Removal {
         found.append(key)
         continue
       }
-      if exchange(&lastSkipped, with: match) != match { skipped.add(match) }
+      if match != lastSkipped { skipped.add(match) }
+      lastSkipped = match
     }
     if found.isEmpty {
       if let directory = skipped.first.first { throw Self.directoryError(directory, at: 0, word: word) }

@@ -5,14 +5,16 @@ import ShellCore
 
 /// How `cp` and `mv` learn which keys they overwrite, with as few reads as the result needs.
 enum TargetLookup {
-  /// For a preview, or for the counts in JSON.
+  /// Reads the targets in full, for a preview or for the counts in JSON output.
   case exact
-  /// For a note, which needs only names and leases, and is left out if the user may not read them.
+  /// Reads only names and leases, for the note about overwritten keys. A denied read is ignored.
   case brief
+  /// No read is needed: this is the only existing target, or nil if there is none.
   case known(KeyValue?)
+  /// The targets can't or must not be read.
   case unknown
 
-  /// - Parameter foundAtPrompt: the prompt has already looked for a single target.
+  /// - Parameter foundAtPrompt: the single target, if an interactive session has already found it.
   init(for range: KeyRange, in plan: Plan, foundAtPrompt: KeyValue?) async throws {
     let invocation = plan.invocation
     let isForNote = !invocation.printsFields
@@ -61,7 +63,7 @@ enum TargetLookup {
 
   private static func byKey(_ kvs: [KeyValue]) -> KeyMap<KeyValue> { kvs.reduce(into: [:]) { $0[$1.key] = $1 } }
 
-  /// A user may write keys without the right to read them.
+  /// Returns nil if etcd refuses the read, since a user may be allowed to write keys but not to read them.
   private static func unlessRefused<Value>(_ read: () async throws -> Value) async throws -> Value? {
     do { return try await read() } catch let error as EtcdError where error.isRefusal { return nil }
   }

@@ -12,7 +12,7 @@ final class KeptLease: Sendable {
   private let validity: Validity
 
   private final class Validity: Sendable {
-    /// Until then, the lease is certain to live. It is a little early, which leaves time to signal a program.
+    /// The time until which the lease is certain to exist. It is 5% early, which leaves time to signal a program.
     let end = Mutex(ContinuousClock.now)
     let isGone = Atomic(false)
 
@@ -30,7 +30,7 @@ final class KeptLease: Sendable {
     self.etcd = etcd
     self.validity = validity
     id = granted.id
-    // With a short TTL, the two thirds that remain before a renewal would not cover an election.
+    // A short TTL is renewed more often, so that enough of it always remains to outlast a leader election.
     let times = granted.ttl < 10 ? 10 : 3
     renewing = Task {
       do {
@@ -52,7 +52,7 @@ final class KeptLease: Sendable {
     while !isGone { try await Task.sleep(for: Self.checkInterval) }
   }
 
-  /// Returns at once, unless renewals have been failing.
+  /// Waits until the lease is certain to exist, which takes no time unless renewals have been failing.
   func waitUntilCertain() async throws {
     while .now >= certainEnd { try await Task.sleep(for: Self.checkInterval) }
   }
@@ -75,7 +75,7 @@ final class KeptLease: Sendable {
 }
 
 extension Etcd {
-  /// Renews a lease until it has ended. Failures go to the outage while it lives.
+  /// Renews a lease until it has ended. Failed renewals are reported to `outage` and retried while the lease lasts.
   ///
   /// - Throws: the error of the first renewal, or of the last one in the lease's time to live.
   func keepAlive(
@@ -92,7 +92,7 @@ extension Etcd {
     }
   }
 
-  /// Returns when the server says that it has ended.
+  /// Renews a lease until the server says that it has ended.
   ///
   /// - Parameters:
   ///   - timeToLive: in seconds, if the lease was granted just now; nil renews it at once.
@@ -127,7 +127,8 @@ extension Etcd {
       }
     }
     guard let source = unwrapped as? any LeaseRenewalSource else { return try await renewUntilGone() }
-    // etcd's gRPC proxy opens its own stream to a member only at the first renewal. A short program ends before this.
+    // Renew early, because etcd's gRPC proxy opens its stream to a member only at the first renewal. The small delay
+    // spares short-lived programs that request.
     pause = min(pause, .milliseconds(100))
     try await source.keepingRenewalStream(renewUntilGone)
   }

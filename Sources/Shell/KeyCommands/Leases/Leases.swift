@@ -31,7 +31,8 @@ extension Command {
     let id = invocation.lease(at: 0)
     do {
       let isConfirmed = try await Plan(invocation: invocation).confirmUnguarded(.revoking(id, on: invocation.etcd)) {
-        "this cannot be undone; revoke the lease" + ($0.stepCount == 0 ? "?" : " and \($0.text)?")
+        summary in
+        "this cannot be undone; revoke the lease" + (summary.stepCount == 0 ? "?" : " and \(summary.text)?")
       }
       guard isConfirmed else { return }
       invocation.session.script.willRevoke(id)
@@ -113,7 +114,7 @@ extension Command {
       return
     }
     try await invocation.orBadConnection {
-      // etcd counts a stream that ends with its process as a failed request.
+      // Handle signals to close the stream cleanly. etcd counts a dropped stream as a failed request.
       try await invocation.accountingForSignals {
         try await invocation.etcd.keepAlive(id, outage: outage) { response in
           try await invocation.show(.leaseKeepAlive(response))
@@ -143,7 +144,7 @@ private struct LeaseGrantOptions: CommandOptions {
 }
 
 extension Invocation {
-  /// Some of etcdctl's lease commands exit with status 2 for any error.
+  /// Gives etcd errors the exit status 2, as some of etcdctl's lease commands do for any error.
   fileprivate func orBadConnection<Response>(_ call: () async throws -> Response) async throws -> Response {
     do {
       return try await call()

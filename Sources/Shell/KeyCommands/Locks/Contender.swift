@@ -48,7 +48,7 @@ struct Contender: Sendable {
     invocation.session.jobs.start(jobTitle, as: use.role) { _ in try await run() }
   }
 
-  /// A client that only waits can outlast any outage, as long as its lease turns out to have survived.
+  /// Waits to reach the head of the queue. An outage doesn't end the wait, unless the lease turns out to have expired.
   private func waitForTurn<Turn: Sendable>(
     on lease: KeptLease, _ wait: @escaping @Sendable (LockRecipe, _ name: Data, KeptLease) async throws -> Turn
   ) async throws -> Turn {
@@ -72,7 +72,7 @@ struct Contender: Sendable {
     }
   }
 
-  /// Returns as soon as another client may acquire the lock. This is the rule for every mode.
+  /// Returns as soon as the lock may be lost: its key was deleted, or its lease may have expired.
   ///
   /// - Returns: the cause of the loss.
   private func waitForLoss(of key: Data, on lease: KeptLease) async throws -> String {
@@ -80,7 +80,7 @@ struct Contender: Sendable {
       try await lease.waitForLoss()
       return "the session's lease could not be renewed in time"
     } or: {
-      // An outage of this watch needs no report, because the lease decides meanwhile.
+      // Outages of this watch are not reported, because the other task detects a lease that can't be renewed.
       let observer = Observer<WatchReport> { [show = WatchStream.observer] report in
         if case .historyWentBack = report { show?(report) }
       }
@@ -90,7 +90,7 @@ struct Contender: Sendable {
   }
 
   private func waitUntilDeleted(_ key: Data) async throws {
-    // A short program ends before the server has to do anything for this.
+    // The delay avoids a read and a watch for programs that finish quickly.
     try await Task.sleep(for: .milliseconds(100))
     while true {
       do throws(EtcdError) {
@@ -98,14 +98,13 @@ struct Contender: Sendable {
         if found.kvs.isEmpty { return }
         try await LockRecipe(invocation.etcd).waitForDeletion(of: key, from: found.header.revision + 1)
       } catch {
-        // Meanwhile, the lease decides.
+        // Retry. During an outage, `waitForLoss` still detects the loss through the lease.
         if !error.is(.historyWentBack) { try await Task.sleep(for: .seconds(1)) }
       }
     }
   }
 
-  /// Prints the key. Its use is to wait until the lock is lost, or until the user interrupts it, which is the usual
-  /// end.
+  /// Prints the lock's key, and returns work that holds the lock until it is lost or the user interrupts it.
   func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> Use {
     let own = try await invocation.etcd.range(.with { $0.key = key })
     // `campaign` doesn't check whether the lease has ended meanwhile.
@@ -139,7 +138,7 @@ struct Contender: Sendable {
       throw ShellError(
         message, cause: cause, remedy: "try again later, or increase --timeout", status: ExitStatus.conditionFailed)
     }
-    // After an outage, the lock is of no use before the next renewal, which gets the time of one request.
+    // After an outage, the lock is safe to use only once its lease is renewed. Allow at least one request's time.
     let renewalDeadline = max(deadline, .now + (CommandTimeout.current ?? invocation.session.connection.commandTimeout))
     try await firstResult {
       try await lease.waitUntilCertain()
@@ -150,7 +149,7 @@ struct Contender: Sendable {
     return lock
   }
 
-  /// Locks and elections have the same queue, so the holder of a lock is its leader.
+  /// The key of the lock's holder. Locks and elections use the same queue, so this asks for the leader.
   private func holder(of name: Data, by recipe: LockRecipe) async throws -> KeyValue? {
     do {
       return try await recipe.leader(.with { $0.name = name }).kv
@@ -161,7 +160,7 @@ struct Contender: Sendable {
     }
   }
 
-  /// Stops the program if the lock is lost. A single command lets it continue, as etcdctl does, unless it is strict.
+  /// Runs a program, and stops it if the lock is lost. A non-strict `etch lock` lets it continue, as etcdctl does.
   func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
     let session = invocation.session
     let name = program[0].escapingControls
@@ -175,7 +174,7 @@ struct Contender: Sendable {
       guard (try? await waitForLoss(of: lock.key, on: lease)) != nil else { return false }
       isRenewed.store(false, ordering: .relaxed)
       if stopsAtLoss {
-        // The program may take long to end.
+        // Report the loss now, since the program may be slow to exit.
         if session.mode == .prompt { session.console.writeErrorLine("stopping \(name), because the lock was lost") }
         running.cancel()
       } else {

@@ -51,7 +51,8 @@ extension Command {
       }
     }
     try invocation.show(records)
-    if names.contains(where: { invocation.viewpoint.key(Array($0)) != Array($0) }) {
+    let dependsOnDirectory = names.contains { invocation.viewpoint.key(Array($0)) != Array($0) }
+    if dependsOnDirectory {
       invocation.hint(
         "in this directory, a name without a leading slash means another lock; run `cd` to use it as listed")
     }
@@ -60,7 +61,7 @@ extension Command {
 }
 
 extension Etcd {
-  /// The queue of a lock. In etcd that is every key below its name, also those of other locks.
+  /// The queue of a lock, oldest first. etcd counts every key below the name, including the keys of nested locks.
   fileprivate func contenders(in name: Data) async throws(EtcdError) -> [KeyValue] {
     let range = KeyRange(prefix: name + Data("/".utf8))
     let response = try await self.range(

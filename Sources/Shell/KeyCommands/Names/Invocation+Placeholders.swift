@@ -5,10 +5,10 @@ import ShellCore
 import ShellLanguage
 
 extension Invocation {
-  /// Some programs store a placeholder key `/routes/` beside `/routes/1`. At the prompt, that name without quotes is the
-  /// directory, so a write must not silently apply to the placeholder alone.
+  /// Throws if an unquoted argument typed at the prompt names both a key and a non-empty directory. Some programs store
+  /// a placeholder key `/routes/` beside `/routes/1`, and a write must not silently apply to that key alone.
   ///
-  /// - Parameter revisions: those that the command reads; 0 is the newest.
+  /// - Parameter revisions: the revisions that the command reads; 0 is the newest.
   func refusePlaceholder(inArgument index: Int = 0, at revisions: [Int64] = [0]) async throws {
     let word = words[index]
     guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isAttended, session.expandsPatterns,
@@ -30,7 +30,7 @@ extension Invocation {
     }
     guard keys.contains(word.data), keys.contains(where: { $0 != word.data }) else { return }
     let advice = await adviceToSelect(directory: word.data)
-    // -r would apply to the other names too.
+    // No corrected command is suggested for several names, because -r would apply to all of them.
     let hasOtherNames = command.takesSeveralNames && words.count > 1
     let flags = lacksRevision ? "-r and --rev" : "-r"
     let key = Quoting.name(word.bytes, isKey: true)

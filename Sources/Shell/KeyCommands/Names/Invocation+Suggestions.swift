@@ -5,7 +5,7 @@ import ShellCore
 import ShellLanguage
 
 extension Invocation {
-  /// Another command than this one, with these keys as its last arguments. To correct this one, use `correctedLines`.
+  /// Builds a suggested command with `keys` as its last arguments. To amend the current command, use `correctedLines`.
   ///
   /// - Parameter areKeys: true if a final slash belongs to a single key.
   func suggestion(_ start: SuggestedCommand, keys: [Data], areKeys: Bool = false) -> SuggestedCommand {

@@ -22,7 +22,7 @@ extension Invocation {
   /// Scripts get the text of etcdctl v2, which they may search for.
   ///
   /// - Parameters:
-  ///   - revision: the store's, for the text of etcdctl v2.
+  ///   - revision: the store's revision, which is part of the etcdctl v2 text.
   ///   - isDirectory: true if keys below this name were expected.
   func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
     if let index = words.indices.first(where: { isPattern(at: $0) && words[$0].data == key }) {
@@ -62,16 +62,16 @@ extension Invocation {
     return error
   }
 
-  /// Explains a miss of a name whose wildcards were taken literally.
+  /// A hint for a name that wasn't found because its wildcards were taken literally.
   func wildcardHint(for key: Data) async -> KeyHint? {
     guard filter.patterns.isEmpty else { return nil }
-    // Where wildcards work, this one may be quoted on purpose, and no pasted command may delete the key's neighbours.
+    // Where patterns are expanded, a literal * was quoted on purpose, so don't suggest writing to the whole prefix.
     let offersPrefix = key.last == UInt8(ascii: "*") && !(session.expandsPatterns && command.effects.writes)
     if offersPrefix, let hint = await prefixHint(for: key) { return hint }
     return await quotingHint(for: key)
   }
 
-  /// Says so if the name would match keys as a pattern, which its quotes have prevented.
+  /// A hint for a quoted name that would match keys as a pattern without its quotes.
   private func quotingHint(for key: Data) async -> KeyHint? {
     let pattern = KeyPattern(wholeKey: Array(key))
     guard session.isAttended, pattern.hasWildcards, words.contains(where: { $0.origin == .quoted }) else { return nil }
@@ -86,7 +86,7 @@ extension Invocation {
     return KeyHint(text: text, matchableText: text)
   }
 
-  /// The command for keys that begin with the text before a final `*`.
+  /// A hint to use `--prefix`, if some keys begin with the text before a final `*`.
   private func prefixHint(for key: Data) async -> KeyHint? {
     let range = KeyRange(prefix: key.dropLast())
     let request = RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
@@ -98,7 +98,7 @@ extension Invocation {
       matchableText: "\(fact): \(matchableLine(selecting: key.dropLast(), with: "--prefix"))")
   }
 
-  /// The command in a released error message. It lacks most flags, so it is only matched, and not offered for pasting.
+  /// The command line for ``KeyHint/matchableText``. It lacks most flags, so it is not offered for pasting.
   private func matchableLine(selecting name: Data, with flag: String) -> String {
     guard let index = scopeIndex else { return "get --prefix \(Quoting.argument(name))" }
     var words = words
@@ -109,7 +109,7 @@ extension Invocation {
     return "\(command.name) \(flag)\(revisionFlag) \(Quoting.arguments(words))"
   }
 
-  /// Tells a person who has named a directory where a key was meant.
+  /// Suggests `--prefix` if the name is a directory and not a key.
   func hintAtDirectory(_ key: Data) async {
     let directory = DirectoryPath.prefix(of: key)
     guard !key.isEmpty, (try? await etcd.isDirectoryEmpty(directory)) == false,
@@ -152,6 +152,7 @@ extension Invocation {
     }
     // A user who may not read these keys gets the plain error.
     guard let counts = try? await etcd.ranges(requests).map({ Int($0.count) }) else { return nil }
+    // Each name has two counts: as a key, and as a directory.
     for (index, name) in names.enumerated() {
       if counts[2 * index] > 0 {
         return KeyHint(text: "did you mean \(quoted(name))?", matchableText: "there is \(Quoting.quoted(name))")

@@ -7,7 +7,7 @@ import ShellLanguage
 
 /// How to apply a command to many keys, for a user whose line has named only one.
 struct ScopeAdvice {
-  /// Set unless a command makes the whole correction.
+  /// Advice in words; nil if `commands` is the complete correction.
   var remedy: String?
   var commands: [SuggestedCommand] = []
 }
@@ -22,6 +22,8 @@ extension Invocation {
   /// True for `diff KEY` and `revert KEY`, which need a revision for more than one key.
   var lacksRevision: Bool { command.parameters.first?.kind == .pastKey && words.count == 1 && !isGiven(Revision.start) }
 
+  /// Advice for rerunning the command on all keys that `name` selects with a scope flag.
+  ///
   /// - Parameters:
   ///   - scope: `--prefix` or `-r`.
   ///   - destination: a new second argument for `cp` and `mv`.
@@ -45,12 +47,12 @@ extension Invocation {
     return ScopeAdvice(commands: lines)
   }
 
-  /// The same with -r, with which `cp` and `mv` need the directory's full new name.
+  /// Advice for rerunning the command with -r. For `cp` and `mv`, it also spells out the directory's new name.
   func adviceToSelect(directory: Data) async -> ScopeAdvice {
     adviceToSelect(directory, with: Scope.directory, destination: await destination(of: directory))
   }
 
-  /// For a line that already has `--prefix` or `-r`, and whose name may differ from this directory in its first slash.
+  /// Advice for a command that already has `--prefix` or `-r`, but whose argument has a missing or extra leading slash.
   func adviceToCorrectSlash(of name: Data) -> ScopeAdvice {
     let typed = words[0].data
     // The name was right, and `--exclude` has left out all of its keys.
@@ -59,7 +61,7 @@ extension Invocation {
     return adviceToSelect(corrected, with: flags[Scope.directory] ? Scope.directory : Scope.prefix)
   }
 
-  /// The name of a directory inside the one that the line moves it into. Nil if the last argument is its new name.
+  /// The directory's full new name if it is moved or copied into another one; nil if the last argument is that name.
   private func destination(of directory: Data) async -> Data? {
     let slash = DirectoryPath.separator
     guard command.parameters.last?.use == .receives, let destination = words.last?.data, destination.last == slash,

@@ -26,7 +26,7 @@ package enum V2Error {
     return error
   }
 
-  /// The same for a person, with the key as typed.
+  /// The message for a person, with the key as typed.
   private var plainText: String {
     func shown(_ key: Data) -> String { Quoting.quoted(key) }
     return switch self {

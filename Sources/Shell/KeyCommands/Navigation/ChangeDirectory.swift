@@ -17,13 +17,14 @@ extension Command {
   ) { invocation in
     let session = invocation.session
     guard let word = invocation.words.first else { return session.changeDirectory(to: []) }
+    // `cd -`. The argument has already been resolved against the current directory.
     if word.origin == .bare, word.bytes == invocation.viewpoint.directory([UInt8(ascii: "-")]) {
       return session.changeDirectory(to: session.previousDirectory)
     }
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
     if directory.isEmpty, session.isAttended { return session.changeDirectory(to: []) }
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
-      if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).0) != nil {
+      if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).kv) != nil {
         invocation.console.writeErrorLine("\(Quoting.name(word.bytes)) is a key, and there are no keys below it")
       } else {
         invocation.console.writeErrorLine("there are no keys in \(Quoting.name(directory)) yet")

@@ -43,7 +43,7 @@ struct DetailedListing {
     ages = invocation.knownAges
   }
 
-  /// Complete after sorting.
+  /// The keys that have been read, which after ``sort(by:)`` is all of them.
   var keys: [Data] { entries.map(\.key) }
 
   mutating func sort(by order: ListingOrder) async throws {
@@ -78,7 +78,7 @@ struct DetailedListing {
     }
   }
 
-  /// Directories don't count, since they need no read.
+  /// Removes and returns the next names to read. Directories need no read, so they don't count toward the batch size.
   private mutating func takeBatch() -> ArraySlice<Name> {
     var room = batch.count
     let names = unread.prefix { name in
@@ -90,10 +90,13 @@ struct DetailedListing {
   }
 
   private mutating func add(_ key: Data, _ kv: KeyValue?, rankedBy order: ListingOrder?) {
-    var details: [Records.Field] = [
-      kv.map { .size(Int64($0.value.count)) } ?? .nothing, kv.map { .count($0.modRevision) } ?? .nothing,
-      kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing,
-    ]
+    var details: [Records.Field]
+    if let kv {
+      let lease: Records.Field = kv.lease == 0 ? .nothing : .text(leaseText(kv.lease))
+      details = [.size(Int64(kv.value.count)), .count(kv.modRevision), lease]
+    } else {
+      details = [.nothing, .nothing, .nothing]
+    }
     if let ages { details.append(kv.flatMap { ages.age(of: $0.modRevision) }.map { .text($0) } ?? .nothing) }
     var entry = Entry(
       key: key, details: details, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil, lease: kv?.lease ?? 0)
@@ -104,12 +107,13 @@ struct DetailedListing {
         return .text(text)
       }
       roomForValues -= value.count
+      // Over the memory limit, render the preview now, so that the value can be released.
       if roomForValues < 0 { entry.preview = { [preview = entry.preview()] in preview } }
     }
     entries.append(entry)
   }
 
-  /// The seconds that each lease has left. A screen has room for these, but rarely for the IDs.
+  /// The remaining seconds of each entry's lease, by lease ID.
   private func timesLeft(of entries: ArraySlice<Entry>) async -> [Int64: Int64] {
     let ids = Set(entries.map(\.lease)).subtracting([0])
     let leases = (try? await invocation.etcd.leases(Array(ids), withKeys: false)) ?? []
@@ -137,7 +141,7 @@ struct DetailedListing {
       columns[heading] = .key(in: Quoting.name(directory))
     }
     let remedy = entries.contains { $0.lease != 0 } ? "use `get` or `lease of KEY`" : nil
-    // The other formats have no values.
+    // The default remedy suggests another output format, which would not include the values.
     return long.laidOut(showsValues ? TableLayout(columns, remedy: remedy) : TableLayout(columns))
   }
 }

@@ -5,11 +5,11 @@ import Keyspace
 /// The number of keys in each directory of a listing, as far as that is cheap to find out.
 struct DirectoryCounts {
   private static let requestsMax = 100
-  /// The counts are an extra, which must not hold up the listing.
-  private static let patience = Duration.milliseconds(200)
+  /// The counts are optional, so they may delay the listing only this long.
+  private static let timeout = Duration.milliseconds(200)
 
   private var known: KeyMap<Int> = [:]
-  /// For the first directories whose keys the listing has skipped.
+  /// The count requests for directories whose keys the listing has skipped.
   private var requests: [RangeRequest] = []
 
   mutating func set(_ count: Int, for directory: Data) { known[directory] = count }
@@ -27,7 +27,7 @@ struct DirectoryCounts {
   /// Asks for the missing counts in one round trip. A count is left out if its request fails or is slow.
   func completed(on etcd: any Etcd) async -> KeyMap<Int> {
     if requests.isEmpty { return known }
-    let responses = await cancelling(at: .now + Self.patience) { [requests] in
+    let responses = await cancelling(at: .now + Self.timeout) { [requests] in
       await askAll(requests) { try? await etcd.range($0) }
     }
     var counts = known

@@ -25,7 +25,7 @@ struct EncryptionTally {
     }
   }
 
-  /// Says nothing about keys that have no bearing on encryption.
+  /// Prints the counts to standard error; nothing if there were no encrypted values and no Secrets.
   func report(for invocation: Invocation) {
     for (description, count) in counts.sorted(by: { $0.key < $1.key }) {
       invocation.console.writeErrorLine("\(description): \(count)")

@@ -20,7 +20,7 @@ extension Command {
   ) { invocation in
     let text = invocation.directory(at: 0)
     let pattern = KeyPattern(wholeKey: Array(text), in: invocation.viewpoint.directory, crossesSlashes: true)
-    let isPattern = pattern.hasWildcards && !invocation[Scope.prefix] || invocation.isPattern(at: 0)
+    let isPattern = (pattern.hasWildcards && !invocation[Scope.prefix]) || invocation.isPattern(at: 0)
     let filter = invocation.filter
     var listing = Listing(["key"], by: invocation)
     var exclusions = filter

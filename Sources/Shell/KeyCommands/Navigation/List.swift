@@ -57,7 +57,8 @@ extension Command {
         for kv in page {
           let (entry, isDirectory) =
             listsAll ? (kv.key, false) : DirectoryPath.entry(of: kv.key, below: filter.match(in: kv.key) ?? prefix)
-          if exchange(&last, with: entry) != entry {
+          if entry != last {
+            last = entry
             listing.add(entry, isKey: entry == kv.key)
             keysInEntry = 0
           }
@@ -69,7 +70,7 @@ extension Command {
       var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: invocation.viewpoint.revision)
       while let entry = try await level.next() {
         isEmpty = false
-        // A script that descends into each entry with a slash would never end.
+        // Scripts don't get a key named like the directory itself, because a recursive script would loop on it.
         guard entry.name == prefix, invocation.audience != .person else {
           listing.add(entry.name, isKey: entry.isKey)
           listing.directoryCounts?.add(entry, at: level.revision)
@@ -85,29 +86,6 @@ extension Command {
   }
 }
 
-extension Etcd {
-  /// The key with exactly this name, if it exists, and the store's revision.
-  func pair(_ key: Data, at revision: Int64 = 0) async throws(EtcdError) -> (KeyValue?, revision: Int64) {
-    let response = try await range(
-      .with {
-        $0.key = key
-        $0.revision = revision
-      })
-    return (response.kvs.first, response.header.revision)
-  }
-
-  /// True if the directory has no keys.
-  func isDirectoryEmpty(_ directory: Data, at revision: Int64 = 0) async throws(EtcdError) -> Bool {
-    let below = KeyRange(prefix: DirectoryPath.prefix(of: directory))
-    var request = RangeRequest()
-    request.range = below
-    request.limit = 1
-    request.keysOnly = true
-    request.revision = revision
-    return try await range(request).kvs.isEmpty
-  }
-}
-
 extension Invocation {
   /// Reports a key or directory as one of many, quoted for a person to paste back.
   func reportRow(key: Data, isKey: Bool = false) {
@@ -116,7 +94,7 @@ extension Invocation {
 
   /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
   func file(_ directory: Data) async throws -> KeyValue {
-    var found: (file: KeyValue?, revision: Int64)
+    var found: (kv: KeyValue?, revision: Int64)
     do throws(EtcdError) {
       found = try await etcd.pair(directory, at: viewpoint.revision)
     } catch {
@@ -124,8 +102,8 @@ extension Invocation {
       guard error.code == .permissionDenied else { throw error }
       found = (nil, try await etcd.currentRevision())
     }
-    if let file = found.file, filter.contains(file.key) { return file }
-    // A person's listing leaves out the keys that are not permitted.
+    if let file = found.kv, filter.contains(file.key) { return file }
+    // A person's listing omits unreadable keys, so an empty result may really mean that permission is denied.
     if audience == .person, await !canRead(KeyRange(prefix: DirectoryPath.prefix(of: directory))) {
       throw EtcdError.permissionDenied
     }

@@ -17,13 +17,15 @@ struct Listing {
 
   /// - Parameters:
   ///   - names: the fields of a record.
-  ///   - isLong: adds what is known about each key. The records have one field then, the key.
-  ///   - hasLinesInYAML: true if that format applies to the values that the command reads, and not to its results.
+  ///   - isLong: adds each key's size, revision and lease. The records must then have only one field, the key.
+  ///   - hasLinesInYAML: true to print plain lines with `-w yaml`, for a command that applies it to the values it
+  ///     reads.
   init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false) {
     self.invocation = invocation
     self.isLong = isLong
     order = invocation.flags[ListingOrder.flag]
-    hasLines = (hasLinesInYAML && invocation.format == .yaml || invocation.format == .simple) && !isLong
+    let isLineFormat = (hasLinesInYAML && invocation.format == .yaml) || invocation.format == .simple
+    hasLines = isLineFormat && !isLong
     records = Records(names)
     if isLong, invocation.showsExtrasInTable { directoryCounts = DirectoryCounts() }
   }
@@ -33,9 +35,9 @@ struct Listing {
     add([.key(name)]) { $0.reportRow(key: $0.nameHere(name), isKey: isKey) }
   }
 
-  mutating func add(_ record: [Records.Field], _ look: (Invocation) -> Void) {
+  mutating func add(_ record: [Records.Field], _ printLine: (Invocation) -> Void) {
     isEmpty = false
-    if hasLines, order == nil { look(invocation) } else { records.rows.append(record) }
+    if hasLines, order == nil { printLine(invocation) } else { records.rows.append(record) }
   }
 
   func end() async throws {
@@ -58,6 +60,6 @@ struct Listing {
 }
 
 extension Invocation {
-  /// True if a table may have more in it than a script gets.
+  /// True if tables include the extra columns and totals that only a person gets.
   var showsExtrasInTable: Bool { showsExtras && format == .simple }
 }

@@ -9,7 +9,13 @@ enum ListingOrder: String, FlagChoice {
 
   /// Entries with lower ranks come first. A directory has no key, and counts as the oldest and smallest entry.
   func rank(of kv: KeyValue?) -> Int64 {
-    let figure = kv.map { self == .newest || self == .oldest ? $0.modRevision : Int64($0.value.count) } ?? -1
-    return self == .oldest || self == .smallest ? figure : -figure
+    let revision = kv?.modRevision ?? -1
+    let size = Int64(kv?.value.count ?? -1)
+    return switch self {
+    case .oldest: revision
+    case .newest: -revision
+    case .smallest: size
+    case .largest: -size
+    }
   }
 }

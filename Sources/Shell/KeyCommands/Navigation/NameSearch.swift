@@ -11,7 +11,7 @@ struct NameSearch {
 
   var findsDirectories: Bool { text.last == DirectoryPath.separator }
 
-  /// The search for names that contain the text, in any case.
+  /// A case-insensitive search for names that contain the text.
   var partial: NameSearch {
     let star = UInt8(ascii: "*")
     var text = text
@@ -26,7 +26,7 @@ struct NameSearch {
     let pattern = KeyPattern(Array(text))
     let directoryPattern = KeyPattern(Array(DirectoryPath.prefix(of: text)))
     var previous = prefix
-    // A pattern for whole keys may need only some of the directory's keys.
+    // A pattern with a literal beginning may narrow the range to scan.
     let isNarrower = !ignoresCase && pattern.head.starts(with: prefix)
     var pages = invocation.scan(KeyRange(prefix: isNarrower ? pattern.head : prefix), keysOnly: true)
     while let page = try await pages.next() {

@@ -40,7 +40,8 @@ extension Command {
       while let page = try await pages.next() {
         for kv in page {
           let entry = depth > 0 ? DirectoryPath.entry(of: kv.key, below: root, depth: depth) : kv.key
-          if exchange(&last, with: entry) != entry { show(entry, isKey: entry == kv.key) }
+          if entry != last { show(entry, isKey: entry == kv.key) }
+          last = entry
         }
       }
     }

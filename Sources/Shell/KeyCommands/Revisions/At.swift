@@ -37,8 +37,7 @@ extension Command {
             $0.revision = revision
           })
       } catch {
-        // A user may lack permission for this key. The first key that is readable will show whether the revision
-        // exists.
+        // Without permission to read this key, skip the check. The next read will report an invalid revision.
         if error.code != .permissionDenied { throw error }
       }
     }

@@ -5,8 +5,8 @@ import ShellFlags
 import ShellLanguage
 
 extension Comparer {
-  /// Shows what an import would change. With a key and without `--prune`, shows instead how the stored keys have moved
-  /// away from the source, as from a backup.
+  /// Runs `diff --with`, which shows what an import would change. With a key argument and without `--prune`, the sides
+  /// are swapped, to show how the stored keys have changed since the source (typically a backup) was saved.
   ///
   /// - Returns: true if there are differences.
   func showDifferences(from source: Word, isPrefix: Bool, keysOnly: Bool) async throws -> Bool {
@@ -28,16 +28,16 @@ extension Comparer {
       isDifferent = true
       let shown = isImport ? change : KeyChange(key: change.key, old: change.new, new: change.old)
       if keysOnly { return differences.showKey(of: shown) }
-      let here = invocation.shownKey(change.key, at: revision)
-      let there = invocation.shownKey(change.key) + Array(" in \(source.shown)".utf8)
-      differences.show(shown, named: isImport ? (here, there) : (there, here))
+      let storedName = invocation.shownKey(change.key, at: revision)
+      let sourceName = invocation.shownKey(change.key) + Array(" in \(source.shown)".utf8)
+      differences.show(shown, named: isImport ? (storedName, sourceName) : (sourceName, storedName))
     }
     if isImport {
       try await importer.changes(isGuarded: true, at: revision).walk { step in
         for change in step.changes { show(change, storedAt: change.old?.modRevision) }
       }
     } else if try await !importer.compare(at: revision, show) {
-      // A mistyped name would look like one without differences.
+      // Fail if neither side has the key, so that a mistyped name isn't reported as having no differences.
       let key = invocation.words[0].data
       throw ShellError(
         "neither side has a key \(isPrefix ? "that begins with" : "at or below") \(invocation.quoted(key))",

@@ -59,11 +59,11 @@ extension Command {
     do {
       isDifferent = try await showDifferences(options, invocation)
     } catch var error as ShellError where invocation[setsStatus] && error.status == ExitStatus.conditionFailed {
-      // A missing key must not pass for a difference.
+      // With --exit-code, status 4 means "there are differences", so a missing key needs another status.
       error.status = ExitStatus.error
       throw error
     }
-    // Such a preview leaves out the keys that only the cluster has.
+    // Without a key or --prune, keys that exist only in the cluster are not compared.
     let isOneSided = invocation.words.isEmpty && !invocation[KeyFileFlags.prunes]
     if !isDifferent {
       invocation.hintAtEmptyResult(isOneSided ? "an import would change nothing" : "no differences found")
@@ -73,7 +73,7 @@ extension Command {
     }
   }
 
-  /// - Returns: true if there are any.
+  /// - Returns: true if there are differences.
   private static func showDifferences(_ options: DiffOptions, _ invocation: Invocation) async throws -> Bool {
     if let path = options.source {
       return try await Comparer(invocation: invocation).showDifferences(
@@ -100,8 +100,8 @@ extension Command {
         KeyRange(prefix: invocation.prefix(at: 0)), invocation.filter, on: invocation.etcd, from: old.revision,
         to: new.revision)
       var isDifferent = false
-      while let some = try await changes.next() {
-        for change in some {
+      while let batch = try await changes.next() {
+        for change in batch {
           isDifferent = true
           if invocation[keysOnly] {
             differences.showKey(of: change)
@@ -122,10 +122,10 @@ extension Command {
         }
       })
     let revision = responses[old.revision == 0 ? 0 : 1].header.revision
-    let revisions = (old.revision == 0 ? revision : old.revision, new.revision == 0 ? revision : new.revision)
+    let revisions = (old: old.revision == 0 ? revision : old.revision, new: new.revision == 0 ? revision : new.revision)
     let change = KeyChange(key: old.key, old: responses[0].kvs.first, new: responses[1].kvs.first)
     if change.old == nil, change.new == nil {
-      var error = await invocation.missingKey(old.key, at: revisions.0)
+      var error = await invocation.missingKey(old.key, at: revisions.old)
       if let path = invocation.words.first(where: { PeekedFile.exists($0.text) }), old.key != new.key {
         error.remedy = "\(path.shown) is a local file; to compare it with keys, use `diff --with FILE --into DIR`"
       }
@@ -176,7 +176,7 @@ struct Comparer {
     try explainMissing(responses[0].count == 0 ? old.key : new.key, as: "there are no keys under")
   }
 
-  /// For a side that doesn't exist. If a local file has its name, the user must have meant that.
+  /// Reports a side that doesn't exist. If a local file has that name, suggests `--with`.
   func explainMissing(_ name: Data, as problem: String) throws(ShellError) {
     let text = "\(problem) \(Quoting.name(name))"
     let directory = invocation.viewpoint.directory
@@ -190,7 +190,7 @@ struct Comparer {
     invocation.note(text)
   }
 
-  /// Reads what follows the first key and its revision: another revision, another key, or nothing for the present.
+  /// Resolves the old and the new side. Each argument after the first is a revision of the same key, or another key.
   func sides(isPrefix: Bool) async throws -> (Side, Side) {
     let key = invocation.words[0].data
     var sides: [Side] = invocation.given(Revision.start).map { [(key, $0)] } ?? []
@@ -206,11 +206,8 @@ struct Comparer {
               "\(word.shown) has no key before its revision", remedy: "write the revision without the @",
               run: invocation.correctedLines(replacing: [index: Data(word.bytes.dropFirst())]), at: word))
         }
-        sides.append(
-          (
-            invocation[Scope.directory] ? DirectoryPath.prefix(of: other) : other,
-            revision ?? invocation.viewpoint.revision
-          ))
+        let otherKey = invocation[Scope.directory] ? DirectoryPath.prefix(of: other) : other
+        sides.append((otherKey, revision ?? invocation.viewpoint.revision))
       }
     }
     if sides.isEmpty, !isPrefix {

@@ -40,11 +40,16 @@ extension Command {
     let extent = try await history.read { entry in
       guard filter.contains(entry.kv.key) else { return }
       isEmpty = false
-      let old = showsChanges ? exchange(&last[entry.kv.key], with: entry.type == .put ? entry.kv : nil) : nil
+      var old: KeyValue?
+      if showsChanges {
+        let current = entry.type == .put ? entry.kv : nil
+        old = exchange(&last[entry.kv.key], with: current)
+      }
       guard entry.revision >= invocation[Revision.start] else { return }
       hasChanges = true
       guard limit > 0 else { return try await printer.show(entry, after: old) }
       waiting.append((entry, old))
+      // Only the last `limit` entries are needed. Older ones are dropped in bulk, which is cheaper.
       if waiting.count - limit > limit { waiting.removeFirst(limit) }
     }
     if isEmpty { try await invocation.retryAfterMiss() }
@@ -69,7 +74,7 @@ extension Command {
 private struct HistoryPrinter {
   private let invocation: Invocation
   private let writerOfRevision: (Int64) -> String?
-  /// The session's own, and then those from before it.
+  /// The sources of revision times: first the session's own samples, then Kubernetes' timestamps.
   private var times: [RevisionTimes] = []
 
   init(_ invocation: Invocation, of range: KeyRange) async {
@@ -109,7 +114,7 @@ private struct HistoryPrinter {
         }
         if invocation.showsChanges {
           var change = KeyChange(key: entry.kv.key, old: old, new: entry.type == .put ? entry.kv : nil)
-          // Its first version would be described as new.
+          // Clear the version, so that a state from before the compaction isn't described as a new key.
           if entry.revision != entry.kv.modRevision { change.new?.version = 0 }
           return invocation.show(change, after: head, before: tail)
         }

@@ -6,8 +6,8 @@ import ShellLanguage
 import ShellOutput
 
 extension Invocation {
-  /// The revision that wrote the value that a key had before its present state, or if that one is compacted, the last
-  /// with this value.
+  /// The revision that wrote a key's previous value. If that revision is compacted, the last revision at which the key
+  /// still had that value.
   ///
   /// - Parameter now: the revision of the present state.
   func revisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {

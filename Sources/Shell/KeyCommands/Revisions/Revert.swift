@@ -33,9 +33,9 @@ extension Command {
     let key = invocation.words[0].data
     let typed = invocation.given(Revision.start)
     let isPrefix = invocation.selectsMany
-    if typed == 0 || typed == nil && isPrefix { throw invocation.missingRevision() }
+    if typed == 0 || (typed == nil && isPrefix) { throw invocation.missingRevision() }
     let now = try await invocation.etcd.currentRevision()
-    // The placeholder itself may have no previous value.
+    // Check for a directory's name first, since looking up the previous value could fail with a less helpful error.
     if typed == nil { try await invocation.refusePlaceholder() }
     let revision = if let typed { typed } else { try await invocation.revisionToRecover(key, at: now) }
     try await invocation.refusePlaceholder(at: [now, revision])
@@ -46,8 +46,8 @@ extension Command {
       var changes = KeyChanges(
         try invocation.keyRange(), invocation.filter, on: invocation.etcd, from: now, to: revision)
       var leases = LeaseCache(etcd: invocation.etcd)
-      while let some = try await changes.next() {
-        for var change in some {
+      while let batch = try await changes.next() {
+        for var change in batch {
           let hasLease = try await leases.contains(change.new?.lease ?? 0)
           if !hasLease { change.new?.lease = 0 }
           if change.isNone { continue }
@@ -79,7 +79,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// The last revision may have changed any other key, so only the history shows which one is wanted.
+  /// The error for a missing revision. It suggests `log`, because the last revision may concern unrelated keys.
   fileprivate func missingRevision() -> ShellError {
     let log: SuggestedCommand = selectsMany ? "log --prefix" : "log"
     return .badArguments(
@@ -101,7 +101,7 @@ extension Invocation {
 }
 
 extension Plan {
-  /// Shows the difference. "The previous value" may be the mistake that another client has just corrected.
+  /// Shows the change, and confirms it if another client wrote the current value, which may have been a correction.
   fileprivate func revertOneKey(_ changes: ChangeSet, as done: String) async throws -> Outcome {
     var found: KeyChange?
     let survey = try await survey(changes) { found = $0.changes.first }

@@ -71,8 +71,8 @@ extension Command {
         cause: "a compaction removed the previous values",
         remedy: invocation.session.addingReplayAdvice(to: "restore the values from a backup; see `help recovery`"))
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message && write.needsHistory {
-      throw write.revisionBefore.map { ShellError.noSpace(error, restoring: $0, in: invocation.session) }
-        ?? error
+      guard let revision = write.revisionBefore else { throw error }
+      throw ShellError.noSpace(error, restoring: revision, in: invocation.session)
     }
   }
 }
@@ -106,6 +106,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   }
   let planned = survey.summary
   let isExpected = write.line == log.expectedLine
+  // Undoing a single key from the previous line needs no confirmation.
   let isAsked = invocation.asks && planned.stepCount > (isExpected ? 1 : 0)
   if isAsked {
     let line = "`\(write.text ?? write.title)`"
@@ -142,7 +143,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
 }
 
 extension ShellError {
-  /// The usual remedy would destroy the values that the user is trying to get back.
+  /// A NOSPACE error that says to save the old values first, since the usual remedy, compaction, would destroy them.
   static func noSpace(_ error: any Error, restoring revision: Int64, in session: Session) -> ShellError {
     var failure = ShellError(any: error)
     failure.remedy = "`fix nospace` frees space but discards the history, so save the old values first"

@@ -54,7 +54,7 @@ extension Command {
     while !page.isEmpty {
       for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
         tally.add(result, of: kv.key)
-        // A part of a value, as from -o, can't show by itself that it is a secret.
+        // Pass the whole pair, because a secret can't be recognised from a fragment such as -o prints.
         if options.form == .lines, !result.lines.isEmpty { invocation.willPrint([kv]) }
         if !result.isUnknown { printer.add(result.lines, of: kv.key) }
       }
@@ -71,7 +71,7 @@ extension Command {
   }
 }
 
-/// What a search has met, beyond the lines that it prints.
+/// Facts about a search that determine its hints and its exit status.
 private struct GrepTally {
   private(set) var hasKeys = false
   private(set) var hasMatch = false
@@ -87,7 +87,8 @@ private struct GrepTally {
 }
 
 extension ValueSearch {
-  /// A person gets the text that `get` shows, and a script the stored text where it can.
+  /// Chooses the form of the values to search: as `get` shows them for a person, and as stored for a script if
+  /// possible.
   fileprivate mutating func chooseTexts(for invocation: Invocation, printing form: GrepOptions.Form) {
     decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     if form == .keys {
@@ -105,15 +106,15 @@ extension ValueSearch {
 }
 
 extension Invocation {
-  /// The argument may name a key, as it would name a file.
+  /// Reads the key that has exactly the name of the second argument, if it should be searched too.
   fileprivate func namedKey(hasChildren: Bool) async throws -> KeyValue? {
     guard words.count == 2, !isPattern(at: 1), words[1].data != prefix(at: 1) else { return nil }
     let isDirectory = hasChildren || self[Scope.directory]
-    // A script may delete what it finds in a directory, and `.` and `..` stand only for directories.
+    // A script gets only the directory's contents, since it may delete the results. `.` and `..` never mean a key.
     let isCurrentDirectoryOrAncestor = viewpoint.directory.starts(with: prefix(at: 1))
     if isDirectory, !isAttended || isCurrentDirectoryOrAncestor { return nil }
     do throws(EtcdError) {
-      let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).0
+      let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).kv
       return kv.flatMap { filter.contains($0.key) ? $0 : nil }
     } catch {
       // A permission for /app/ doesn't include /app.
@@ -122,7 +123,7 @@ extension Invocation {
     }
   }
 
-  /// For GNU grep, `-w json /config` searches /config for the word json.
+  /// Points out that in `grep -w json /config`, -w selects the output format. In GNU grep, it matches whole words.
   fileprivate func informOfFormatBeforePath() {
     guard session.console.isErrorTerminal, words.count == 1, words[0].bytes.first == DirectoryPath.separator,
       !isGiven(GrepFlags.pattern), let format = word(of: GlobalFlags.format), !format.looksLikeFlag,
@@ -135,7 +136,7 @@ extension Invocation {
       """)
   }
 
-  /// GNU grep doesn't name a single file, and a person who pipes the lines can't see that etch does.
+  /// Points out that piped lines begin with the key even for a single key, whereas GNU grep omits a single file's name.
   fileprivate func informOfKeyInPipe(_ options: GrepOptions) {
     guard typedPipeline != nil, format == .simple, options.showsKeys, [.lines, .counts].contains(options.form) else {
       return
@@ -169,14 +170,16 @@ extension Invocation {
     hintAtEmptyResult(mayHaveMatches ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
   }
 
-  /// Without -E, GNU grep takes `a\|b` for two alternatives, and kubectl takes `a=b` for a label.
+  /// Gives hints for patterns in the syntax of other tools: basic grep's `a\|b`, and kubectl's label selector `a=b`.
   private func informOfOtherSyntax(in options: GrepOptions) {
     guard session.console.isErrorTerminal else { return }
     if !options.isFixed, options.patterns.contains(where: { RegexTokens($0.text).all.contains(#"\|"#) }) {
       inform(#"\| matches a literal |; separate alternatives with | alone, as in `grep -E`"#)
     }
-    if Registry.contains(prefix(at: 1)), let label = options.patterns[0].text.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/) {
-      let pattern = "'\(label.1): \"?\(label.2)\"?$'" + (options.isFixed ? " without -F" : "")
+    if Registry.contains(prefix(at: 1)),
+      let (_, label, value) = options.patterns[0].text.wholeMatch(of: /([\w.\/-]+)=([\w.-]+)/)?.output
+    {
+      let pattern = "'\(label): \"?\(value)\"?$'" + (options.isFixed ? " without -F" : "")
       inform("objects are searched as YAML, so for a label, search for \(pattern)")
     }
   }

@@ -13,7 +13,7 @@ struct GrepOptions: CommandOptions {
   let isFixed: Bool
   let showsKeys: Bool
   let showsNumbers: Bool
-  /// Has the compiled patterns, and the selection of lines.
+  /// The compiled patterns, and the rules for selecting lines.
   let search: ValueSearch
 
   init(_ arguments: some Arguments) throws {
@@ -53,7 +53,7 @@ struct GrepOptions: CommandOptions {
     }
   }
 
-  /// The precedence is that of GNU grep.
+  /// Chooses the output form, with GNU grep's precedence among -q, -l, -L and -c.
   private static func form(in arguments: some Arguments, selectsNoLine: Bool) -> Form {
     if arguments[GrepFlags.quiet] { return .nothing }
     let lists = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { arguments[$0] }
@@ -65,7 +65,7 @@ struct GrepOptions: CommandOptions {
   }
 
   private static func patterns(in arguments: some Arguments) -> [Word] {
-    // With -e, the parser has put that flag's word here.
+    // With -e, the parser makes that flag's word the first argument.
     let first = arguments.words[0]
     var texts = arguments.isGiven(GrepFlags.pattern) ? arguments.flags.all(GrepFlags.pattern) : [first.bytes]
     // Each line is a pattern, as in `grep -F "$(cat names)"`.
@@ -76,7 +76,7 @@ struct GrepOptions: CommandOptions {
     return texts.map { $0 == first.bytes ? first : Word($0, line: first.line, column: first.column) }
   }
 
-  /// Nil for a plain search, which may take its lines from both forms of a Kubernetes object.
+  /// The line selection that the flags ask for; nil for a plain search.
   private static func selection(for form: Form, in arguments: some Arguments) throws -> LineSelection? {
     let hasContext = GrepFlags.context.contains { arguments.isGiven($0) }
     guard hasContext || GrepFlags.forOneText.contains(where: { arguments[$0] }) else { return nil }
@@ -121,7 +121,7 @@ package enum GrepFlags {
   static let around = Flag.integer("context-lines", short: "C", "the same as both -A and -B")
 
   static let context = Flag.list(after, before, around)
-  /// These would make no sense on a mix of an object's YAML and its stored lines.
+  /// The flags that need a single text per value, and so can't mix a Kubernetes object's YAML with its stored lines.
   fileprivate static let forOneText = [inverted, otherKeys, count, quiet, onlyMatching, lineNumber, withoutKey]
 
   // `Scope.directory` is -r. Listing it keeps the resolver from adding a slash, which would skip the named key.

@@ -11,7 +11,7 @@ struct GrepPrinter {
   private let showsKeys: Bool
   private let showsNumbers: Bool
   private let hasContext: Bool
-  private var hasGroup = false
+  private var hasPrintedGroup = false
 
   init(_ options: GrepOptions, _ invocation: Invocation) {
     self.invocation = invocation
@@ -34,8 +34,8 @@ struct GrepPrinter {
     case .nothing: break
     case .keys: if !lines.isEmpty { listing.add(key) }
     case .otherKeys: if lines.isEmpty { listing.add(key) }
-    case .counts: add([.key(key), .count(lines.count)], key: key, text: Data("\(lines.count)".utf8))
-    case .lines: for line in lines { add(line, of: key) }
+    case .counts: emit([.key(key), .count(lines.count)], key: key, text: Data("\(lines.count)".utf8))
+    case .lines: for line in lines { addLine(line, of: key) }
     }
   }
 
@@ -43,24 +43,28 @@ struct GrepPrinter {
 
   func finish() async throws { if form != .nothing { try await listing.end() } }
 
-  private mutating func add(_ line: FoundLine, of key: Data) {
+  private mutating func addLine(_ line: FoundLine, of key: Data) {
     if line.kind == .groupStart {
-      if hasGroup, listing.hasLines { invocation.console.writeLine("--") }
-      hasGroup = true
+      if hasPrintedGroup, listing.hasLines { invocation.console.writeLine("--") }
+      hasPrintedGroup = true
       return
     }
+    // `.key` is the field type for any raw bytes, so it also holds the line.
     var record: [Records.Field] = [.key(key), .key(line.text)]
     if showsNumbers { record.append(.count(line.number)) }
     if hasContext { record.append(.flag(line.kind == .context)) }
-    add(
+    emit(
       record, key: key, number: showsNumbers ? line.number : nil, text: line.text,
-      sign: line.kind == .context ? "-" : ":")
+      separator: line.kind == .context ? "-" : ":")
   }
 
-  private mutating func add(_ record: [Records.Field], key: Data, number: Int? = nil, text: Data, sign: String = ":") {
+  /// Outputs one result: as `record` in the structured formats, and otherwise as a line `key:number:text`.
+  private mutating func emit(
+    _ record: [Records.Field], key: Data, number: Int? = nil, text: Data, separator: String = ":"
+  ) {
     listing.add(record) { [showsKeys, form] invocation in
-      var middle = showsKeys ? sign : ""
-      if let number { middle += "\(number)\(sign)" }
+      var middle = showsKeys ? separator : ""
+      if let number { middle += "\(number)\(separator)" }
       guard invocation.audience == .person, !invocation.isHex else {
         let name = showsKeys ? invocation.written(key) : Data()
         let end = form == .counts ? text : invocation.written(text)

@@ -16,7 +16,7 @@ final class LinePattern {
   }
 
   private static let specialCharacters = Set("\\^$.|?*+()[]{}".utf8)
-  /// `Regex` has this limit for groups, but overflows the stack on brackets.
+  /// `Regex` limits nested groups to this depth, but deeply nested brackets would overflow its stack.
   private static let bracketDepthMax = 64
   private let matcher: Matcher
   /// Every matching line contains one of these texts.
@@ -42,7 +42,7 @@ final class LinePattern {
       guard tokens.bracketDepth <= Self.bracketDepthMax else {
         throw Self.invalid(word, cause: "brackets are nested more than \(Self.bracketDepthMax) deep")
       }
-      // `Regex` has no lookbehind.
+      // For whole words, emulate `(?<!\w)` with word boundaries, because `Regex` has no lookbehind.
       let text = isWholeWord ? #"(?:\b(?=\w)|\B(?!\w))(?:\#(tokens.swiftPattern))(?!\w)"# : tokens.swiftPattern
       do {
         expressions.append(try Regex(forLines: text, ignoresCase: ignoresCase))
@@ -57,7 +57,8 @@ final class LinePattern {
     if isWholeWord { tree = .sequence([.anchor(.notAfterWord), tree, .anchor(.notBeforeWord)]) }
     if branches.count == words.count, let automaton = try? RegexAutomaton(tree) {
       matcher = .automaton(automaton)
-      // In `image:.*nginx`, the longest text is a field name, which can't rule out any object.
+      // Prefer texts that can rule out stored objects. In `image:.*nginx`, the longest one is a field name, which
+      // can't.
       requiredTexts = tree.requiredTexts { StoredTraces(ofAny: $0) != nil }
     } else {
       matcher = .backtracking(expressions)
@@ -90,7 +91,7 @@ final class LinePattern {
     }
   }
 
-  /// Tells whether a line matches. Choosing the matcher for each line would take as long as testing a short one.
+  /// A predicate for matching lines. It is a closure so that the matcher is chosen once, and not for each line.
   var test: (UnsafeRawBufferPointer) -> Bool {
     switch matcher {
     case .bytes(let texts): return { line in texts.contains { line.contains(text: $0) } }
@@ -102,7 +103,9 @@ final class LinePattern {
 
   /// The parts of a line that `grep -o` prints: the leftmost longest match, and so on in the rest.
   func matchingParts(of line: UnsafeRawBufferPointer) -> [Data] {
-    let ranges = matchRanges(in: line).sorted { ($0.lowerBound, -$0.count) < ($1.lowerBound, -$1.count) }
+    let ranges = matchRanges(in: line).sorted {
+      $0.lowerBound == $1.lowerBound ? $0.count > $1.count : $0.lowerBound < $1.lowerBound
+    }
     var parts: [Data] = []
     var end = 0
     for range in ranges where !range.isEmpty && range.lowerBound >= end {
@@ -112,7 +115,7 @@ final class LinePattern {
     return parts
   }
 
-  /// The ranges may overlap.
+  /// The byte ranges of all matches, which may overlap.
   private func matchRanges(in line: UnsafeRawBufferPointer) -> [Range<Int>] {
     switch matcher {
     case .bytes(let texts):
@@ -134,7 +137,7 @@ final class LinePattern {
 }
 
 extension UnsafeRawBufferPointer {
-  /// A final newline ends the last line, and doesn't begin another.
+  /// Visits each line without its newline. A final newline doesn't begin another line.
   func forEachLine(_ visit: (UnsafeRawBufferPointer) -> Void) {
     var start = 0
     while start < count {
@@ -145,7 +148,7 @@ extension UnsafeRawBufferPointer {
     }
   }
 
-  /// The text, and the offset of each character and of the end. An invalid byte is shorter than its replacement.
+  /// The bytes as text, with U+FFFD for each invalid byte, and the byte offset of each character and of the end.
   fileprivate var decoded: (text: String, offsets: [Int]) {
     var text = ""
     var scalarOffsets = [0]

@@ -6,7 +6,7 @@ struct FoundLine {
 
   var text = Data()
   var kind = Kind.selected
-  /// Counted from 1, and known only to a ``LineSelection``.
+  /// The line number, counted from 1. It is 0 unless a ``LineSelection`` produced the line.
   var number = 0
 }
 
@@ -27,8 +27,9 @@ struct LineSelection {
       func show(_ index: Int, as kind: FoundLine.Kind) {
         if context != nil, found.isEmpty || index > shownCount { found.append(FoundLine(kind: .groupStart)) }
         shownCount = index + 1
-        // -o prints parts of the selected lines, or with -v of the context lines.
-        if isOnlyMatching, (kind == .selected) == isInverted { return }
+        // -o prints only from matching lines. With -v, those are the context lines.
+        let matchingKind: FoundLine.Kind = isInverted ? .context : .selected
+        if isOnlyMatching, kind != matchingKind { return }
         let parts = isOnlyMatching ? pattern.matchingParts(of: lines[index]) : [Data(lines[index])]
         found += parts.map { FoundLine(text: $0, kind: kind, number: index + 1) }
       }

@@ -3,13 +3,14 @@ import ShellLanguage
 import ShellOutput
 import StoredValues
 
-/// Finds the lines that `grep` prints for values. Kubernetes objects and long JSON are not shown as they are stored.
+/// Finds the lines that `grep` prints for values. A value may be searched in two forms: as it is stored, and as `get`
+/// shows it, which is YAML for a Kubernetes object and indented ("laid out") text for JSON.
 struct ValueSearch {
   struct Result {
     var lines: [FoundLine] = []
-    /// True if encryption leaves the answer open.
+    /// True if the value is encrypted, and so could not be searched.
     var isUnknown = false
-    /// True if a selection has left out a match in an object's stored form.
+    /// True if only an object's YAML was searched and didn't match, although its stored form does.
     var hasHiddenMatch = false
   }
 
@@ -22,8 +23,15 @@ struct ValueSearch {
     case alsoForDisplay
   }
 
-  /// What to print for a Kubernetes object without a selection.
-  enum ObjectLines { case shown, storedIfText, any }
+  /// Which matching lines of a Kubernetes object to report if `selection` is nil.
+  enum ObjectLines {
+    /// The lines of its YAML.
+    case shown
+    /// The stored lines, unless they are binary.
+    case storedIfText
+    /// Whichever are found first, because only the key is printed.
+    case any
+  }
 
   var decodes = true
   var layoutUse = LayoutUse.never
@@ -34,10 +42,11 @@ struct ValueSearch {
   var selection: LineSelection?
   /// The largest number of lines to select in one value.
   var maxCount = Int.max
-  /// One for each thread.
+  /// A copy of the pattern for each thread.
   private var patterns: [LinePattern]
+  /// A quick test that rules out Kubernetes objects without decoding them.
   private let traces: StoredTraces?
-  /// Stored JSON contains one of these if it matches when laid out, which changes only the space around punctuation.
+  /// A quick test for JSON: its laid-out form can match only if the stored value contains one of these fragments.
   private let jsonTraces: [[UInt8]]
 
   init(_ makePattern: () throws -> LinePattern) rethrows {
@@ -51,7 +60,7 @@ struct ValueSearch {
     }
   }
 
-  /// After a cancellation, the search must not be used again.
+  /// Searches the values in parallel. After a cancellation, the search must not be used again.
   func results(for values: [Data]) async throws -> [Result] {
     nonisolated(unsafe) let search = self
     return try await ParallelMap.run(values, threadCount: patterns.count) { value, thread in
@@ -64,19 +73,20 @@ struct ValueSearch {
   private func result(for value: Data, matching pattern: LinePattern) -> Result {
     if maxCount == 0 { return Result() }
     let mayBeObject = decodes && KubernetesObject.mayBe(value)
-    if mayBeObject, !isInverted, traces?.appear(in: value) == false { return Result() }
+    if mayBeObject, !isInverted, let traces, !traces.appear(in: value) { return Result() }
     var stored = pattern.lines(in: value)
-    // The name of the encryption key is in plain text, and can match.
+    // An encrypted value can still match in its plain-text header, which names the encryption key.
     if stored.isEmpty || isInverted, EncryptedValue(value) != nil { return Result(isUnknown: true) }
-    // In protobuf, two newlines are just a tag and a length.
+    // Protobuf has no real empty lines: two newline bytes in a row are a field's tag and length.
     if mayBeObject, value.first != UInt8(ascii: "{") { stored.removeAll(where: \.isEmpty) }
     guard decodes, !isAnswered(by: stored) else { return result(in: value, with: stored, of: pattern) }
 
     if let yaml = KubernetesObject.yaml(of: value).map({ Data($0) }) {
       let shown = pattern.lines(in: yaml)
-      var result = result(in: yaml, with: selection == nil ? merged(stored, shown, of: yaml) : shown, of: pattern)
-      result.hasHiddenMatch = selection != nil && shown.isEmpty && !stored.isEmpty
-      return result
+      if selection == nil { return result(in: yaml, with: merged(stored, shown, of: yaml), of: pattern) }
+      var selected = result(in: yaml, with: shown, of: pattern)
+      selected.hasHiddenMatch = shown.isEmpty && !stored.isEmpty
+      return selected
     }
     let fromLayout = stored.isEmpty ? matchOfLayout(of: value, by: pattern) : partsToShow(of: value, matching: pattern)
     return fromLayout ?? result(in: value, with: stored, of: pattern)
@@ -87,7 +97,7 @@ struct ValueSearch {
     guard asksForLayout, layoutUse != .never, let (json, matches) = layout(of: value, matching: pattern) else {
       return nil
     }
-    // The value is one line, and that line matches.
+    // The stored value is a single line, which counts as matching, so -v selects nothing.
     return isInverted ? Result() : result(in: json, with: matches, of: pattern)
   }
 
@@ -110,12 +120,13 @@ struct ValueSearch {
     return Result(lines: selection.lines(in: text, matching: pattern, maxCount: maxCount))
   }
 
+  /// True if the matches in the stored form are enough, so that the value need not be decoded.
   private func isAnswered(by stored: [Data]) -> Bool {
     guard selection == nil, !stored.isEmpty else { return false }
     return objectLines == .any || (objectLines == .storedIfText && stored.allSatisfy(\.isText))
   }
 
-  /// Nil if the value is no JSON on one line, or if none of its laid-out lines matches.
+  /// Lays out single-line JSON and searches it. Nil for any other value, or if no line matches.
   private func layout(of value: Data, matching pattern: LinePattern) -> (json: Data, matches: [Data])? {
     let mayMatch = value.withUnsafeBytes { bytes in jsonTraces.contains { bytes.contains(text: $0) } }
     guard mayMatch, let json = PrettyJSON.layOut(value, longerThan: 0).map({ Data($0.utf8) }) else { return nil }
@@ -123,7 +134,8 @@ struct ValueSearch {
     return matches.isEmpty ? nil : (json, matches)
   }
 
-  /// Chooses among an object's matching lines. kubectl leaves out the managed fields, and prints secrets in Base64.
+  /// Combines an object's stored and YAML matches. They differ: the YAML omits managed fields, and has secrets in
+  /// Base64.
   private func merged(_ stored: [Data], _ shown: [Data], of yaml: Data) -> [Data] {
     if stored.isEmpty { return shown }
     if objectLines == .shown { return shown.isEmpty ? [Data("(matches only as it is stored)".utf8)] : shown }
@@ -132,12 +144,13 @@ struct ValueSearch {
       let known = Set(stored.map { Array($0.trimmed) })
       return stored + shown.filter { !known.contains(Array($0.trimmed)) }
     }
-    // The YAML has the lines of a ConfigMap's file too, but indented. Scripts get them unchanged, and in their order.
+    // A file inside a ConfigMap appears indented in the YAML. Replace such lines with their stored originals.
     var plain = stored.filter(\.isText)[...]
     let lines = shown.reversed().map { line in
-      plain.last?.trimmed.elementsEqual(line.trimmed) == true ? plain.removeLast() : line
+      guard let original = plain.last, original.trimmed.elementsEqual(line.trimmed) else { return line }
+      return plain.removeLast()
     }
-    // YAML has some files on one line, in quotes, which would be of no use in their place.
+    // Stored lines are left over if the YAML has the file as one quoted line. The stored lines are more useful then.
     return plain.isEmpty ? lines.reversed() : stored
   }
 }

@@ -40,7 +40,7 @@ extension Command {
       "assert --fails-with 'already exists' put /app/port 1 --if-absent",
     ], effects: .readsKeys, syntax: .comparisons
   ) { invocation in
-    // An overlay shows no changes, so there is nothing to wait for.
+    // An atomic script or a dry run reads one fixed revision, so waiting would be pointless.
     let limit = invocation.session.settings.writes.isHeldBack ? .zero : invocation[within]
     if let inner = invocation.inner {
       return try await retrying(for: limit) { try await expectFailure(of: inner, invocation) }
@@ -92,7 +92,7 @@ extension Command {
   {
     let session = invocation.session
     let name = inner.command.name
-    // The session's own refusals say nothing about the cluster.
+    // Check the session's own restrictions first, so that they don't count as the expected failure.
     try Guards(of: session).checkAllowed(inner)
     for layer in inner.layers where !session.settings.writes.isDryRun || session.script.leftOut.count == 0 {
       try layer.redirection?.checkInputIsReadable()
@@ -118,6 +118,7 @@ extension Command {
         status: ExitStatus.conditionFailed,
         at: invocation.words[0])
     }
+    // A command that the dry run has skipped could not fail, so the assertion passes.
     if session.script.leftOut.count > leftOutCount { return nil }
     return ShellError(
       "assertion failed: \(name) has succeeded",
@@ -129,7 +130,7 @@ extension Command {
 extension Invocation {
   /// Finds the first comparison that doesn't hold, and describes its key.
   ///
-  /// - Parameter revision: nil for the session's own.
+  /// - Parameter revision: nil for the revision that the session is viewing.
   func firstUnmet(
     of comparisons: [Comparison], at revision: Int64? = nil
   ) async throws -> (index: Int, found: String)? {
@@ -144,8 +145,7 @@ extension Invocation {
     for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
       try warn("\(comparison.text(under: secretPolicy)) compares bytes; use `assert number(KEY)` to compare numbers")
     }
-    return comparisons.indices.first { !comparisons[$0].holds(for: found[$0]) }.map {
-      ($0, comparisons[$0].fact(about: found[$0], under: secretPolicy))
-    }
+    guard let index = comparisons.indices.first(where: { !comparisons[$0].holds(for: found[$0]) }) else { return nil }
+    return (index, comparisons[index].fact(about: found[index], under: secretPolicy))
   }
 }

@@ -10,12 +10,13 @@ struct ClusterComparison {
   private let result: Compare.CompareResult
   private let expected: String
 
-  /// Nil for the comparison of a key.
+  /// Returns nil unless the words begin with `cluster(`.
   init?(_ words: ArraySlice<Word>) throws(ShellError) {
-    guard words.first?.bytes.starts(with: "cluster(".utf8) == true else { return nil }
+    guard let first = words.first, first.bytes.starts(with: "cluster(".utf8) else { return nil }
     let compare = try Comparison.parse(words, target: "value")
     result = compare.result
     expected = String(decoding: compare.value, as: UTF8.self)
+    // A revision needs a number. The other properties can be compared only for equality.
     guard let property = Property(rawValue: String(decoding: compare.key, as: UTF8.self)),
       property == .revision ? Int64(expected) != nil : [.equal, .notEqual].contains(result)
     else {
@@ -46,8 +47,8 @@ struct ClusterComparison {
 
   private func holds(for actual: String) -> Bool {
     switch result {
-    case .less: Int64(actual) ?? 0 < Int64(expected) ?? 0
-    case .greater: Int64(actual) ?? 0 > Int64(expected) ?? 0
+    case .less: (Int64(actual) ?? 0) < (Int64(expected) ?? 0)
+    case .greater: (Int64(actual) ?? 0) > (Int64(expected) ?? 0)
     case .notEqual: actual != expected
     default: actual == expected
     }

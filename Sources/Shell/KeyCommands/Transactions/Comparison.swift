@@ -23,7 +23,7 @@ package struct Comparison {
 
   package static func isSign(_ byte: UInt8) -> Bool { "=!<>".utf8.contains(byte) }
 
-  /// - Parameter viewpoint: has the directory of a relative key.
+  /// - Parameter viewpoint: supplies the current directory, against which a relative key is resolved.
   init(_ compare: Compare, from viewpoint: Viewpoint) {
     self.compare = compare
     self.compare.key = Data(viewpoint.key(Array(compare.key)))
@@ -47,13 +47,13 @@ package struct Comparison {
 
   func holds(for found: KeyValue?) -> Bool { isNumeric ? holdsForNumbers(found) ?? false : compare.holds(for: found) }
 
-  /// True if both sides are numbers whose bytes have the other order, like 10 and 9.
+  /// True if both sides are numbers that sort differently as bytes, like 10 and 9.
   func misordersNumbers(in found: KeyValue?) -> Bool {
     guard compare.target == .value, [.less, .greater].contains(compare.result) else { return false }
     return holdsForNumbers(found) == !holds(for: found)
   }
 
-  /// Nil unless both sides are numbers.
+  /// Compares both sides as numbers; nil if either is not a number.
   private func holdsForNumbers(_ found: KeyValue?) -> Bool? {
     guard let actual = found.flatMap({ Self.number($0.value) }), let expected = Self.number(compare.value) else {
       return nil
@@ -64,7 +64,7 @@ package struct Comparison {
     return compare.result == .notEqual ? order != .equal : order == compare.result
   }
 
-  /// The whole part is kept apart, because a `Double` can't tell large integers from their neighbours.
+  /// Parses a number as a pair to compare. The integer breaks ties between large numbers that are equal as `Double`.
   private static func number(_ value: Data) -> (Double, Int64)? {
     let text = String(decoding: value.trimmed, as: UTF8.self)
     guard let number = Double(text), number.isFinite else { return nil }
@@ -94,8 +94,9 @@ package struct Comparison {
 
   /// `mod(/app/port) is 2`
   func fact(about found: KeyValue?, under policy: SecretPolicy) -> String {
-    found.map { field(of: $0, under: policy) }.map { "\($0) is \($1)" }
-      ?? "there is no key \(Quoting.quoted(compare.key))"
+    guard let found else { return "there is no key \(Quoting.quoted(compare.key))" }
+    let (subject, value) = field(of: found, under: policy)
+    return "\(subject) is \(value)"
   }
 
   private func field(of kv: KeyValue, under policy: SecretPolicy) -> (subject: String, value: String) {
@@ -117,7 +118,7 @@ package struct Comparison {
 
   /// Reads a comparison from the words of a command line, with or without spaces around the operator.
   ///
-  /// - Parameter target: replaces the one in the words.
+  /// - Parameter target: overrides the target that was typed, such as `mod`.
   static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
     let typed = try TypedComparison(words)
     do throws(ShellError) {

@@ -37,7 +37,10 @@ package struct OneLineTransaction {
     let end = rest.firstIndex { $0.isKeyword("else") } ?? rest.endIndex
     success = try Self.split(rest[..<end], at: ";", after: first)
     if end < rest.endIndex { failure = try Self.split(rest[(end + 1)...], at: ";", after: rest[end]) }
-    if failure.last?.count == 1, failure.last?.first?.isKeyword("fail") == true { fail = failure.removeLast().first }
+    if let last = failure.last, last.count == 1, let word = last.first, word.isKeyword("fail") {
+      fail = word
+      failure.removeLast()
+    }
   }
 
   static func comparisons(in words: ArraySlice<Word>, after before: Word) throws(ShellError) -> [ArraySlice<Word>] {

@@ -110,16 +110,17 @@ extension Invocation {
     guard let response = simulated ?? sent else { return }
     if simulated == nil { try await show(.txn(response)) }
     guard fails, !response.succeeded else { return }
-    // The requests after else may have changed the keys.
+    // If the `else` requests wrote keys, look for the failed comparison at the revision before their writes.
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
-    let unmet = try? await firstUnmet(
-      of: request.comparisons, at: viewpoint.revision != 0 ? nil : response.header.revision - (hasWritten ? 1 : 0))
+    let comparedRevision = response.header.revision - (hasWritten ? 1 : 0)
+    let unmet = try? await firstUnmet(of: request.comparisons, at: viewpoint.revision != 0 ? nil : comparedRevision)
     let head = "a comparison has failed"
     guard let unmet else { throw ShellError(head, status: ExitStatus.conditionFailed) }
     throw request.comparisons[unmet.index].failure(head, cause: unmet.found, under: secretPolicy)
   }
 
-  /// etcd compares at the newest revision only.
+  /// Runs a transaction at a past revision. The client evaluates the comparisons, as etcd uses only the newest
+  /// revision.
   private func readInPast(_ request: TxnRequest) async throws -> TxnResponse {
     let holds = try await firstUnmet(of: request.comparisons) == nil
     var response = try await etcd.txn(.with { $0.success = holds ? request.success : request.failure })
@@ -147,10 +148,13 @@ struct TransactionReader {
   init(invocation: Invocation, document: Word?) {
     let session = invocation.session
     self.invocation = invocation
-    input = document.map { ScriptReader(name: "here-document", text: $0.bytes, line: $0.line + 1) } ?? session.input
-    takesVariables =
-      document.map { $0.template != nil && session.settings.isStrict }
-      ?? (input.scriptName != nil || input.person != nil && input.isTyped)
+    if let document {
+      input = ScriptReader(name: "here-document", text: document.bytes, line: document.line + 1)
+      takesVariables = document.template != nil && session.settings.isStrict
+    } else {
+      input = session.input
+      takesVariables = input.scriptName != nil || (input.person != nil && input.isTyped)
+    }
   }
 
   func filled(_ word: Word) throws(ShellError) -> Word {
@@ -159,7 +163,7 @@ struct TransactionReader {
     return takesVariables ? try invocation.session.filled(word) : word
   }
 
-  /// Lines after the third part would never run.
+  /// Throws if anything but comments follows the third part, because it would never run.
   func refuseRest() async throws {
     while let line = try await input.nextLine(prompt: "") {
       if line.trimmed.isEmpty || line.trimmed.first == UInt8(ascii: "#") { continue }
@@ -216,7 +220,7 @@ struct TransactionReader {
           throw error
         }
         guard input.isTyped else {
-          // Lines pasted together with the command end with it.
+          // At the prompt, the remaining pasted lines are discarded with the command, so it is safe to fail at once.
           if input.person != nil { throw error }
           failure = error
           continue

@@ -20,7 +20,7 @@ struct TypedComparison {
   private(set) var key: [UInt8] = []
   private(set) var sign = ""
   private(set) var value: [UInt8] = []
-  /// Set if something that looks like syntax is taken literally.
+  /// A warning for the user if quotes or spaces that look like syntax were taken literally.
   private(set) var doubt: String?
   private let words: ArraySlice<Word>
 
@@ -120,9 +120,10 @@ struct TypedComparison {
     let parts = text.split(omittingEmptySubsequences: false) { $0 == space }
     let sign = zip(parts, parts.dropFirst()).first { before, part in
       before.last?.byte == UInt8(ascii: ")") && !part.isEmpty && part.allSatisfy(isSign)
-    }?.1
-    guard let sign, !text[..<sign.startIndex].drop(while: { $0.byte != UInt8(ascii: ")") }).contains(where: isSign)
-    else { return [text] }
+    }.map { _, part in part }
+    guard let sign else { return [text] }
+    let hasEarlierSign = text[..<sign.startIndex].drop { $0.byte != UInt8(ascii: ")") }.contains(where: isSign)
+    if hasEarlierSign { return [text] }
     return [text[..<sign.startIndex].dropLast(), sign, text[sign.endIndex...].dropFirst()]
   }
 
@@ -166,7 +167,7 @@ struct TypedComparison {
 }
 
 extension Invocation {
-  /// This only informs, because a stored JSON string does have quotes.
+  /// Shows a note if quotes or spaces were taken literally. It is no error, because a stored JSON string has quotes.
   func noteLiteralQuotes(in comparison: ArraySlice<Word>) {
     guard comparison.count == 1, let doubt = try? TypedComparison(comparison).doubt else { return }
     let remedy = #"for etcdctl's syntax, put the key in quotes, as in `value("KEY") = "VALUE"`"#

@@ -13,8 +13,8 @@ struct EmptyExport {
   let invocation: Invocation
   let path: String
 
-  /// A prefix such as a queue can become empty, and a script that exports it regularly must keep working. The keys may
-  /// also have been deleted by accident, so the earlier export is kept. All other files are refused.
+  /// Throws instead of letting an empty export overwrite a file. As an exception, a script may replace its own earlier
+  /// export, since a prefix can legitimately become empty. That file is backed up first, in case the keys were lost.
   func protectFile() async throws {
     guard !invocation[KeyFileFlags.allowsEmpty], hasContent(path) else { return }
     let shown = Quoting.shown(Array(path.utf8))
@@ -31,7 +31,7 @@ struct EmptyExport {
     try copyFile(to: path + suffix)
   }
 
-  /// False if the prefix may be mistyped, or if the cluster is new and so can't be the source of the file.
+  /// True if the file begins with keys under the exported prefix. A cluster without any writes can't be its source.
   private func isEarlierExport() async throws -> Bool {
     guard try await invocation.etcd.currentRevision() > 1, let input = try? ScriptReader.file(path) else {
       return false

@@ -71,7 +71,7 @@ extension Command {
   }
 
   private static func runExport(_ options: ExportOptions, _ invocation: Invocation) async throws {
-    // Whether a name is a pattern is known only now.
+    // `ExportOptions` can't make this check, because patterns are resolved after the options are parsed.
     if invocation[prunes], !invocation.filter.isEmpty { throw ExportOptions.partialPruneError }
     let form = options.form
     Heap.keepFreedBuffers()
@@ -144,7 +144,7 @@ extension Command {
 
   private static func warnOfMisleadingExtension(of name: String, _ invocation: Invocation) throws(ShellError) {
     if invocation.isGiven(format) { return }
-    // `import` reads such a file whatever its name, so correct scripts do this too.
+    // This is only a note, because `import` reads such a file correctly despite its extension.
     if ["json", "csv"].contains(KeyFileFormat.ending(of: name)) {
       invocation.note("the file is written as lines of JSON; use --format json to write a single JSON document")
     }

@@ -91,8 +91,9 @@ struct FolderExport {
     try limit.check(files.sample, of: files.matching.count + files.others.count, noun: "file", for: invocation)
   }
 
-  /// A system shell expands `./$DIR` to `./` if the variable is unset. Correct scripts use trailing slashes too, so
-  /// this also requires that most files would be deleted, and that a subdirectory has a file for each matching key.
+  /// The subdirectory that was probably meant if the destination is `./$DIR` with an unset variable. A trailing slash
+  /// alone is no proof, so most files must be due for deletion, and the subdirectory must have each matching key's
+  /// file.
   private func intendedSubdirectory(among files: KeyFolder.Files) -> String? {
     guard destination.text.hasSuffix("/"), files.others.count > files.matching.count, let first = files.matching.first
     else { return nil }

@@ -55,15 +55,14 @@ extension Command {
     // Some problems, such as a name that selects nothing, show only at the end of the source. A pruning import reads
     // that far anyway.
     let checksAllFirst =
-      invocation.refusesIncomplete && options.names.count > 1
-      || invocation.session.settings.treatsWarningsAsErrors && !importer.prunes
-    if plan.isPreviewed ? !plan.isDryRun : checksAllFirst { changes = importer.limitingMemory(of: changes) }
+      (invocation.refusesIncomplete && options.names.count > 1)
+      || (invocation.session.settings.treatsWarningsAsErrors && !importer.prunes)
+    let keepsAllInMemory = plan.isPreviewed ? !plan.isDryRun : checksAllFirst
+    if keepsAllInMemory { changes = importer.limitingMemory(of: changes) }
     if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }
-    guard
-      var outcome = plan.isDryRun
-        ? try await plan.list(changes)
-        : try await plan.carryOut(changes, as: importer.prunes ? "written or deleted" : "imported")
-    else { return }
+    let done = importer.prunes ? "written or deleted" : "imported"
+    let result = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: done)
+    guard var outcome = result else { return }
     let summary = outcome.summary
     let count = summary.stepCount + summary.idleCount - summary[.delete].count
     if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
@@ -74,7 +73,7 @@ extension Command {
       var sentence = "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
       sentence += ", \(summary.idleCount) \(unchanged)"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
-      // Without changes, the keys are as in the source at the current revision.
+      // If nothing was written, report the current revision, at which the keys already match the source.
       if outcome.revision == nil, invocation.printsFields, !plan.isDryRun,
         !invocation.session.settings.writes.isHeldBack
       {

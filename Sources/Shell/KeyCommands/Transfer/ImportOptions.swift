@@ -37,7 +37,7 @@ struct ImportOptions: CommandOptions {
     if prunes { try checkTarget(in: arguments) }
   }
 
-  /// Makes sure that the line says where keys may be deleted.
+  /// Checks that the arguments clearly limit where `--prune` may delete keys.
   private func checkTarget(in arguments: some Arguments) throws(ShellError) {
     for flag in [KeyFileFlags.allowsIncomplete, GlobalFlags.salvage] where arguments[flag] {
       throw .badArguments(
@@ -56,8 +56,9 @@ struct ImportOptions: CommandOptions {
     if into.isEmpty, names.isEmpty || !strip.isEmpty {
       throw .badArguments(
         "--prune needs a target", plainly: "--prune needs to know which keys it may delete",
-        remedy: "specify the directory to prune with --into"
-          + (strip.isEmpty ? ", or list the key names after the source" : ""),
+        remedy: strip.isEmpty
+          ? "specify the directory to prune with --into, or list the key names after the source"
+          : "specify the directory to prune with --into",
         at: arguments.word(of: KeyFileFlags.prunes))
     }
     let word = arguments.word(of: KeyFileFlags.into)

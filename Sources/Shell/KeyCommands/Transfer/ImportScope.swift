@@ -7,12 +7,13 @@ import ShellLanguage
 /// Determines which source keys an import selects, their new names, and which stored keys they are compared with.
 struct ImportScope {
   let renaming: Renaming
+  /// The key names that follow the source on the command line.
   let names: [Word]
   private let selection: KeySelection
-  /// Applies to the keys under their new names.
+  /// The `--exclude` filter, which applies to the keys under their new names.
   private let filter: KeyFilter
   /// True if the names select keys after the renaming, and not before.
-  private let namesTargets: Bool
+  private let selectsNewNames: Bool
 
   init(
     _ renaming: Renaming, names: [Word], selecting selection: KeySelection, _ filter: KeyFilter, in source: KeySource
@@ -26,9 +27,9 @@ struct ImportScope {
     }
     if renaming.strip.isEmpty {
       // The names in a file become keys only after --into has been applied.
-      namesTargets = if case .file = source { true } else { false }
+      selectsNewNames = if case .file = source { true } else { false }
     } else {
-      namesTargets =
+      selectsNewNames =
         !renaming.into.isEmpty && names.allSatisfy { isWithin(renaming.into, $0) && !isWithin(renaming.strip, $0) }
     }
   }
@@ -37,7 +38,7 @@ struct ImportScope {
     switch source {
     case .file(let pages): return ImportedKeys(of: pages, in: self)
     case .store(let etcd, let name):
-      let isWhole = !renaming.strip.isEmpty && (namesTargets || names.isEmpty)
+      let isWhole = !renaming.strip.isEmpty && (selectsNewNames || names.isEmpty)
       return ImportedKeys(
         of: StoredKeys(isWhole ? KeySelection(prefix: renaming.strip) : selection, on: etcd, named: name), in: self)
     }
@@ -45,15 +46,15 @@ struct ImportScope {
 
   /// The stored keys to compare the source with.
   ///
-  /// - Parameter isConfined: false lets names reach beyond `--into`.
+  /// - Parameter isConfined: true to return only keys under `--into`, even if a name selects others.
   func targets(on etcd: any Etcd, at revision: Int64, isConfined: Bool) -> StoredKeys {
-    let isNamed = renaming.isNone || namesTargets && !names.isEmpty
-    if renaming.isNone || isNamed && !isConfined {
+    let namesSelectStoredKeys = selectsNewNames && !names.isEmpty
+    if renaming.isNone || (namesSelectStoredKeys && !isConfined) {
       return StoredKeys(selection, on: etcd, at: revision) { [filter] in filter.contains($0) }
     }
     return StoredKeys(KeySelection(prefix: renaming.into), on: etcd, at: revision) { key in
       guard filter.contains(key) else { return false }
-      return namesTargets ? selection.contains(key) : renaming.oldNames(of: key).contains(where: selection.contains)
+      return selectsNewNames ? selection.contains(key) : renaming.oldNames(of: key).contains(where: selection.contains)
     }
   }
 
@@ -68,7 +69,7 @@ struct ImportScope {
     private(set) var outside = ChangeSet.Sample()
     /// The renamed keys that have a lease.
     private(set) var leased = ChangeSet.Sample()
-    /// A key that was in the directory of `--into` already, and is now in it twice.
+    /// A key that already began with the `--into` directory, so that its new name has that directory twice.
     private(set) var doubled: Data?
 
     fileprivate init(of base: any KeyPages, in scope: ImportScope) {
@@ -86,7 +87,7 @@ struct ImportScope {
 
     mutating func next() async throws -> [KeyValue]? {
       while let page = try await base.next() {
-        let keys = scope.filter.keys(in: scope.namesTargets ? selected(renamed(page)) : renamed(selected(page)))
+        let keys = scope.filter.keys(in: scope.selectsNewNames ? selected(renamed(page)) : renamed(selected(page)))
         count += keys.count
         if !keys.isEmpty { return keys }
       }

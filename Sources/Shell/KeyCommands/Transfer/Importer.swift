@@ -11,7 +11,7 @@ import ShellOutput
 
 /// Computes the changes of an import. `import` writes them, and its dry run and `diff --with` show them.
 struct Importer {
-  /// Every server takes a value of this size.
+  /// Values up to this size are assumed to fit any server's request limit.
   private static let smallValueMax = 4 << 10
 
   private let invocation: Invocation
@@ -39,9 +39,9 @@ struct Importer {
     layout = options.layout
     prunes = options.prunes
     limit = options.limit
-    // In a script, `Guards` can tell an empty variable from a deliberate ''. A system shell hides the difference.
+    // An empty --into may come from an unset variable. In scripts, `Guards` detects that, so they aren't checked here.
     let session = invocation.session
-    let refusesEmptyTarget = session.isAttended || session.settings.isStrict && session.mode == .oneShot
+    let refusesEmptyTarget = session.isAttended || (session.settings.isStrict && session.mode == .oneShot)
     if refusesEmptyTarget, renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
       throw .badArguments(
         "--into is empty", cause: "the keys would keep their original names, and could overwrite existing keys",
@@ -49,7 +49,7 @@ struct Importer {
     }
   }
 
-  /// - Parameter body: also receives the source, if that has a history.
+  /// Opens the source for `body`. Its last argument is the source's store, or nil if the source is a file.
   private func withScope(
     checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys, (any Etcd)?) async throws -> Void
   ) async throws {
@@ -74,7 +74,7 @@ struct Importer {
         func take(_ step: ChangeSet.Step) async throws {
           for change in step.changes {
             guard let value = change.new?.value else { continue }
-            // Without --strip, a key keeps all the words of its name.
+            // Secrets are recognised by words in their key names, which only --strip can remove.
             if !renaming.strip.isEmpty { trace.add(value, at: change.key) }
             if let uses { invocation.traceWrite(of: value, to: change.key, from: uses.variables(in: value)) }
           }
@@ -109,7 +109,7 @@ struct Importer {
     return invocation.checkingExclusions(of: changes, expectsNewNames: true)
   }
 
-  /// The same changes for a caller that keeps them all in memory.
+  /// Wraps the changes with a memory limit, for a caller that keeps them all.
   func limitingMemory(of changes: ChangeSet) -> ChangeSet {
     ChangeSet(isRepeatable: false) { take in
       var meter = InputMeter(sourceName)
@@ -149,7 +149,7 @@ struct Importer {
     try limit.check(sample, of: keptCount + deletions.count, noun: "key", for: invocation)
   }
 
-  /// Passes on no step before the whole source has been read and checked.
+  /// Produces the steps of `--prune`, but only after the whole source has been read and checked.
   private func prune(
     _ targets: StoredKeys, to keys: inout ImportScope.ImportedKeys, _ take: (ChangeSet.Step) async throws -> Void
   ) async throws {
@@ -208,13 +208,13 @@ struct Importer {
         refusal = error
       }
     }
-    // A diff shows the differences first.
+    // `import` fails now. `diff` first shows the differences, and reports the refusal at the end.
     if let refusal, invocation.command.effects.contains(.writesKeys) { throw refusal }
     if leased.count > 0 {
       invocation.console.writeErrorLine("kept these keys because they have a lease: \(leased.listed)")
     }
 
-    // The first write goes alone. If the server refuses the largest value, nothing has been written.
+    // Write the largest value first, so that nothing has been written yet if the server refuses its size.
     let sizes = changes.map { $0.new!.value.count }
     if let size = sizes.max(), size > Self.smallValueMax, let index = sizes.firstIndex(of: size) {
       changes.insert(changes.remove(at: index), at: 0)
@@ -224,7 +224,7 @@ struct Importer {
     for change in changes {
       try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
     }
-    // An import that stops halfway leaves too many keys rather than too few.
+    // Delete last, so that an import that stops halfway leaves too many keys rather than too few.
     for deletion in deletions {
       var step = ChangeSet.Step.guarded(deletion)
       step.isFinal = true
@@ -260,7 +260,7 @@ struct Importer {
   private var isPipe: Bool {
     var status = stat()
     return ["-", "/dev/stdin"].contains(source.text)
-      || stat(source.text, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO
+      || (stat(source.text, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO)
   }
 
   private func warnOfNames(in keys: ImportScope.ImportedKeys) throws(ShellError) {
@@ -308,10 +308,16 @@ struct Importer {
       let name = names[first]
       let directory = renaming.strip.isEmpty ? renaming.into : renaming.strip
       var remedy =
-        directory.first == DirectoryPath.separator && name.bytes.first != DirectoryPath.separator
-        ? "specify the full key name, such as \(Quoting.quoted(directory + name.bytes))"
-        : "a name must match a whole key or directory; append * to match a prefix"
-          + (prunes ? ", or add --allow-empty to delete the existing keys under that name" : "")
+        if directory.first == DirectoryPath.separator, name.bytes.first != DirectoryPath.separator {
+          "specify the full key name, such as \(Quoting.quoted(directory + name.bytes))"
+        } else if prunes {
+          """
+          a name must match a whole key or directory; append * to match a prefix, or add --allow-empty to delete the \
+          existing keys under that name
+          """
+        } else {
+          "a name must match a whole key or directory; append * to match a prefix"
+        }
       if directory.isEmpty, !prunes, keys.content == .text { remedy += "; to import into a directory, use --into" }
       throw ShellError(message, remedy: remedy, at: name)
     }
@@ -347,10 +353,10 @@ private struct Puts {
   private let layout: MapLayout
   private let isGuarded: Bool
   private var leases: LeaseCache
-  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written. Nil
-  /// if it doesn't.
+  /// Maps the fingerprint of each key to be written to that of its value, to handle keys that the source repeats. Nil
+  /// if the source's keys are known to be distinct.
   private var planned: [Int: Int]?
-  /// The stored keys whose lease is taken off.
+  /// The stored keys that the import detaches from their leases.
   private(set) var released = ChangeSet.Sample()
 
   init(on etcd: any Etcd, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
@@ -366,7 +372,7 @@ private struct Puts {
   {
     var kv = kv
     var step = ChangeSet.Step()
-    if kv.lease == 0, stored?.lease ?? 0 != 0 { released.add(kv.key) }
+    if kv.lease == 0, let stored, stored.lease != 0 { released.add(kv.key) }
     if kv.lease != 0, try await !leases.contains(kv.lease) {
       if let ttl = leaseTTLs[kv.lease] {
         step.lease = .with {
@@ -384,15 +390,15 @@ private struct Puts {
   }
 
   private mutating func add(_ kv: KeyValue, replacing stored: KeyValue?, to step: inout ChangeSet.Step) {
-    let marks = planned.map { _ in (key: kv.key.fingerprint(), content: kv.value.fingerprint(with: kv.lease)) }
-    if let marks, let earlier = planned?[marks.key] {
-      if earlier == marks.content { return }
+    let hashes = planned.map { _ in (key: kv.key.fingerprint(), content: kv.value.fingerprint(with: kv.lease)) }
+    if let hashes, let earlier = planned?[hashes.key] {
+      if earlier == hashes.content { return }
       step.changes = [KeyChange(key: kv.key, old: stored ?? KeyValue(), new: kv)]
     } else {
       if let stored, stored.lease == kv.lease, layout.isSame(stored.value, kv.value) { return }
       step.changes = [KeyChange(key: kv.key, old: stored, new: kv)]
       if isGuarded { step.conditions = step.changes.map(\.condition) }
     }
-    if let marks { planned?[marks.key] = marks.content }
+    if let hashes { planned?[hashes.key] = hashes.content }
   }
 }

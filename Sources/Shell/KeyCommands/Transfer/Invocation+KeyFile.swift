@@ -75,8 +75,8 @@ extension Arguments {
 extension Invocation {
   /// True if keys that are missing from the input are an error. A plain `diff` only shows them.
   var refusesIncomplete: Bool {
-    let isStrict = flags[Command.setsStatus] || session.settings.isStrict && command.effects.contains(.writesKeys)
-    return flags[KeyFileFlags.prunes] || isStrict && !flags[KeyFileFlags.allowsIncomplete]
+    let isStrict = flags[Command.setsStatus] || (session.settings.isStrict && command.effects.contains(.writesKeys))
+    return flags[KeyFileFlags.prunes] || (isStrict && !flags[KeyFileFlags.allowsIncomplete])
   }
 
   /// The directory that the names in a map, table or folder are relative to. `--into` takes the place of `cd`.
@@ -111,7 +111,8 @@ extension Invocation {
     return file
   }
 
-  /// A regular file is read through first, so that an error in its last line is found before anything is written.
+  /// Opens a file of keys. A regular file is checked in full first, so that errors are found before anything is
+  /// written.
   func checkedKeyFile(_ file: PeekedFile) async throws -> KeyFile {
     var first = try keyFile(ScriptReader.file(file), named: file.path)
     guard file.size != nil else { return first }

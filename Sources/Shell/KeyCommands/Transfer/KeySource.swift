@@ -7,7 +7,7 @@ import ShellFlags
 import ShellInput
 import ShellLanguage
 
-/// The other side of `import` and `diff`.
+/// Where `import` and `diff --with` read keys from.
 enum KeySource {
   /// A copy of a backup, or the cluster of a context.
   case store(any Etcd, name: String)
@@ -34,7 +34,7 @@ extension Invocation {
     } else if PeekedFile.isDirectory(path) {
       let folder = KeyFolder(path)
       let mayHaveKeys = !salvages && !folder.isDataDirectory
-      // Without one of these flags, a data directory named one level too high would become keys.
+      // Require --format or --into, so that the parent of a data directory isn't imported as keys by mistake.
       if mayHaveKeys, isGiven(KeyFileFlags.format) || !self[KeyFileFlags.into].isEmpty {
         return try await body(.file(keys(in: folder, named: name)))
       }
@@ -70,7 +70,7 @@ extension Invocation {
   }
 
   private func keys(in folder: KeyFolder, named name: Word) throws -> KeptKeys {
-    let isOtherFormat = self[KeyFileFlags.format] ?? .folder != .folder
+    let isOtherFormat = (self[KeyFileFlags.format] ?? .folder) != .folder
     try refuse(KeyFileFlags.ofMaps + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
     return try folder.keys(in: directoryOfNames, warn: warn, note: note)
   }
@@ -89,27 +89,29 @@ extension Invocation {
 }
 
 extension PeekedFile {
-  /// A database begins with zeros, also if its first page is damaged; but a device's zeros may never end. A pipe of
-  /// JSON isn't waited for.
+  /// True for an etcd database. Leading zeros count as a damaged database, but only in a regular file, because a
+  /// device's zeros may never end.
   fileprivate var isDatabase: Bool {
     get async throws {
-      guard try await head(1).first.map({ !"{[".utf8.contains($0) }) ?? false else { return false }
+      // Rule out JSON by its first byte, so as not to wait for more input from a pipe.
+      guard let first = try await head(1).first, !"{[".utf8.contains(first) else { return false }
       let head = try await head(20)
-      return ForeignFile.isDatabase(head: head) || size != nil && head.starts(with: [0, 0, 0, 0])
+      return ForeignFile.isDatabase(head: head) || (size != nil && head.starts(with: [0, 0, 0, 0]))
     }
   }
 }
 
 extension Invocation {
-  /// The keys that some names select. A name is a pattern, but for the session's directory and the values of variables.
+  /// The keys that some names select. Wildcards are literal if they come from the current directory or a variable.
   func selection(of names: ArraySlice<Word>) throws(ShellError) -> KeySelection {
     func isWildcard(_ byte: UInt8) -> Bool { "*?[\\".utf8.contains(byte) }
     return KeySelection(
       try names.map { name throws(ShellError) -> [UInt8] in
         var literal = name.valueParts
-        // Released scripts keep a whole pattern in a variable.
+        // For compatibility with existing scripts, a name that is just one variable is still a pattern.
         if name.isOneVariable {
-          if name.bytes[literal.removeFirst()].contains(where: isWildcard) {
+          let variableRange = literal.removeFirst()
+          if name.bytes[variableRange].contains(where: isWildcard) {
             try warn("\(name.shown) comes from a variable, but is treated as a wildcard pattern")
           }
         }

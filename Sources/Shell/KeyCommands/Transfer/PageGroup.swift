@@ -8,16 +8,16 @@ struct PageGroup {
   /// The memory for a key apart from its bytes, including the stored key that it is compared with.
   private static let bytesPerKey = 600
   private static let bytesInOrderMax = min(24 << 20, SizeLimit.document.bytes / 4)
-  /// Keys in no order are spread over the store, which has to be scanned again for each group of them.
+  /// Unsorted keys get larger groups, because the whole store may have to be scanned for each group.
   private static let bytesOutOfOrderMax = min(1 << 30, SizeLimit.document.bytes / 4)
 
   private(set) var pages: [(keys: [KeyValue], leaseTTLs: [Int64: Int64])] = []
   private(set) var isLast = false
-  /// The error of the source after these pages.
+  /// The error that the source threw after these pages, if any.
   private(set) var failure: (any Error)?
 
-  /// - Parameter isPipe: a pipe may pause, and its records should be written as they come. So a group has no more keys
-  ///   than all before it, and ends with the first page after a second.
+  /// - Parameter isPipe: true to keep groups small, so that records are written soon after they arrive. A group then
+  ///   ends once it has as many keys as all earlier groups together, or once a second has passed.
   init(from source: inout ImportScope.ImportedKeys, isPipe: Bool) async {
     let earlierCount = source.count
     let deadline = ContinuousClock.now + .seconds(1)

@@ -18,10 +18,10 @@ struct StoredKeys: KeyPages {
   private var leases: Set<Int64> = [0]
   private(set) var leaseTTLs: [Int64: Int64] = [:]
   let isAscending = true
-  /// Known after the first page.
+  /// The revision that is read; known after the first page.
   private(set) var revision: Int64
 
-  /// - Parameter name: for errors, which would otherwise seem to come from the session's cluster; nil for that one.
+  /// - Parameter name: identifies another store in error messages; nil for the session's own cluster.
   init(
     _ selection: KeySelection, on etcd: any Etcd, named name: String? = nil, at revision: Int64 = 0,
     where isIncluded: ((Data) -> Bool)? = nil
@@ -54,13 +54,13 @@ struct StoredKeys: KeyPages {
         continue
       }
       if let isIncluded { selected.removeAll { !isIncluded($0.key) } }
-      if name != nil { try await noteLeases(of: selected) }
+      if name != nil { try await recordLeases(of: selected) }
       if !selected.isEmpty { return selected }
     }
   }
 
-  /// A user who was granted `/app/` can read neither the prefix `/app` nor the key `/app`, but can still use that name
-  /// for the directory.
+  /// Reads the scan's next page. If its range is denied, queues narrower ranges instead: a user who was granted `/app/`
+  /// may name it as `/app`, but can read neither that prefix nor that key.
   private mutating func nextPermittedPage() async throws(EtcdError) -> [KeyValue]? {
     let range = unreadRange.take()
     do throws(EtcdError) {
@@ -76,8 +76,9 @@ struct StoredKeys: KeyPages {
     }
   }
 
-  private mutating func noteLeases(of page: [KeyValue]) async throws(EtcdError) {
-    for kv in page where leases.insert(kv.lease).inserted {
+  private mutating func recordLeases(of page: [KeyValue]) async throws(EtcdError) {
+    for kv in page where !leases.contains(kv.lease) {
+      leases.insert(kv.lease)
       let ttl = try await etcd.grantedTTL(ofLease: kv.lease)
       if ttl > 0 { leaseTTLs[kv.lease] = ttl }
     }
@@ -94,7 +95,7 @@ extension KeyPages {
   ) async throws -> Int {
     var sorted = isAscending ? nil : try await sorted()
     var stored = stored
-    // An empty page is read again; nil is the end.
+    // The current page of each side: empty if the next page has to be read, and nil at the end.
     var old: ArraySlice<KeyValue>? = []
     var new: ArraySlice<KeyValue>? = []
     var sameCount = 0
@@ -102,12 +103,12 @@ extension KeyPages {
       if new?.isEmpty == true { new = try await (sorted == nil ? next() : sorted?.next())?[...] }
       if old?.isEmpty == true { old = try await stored.next()?[...] }
       guard let key = Data.first(of: old?.first?.key, new?.first?.key) else { return sameCount }
-      let one = old?.first?.key == key ? old?.removeFirst() : nil
-      let other = new?.first?.key == key ? new?.removeFirst() : nil
-      if let one, let other, one.lease == other.lease, isSame(one.value, other.value) {
+      let oldPair = old?.first?.key == key ? old?.removeFirst() : nil
+      let newPair = new?.first?.key == key ? new?.removeFirst() : nil
+      if let oldPair, let newPair, oldPair.lease == newPair.lease, isSame(oldPair.value, newPair.value) {
         sameCount += 1
       } else {
-        try visit(KeyChange(key: key, old: one, new: other), stored.revision)
+        try visit(KeyChange(key: key, old: oldPair, new: newPair), stored.revision)
       }
     }
   }

@@ -15,13 +15,14 @@ extension Command {
       """,
     examples: ["mkdir /new"], effects: .readsKeys
   ) { invocation in
-    let directory = Data(invocation.words[0].bytes)
+    let name = invocation.words[0]
+    let directory = Data(name.bytes)
     let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
     if file != nil {
-      throw V2Error.keyAlreadyExists(directory).error(at: revision, word: invocation.words[0])
+      throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
     }
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
-      throw V2Error.keyAlreadyExists(directory).error(at: revision, word: invocation.words[0])
+      throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
     }
     guard invocation.session.isAttended else { return }
     let prefix = DirectoryPath.prefix(of: directory)
@@ -40,14 +41,15 @@ extension Command {
       """,
     examples: ["rmdir /new"], effects: .readsKeys
   ) { invocation in
-    let directory = Data(invocation.words[0].bytes)
+    let name = invocation.words[0]
+    let directory = Data(name.bytes)
     let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.directoryNotEmpty(directory).error(
-        at: revision, word: invocation.words[0],
+        at: revision, word: name,
         remedy: "use `rm --recursive` to remove a directory and everything in it")
     }
-    if file != nil { throw V2Error.notADirectory(directory).error(at: revision, word: invocation.words[0]) }
+    if file != nil { throw V2Error.notADirectory(directory).error(at: revision, word: name) }
     invocation.session.declaredDirectories.remove(DirectoryPath.prefix(of: directory))
   }
 }

@@ -115,33 +115,35 @@ extension Arguments {
 /// Writes and removes keys with the conditions, errors and output of etcdctl v2.
 private struct V2Writer {
   let invocation: Invocation
+  private var keyWord: Word { invocation.words[0] }
+  private var valueWord: Word { invocation.words[1] }
 
-  /// Refuses `set readonly on` from a person: it would print `on`, and protect nothing.
+  /// Refuses a typed `set readonly on`, which would look like it changed the setting but would only write a key.
   func refuseSetting() throws(ShellError) {
     for setting in Setting.all
-    where invocation.words[0].bytes == invocation.viewpoint.key(Array(setting.name.utf8))
-      && setting.values.contains(invocation.words[1].text)
+    where keyWord.bytes == invocation.viewpoint.key(Array(setting.name.utf8))
+      && setting.values.contains(valueWord.text)
     {
       try invocation.refuseIfTyped(
         .badArguments(
           "`set` writes keys, but \(setting.name) is the name of a setting",
           remedy: "use `put` to write a key with this name, or `:set` to change the setting",
-          run: [":set \(setting.name) \(invocation.words[1].text)"],
-          at: invocation.words[0]))
+          run: [":set \(setting.name) \(valueWord.text)"],
+          at: keyWord))
     }
   }
 
   func traceComparison(with flag: TypedFlag<[UInt8]>) {
     guard let value = invocation.given(flag), let word = invocation.word(of: flag) else { return }
-    invocation.traceComparison(of: invocation.words[0].data, with: Data(value), from: word.tracedValues)
+    invocation.traceComparison(of: keyWord.data, with: Data(value), from: word.tracedValues)
   }
 
   /// Writes the key if the condition holds, and prints the value; otherwise throws.
   func write(_ condition: WriteCondition?) async throws {
     var request = PutRequest()
-    request.key = Data(invocation.words[0].bytes)
-    request.value = Data(invocation.words[1].bytes)
-    let variables = invocation.words[1].tracedValues
+    request.key = Data(keyWord.bytes)
+    request.value = Data(valueWord.bytes)
+    let variables = valueWord.tracedValues
     invocation.traceWrite(of: request.value, to: request.key, from: variables)
     switch try await invocation.put(request, when: condition, leasedFor: try invocation.timeToLive()) {
     case nil: break
@@ -153,11 +155,11 @@ private struct V2Writer {
       }
     case .refused(let current, let revision):
       throw condition!.failure(of: request.key, current, under: invocation.secretPolicy).error(
-        at: revision, word: invocation.words[0])
+        at: revision, word: keyWord)
     }
   }
 
-  /// etcdctl v2 repeats the value that it has written or deleted. Scripts read that, so only a secret variable hides it.
+  /// The written or deleted value, which etcdctl v2 prints. Scripts rely on it, so only a secret variable's is masked.
   private func echo(of value: Data, at key: Data, isSecret: Bool) -> CommandOutput {
     invocation.willPrint([KeyValue(key, value)])
     let isHidden = isSecret && !value.isEmpty && !invocation.showsSecrets && !invocation.console.isRedirected
@@ -191,10 +193,10 @@ private struct V2Writer {
       }
     case .refused(let current, let revision):
       if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {
-        throw Removal.directoryError(key, at: revision, word: invocation.words[0])
+        throw Removal.directoryError(key, at: revision, word: keyWord)
       }
       throw condition.failure(of: key, current, under: invocation.secretPolicy).error(
-        at: revision, word: invocation.words[0])
+        at: revision, word: keyWord)
     }
   }
 
@@ -212,7 +214,7 @@ private struct V2Writer {
     let sent = try await Plan(invocation: invocation).carryOut(request) { try await invocation.etcd.txn(request) }
     guard let response = sent else { return }
     let deleted = response.responses.reduce(0) { $0 + $1.responseDeleteRange.deleted }
-    if deleted == 0 { throw V2Error.keyNotFound(key).error(at: response.header.revision, word: invocation.words[0]) }
+    if deleted == 0 { throw V2Error.keyNotFound(key).error(at: response.header.revision, word: keyWord) }
     try await invocation.show(
       .deleteRange(
         .with {
@@ -228,16 +230,13 @@ private struct V2Writer {
 extension WriteCondition {
   /// The error for a condition that doesn't hold.
   fileprivate func failure(of key: Data, _ current: KeyValue?, under policy: SecretPolicy) -> V2Error {
-    switch self {
-    case .modified(0): .keyAlreadyExists(key)
-    case .exists: .keyNotFound(key)
-    case .modified(let revision):
-      current.map { .revisionDiffers(key, expected: revision, actual: $0.modRevision) } ?? .keyNotFound(key)
-    case .value(let value):
-      current.map { kv in
-        .valueDiffers(
-          key, expected: value, actual: kv.value, isSecret: [value, kv.value].contains { policy.hides($0, named: key) })
-      } ?? .keyNotFound(key)
+    switch (self, current) {
+    case (.modified(0), _): .keyAlreadyExists(key)
+    case (.exists, _), (_, nil): .keyNotFound(key)
+    case (.modified(let revision), let kv?): .revisionDiffers(key, expected: revision, actual: kv.modRevision)
+    case (.value(let value), let kv?):
+      .valueDiffers(
+        key, expected: value, actual: kv.value, isSecret: [value, kv.value].contains { policy.hides($0, named: key) })
     }
   }
 }

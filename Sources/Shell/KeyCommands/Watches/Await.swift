@@ -42,7 +42,7 @@ extension Command {
       }
     }
     defer { timer?.cancel() }
-    // Never pages the output: a pager would hold back later changes.
+    // Flushing turns off the pager, which would hold back later changes.
     invocation.console.flush()
     let (seen, hasHistoryChanged) = try await invocation.waiting {
       invocation.audience.hasPerson ? "waiting for a change of \(name)" : nil
@@ -80,7 +80,7 @@ extension Command {
             try await printer.show(response)
           }
         } catch var error as ShellError where response.canceled {
-          // The usual status would say that nothing has changed.
+          // The error's own status is the one for a timeout, which would claim that nothing has changed.
           error.status = ExitStatus.error
           throw error
         }

@@ -29,7 +29,7 @@ final class Bursts: Sendable {
   var observer: Observer<WatchReport> {
     Observer { [outer = WatchStream.observer] report in
       outer?(report)
-      if report == .resumed { self.note(self.state.withLock { $0.burst?.response } ?? WatchResponse()) }
+      if report == .resumed { self.record(self.state.withLock { $0.burst?.response } ?? WatchResponse()) }
     }
   }
 
@@ -58,21 +58,21 @@ final class Bursts: Sendable {
     defer { stream.cancel() }
     while let response = try await Self.response(of: stream) {
       if response.compactRevision > 0 {
-        // The lost events don't matter to a program that reads the keys anew.
+        // Resume after the compaction. The lost events count as one change, since the program rereads the keys anyway.
         stream.cancel()
         request.startRevision = response.compactRevision + 1
         stream = filter.applied(to: try await etcd.watch(request))
-        note(.with { $0.events = [.with { $0.kv.modRevision = response.compactRevision }] })
+        record(.with { $0.events = [.with { $0.kv.modRevision = response.compactRevision }] })
       } else if response.canceled {
         return response
       } else if !response.events.isEmpty || response.startsNewHistory {
-        note(response)
+        record(response)
       }
     }
     return nil
   }
 
-  private func note(_ response: WatchResponse) {
+  private func record(_ response: WatchResponse) {
     state.withLock { $0.burst = (response, $0.burst?.start ?? .now, .now) }
     updates.continuation.yield()
   }

@@ -12,7 +12,7 @@ import Synchronization
 final class EventLimit: Sendable {
   struct Skipped {
     var count: Int
-    /// The revision of the first; nil if this count continues the previous one.
+    /// The revision of the first skipped event; nil if this report continues the previous one.
     var firstRevision: Int64?
     /// True if the next events will only be counted, too.
     var continues: Bool
@@ -27,8 +27,9 @@ final class EventLimit: Sendable {
     var second = ContinuousClock.now
     var rows = 0
     var isSkipping = false
-    /// The events that have been skipped since the last count, and in the current second of a flood.
+    /// The number of events skipped since the last report.
     var skipped = 0
+    /// The number of events skipped in the last second.
     var recent = 0
   }
 
@@ -77,7 +78,8 @@ final class EventLimit: Sendable {
     for second in 0... {
       try? await Task.sleep(for: .seconds(1))
       let isOver = state.withLock { state in
-        let isOver = !isInBackground || exchange(&state.recent, with: 0) <= rowsMax
+        let isOver = !isInBackground || state.recent <= rowsMax
+        state.recent = 0
         if state.skipped > 0, isOver || second.isMultiple(of: Self.secondsPerCount) {
           // Under the lock, so that no later event is printed first.
           let count = exchange(&state.skipped, with: 0)

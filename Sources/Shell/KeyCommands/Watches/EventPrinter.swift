@@ -16,7 +16,7 @@ struct EventPrinter: Sendable {
 
   /// - Parameters:
   ///   - created: the stream's first response.
-  ///   - showsAll: false if a person's screen may get only a part of a flood.
+  ///   - showsAll: false to limit the rate at which events are shown on a terminal.
   init(_ invocation: Invocation, of range: KeyRange, on stream: WatchStream, created: WatchResponse, showsAll: Bool) {
     self.invocation = invocation
     self.range = range
@@ -53,15 +53,15 @@ struct EventPrinter: Sendable {
 
   /// - Returns: the number of rows, as far as it is known.
   private func showToPerson(_ event: Event) async throws -> Int {
-    // etcd doesn't record when a key was written.
-    let isLate = event.kv.modRevision <= remote?.lastLateRevision ?? openingRevision
-    let lead = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
-    if invocation.showsChanges, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: lead) }
-    try await invocation.show(.watch(.with { $0.events = [event] }, lead: lead))
+    // etcd stores no times, so an event that arrives late is marked as replayed instead of getting the current time.
+    let isLate = event.kv.modRevision <= (remote?.lastLateRevision ?? openingRevision)
+    let prefix = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
+    if invocation.showsChanges, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: prefix) }
+    try await invocation.show(.watch(.with { $0.events = [event] }, lead: prefix))
     return 1
   }
 
-  /// The point at which the two histories part is unknown, so replaying the new one could repeat events.
+  /// Reports that the cluster was wiped or restored. Its new history isn't replayed, because that could repeat events.
   private func informOfNewHistory(after revision: Int64) {
     var text = "continuing on the new history, from revision \(revision + 1)"
     // A store begins empty at revision 1.
@@ -78,7 +78,10 @@ extension Invocation {
     let log: SuggestedCommand = revision.map { "log --rev \($0)" } ?? "log"
     if range.isSingleKey { return suggestion(log, keys: [range.key]) }
     var prefix = range == .all ? Data() : range.key
-    if range != KeyRange(prefix: prefix) { prefix = Data(zip(range.key, range.end).prefix { $0 == $1 }.map(\.0)) }
+    if range != KeyRange(prefix: prefix) {
+      let sharedLength = zip(range.key, range.end).prefix { $0 == $1 }.count
+      prefix = Data(range.key.prefix(sharedLength))
+    }
     return suggestion("\(log) --prefix", keys: [prefix])
   }
 

@@ -4,8 +4,8 @@ import ShellLanguage
 
 /// `watch -i`: reads lines that start watches, and prints their events as they come.
 ///
-///     watch --prefix /app/     begins one
-///     progress                 asks each how far it has come
+///     watch --prefix /app/     starts a watch
+///     progress                 asks each watch for its current revision
 struct InteractiveWatch {
   let invocation: Invocation
 
@@ -56,7 +56,7 @@ struct InteractiveWatch {
     let line = try await invocation.nested(parsed)
     try line.refuseSettlingInteractively()
     let options = try WatchOptions(line)
-    var watch = try await OpenWatch(options.request(for: line), options, line)
+    var watch = try await OpenWatch.start(options.request(for: line), options, line)
     watch.showsProgress = true
     return watch
   }

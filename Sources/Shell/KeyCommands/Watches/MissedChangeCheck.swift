@@ -2,8 +2,8 @@ import EtcdAPI
 import Keyspace
 import Synchronization
 
-/// Compares the events of a watch with its keys. etcd's gRPC proxy can lose its own watch and still answer reads
-/// (etcd#12897), and it confirms no progress.
+/// Detects events that a watch has missed, by comparing its events with reads of the keys. etcd's gRPC proxy can lose
+/// its own watch while it still answers reads (etcd#12897), and it ignores progress requests.
 ///
 /// A missed put shows in a key's revision, and a missed deletion in the number of keys. A key that was created and
 /// deleted again leaves no trace.
@@ -42,12 +42,12 @@ final class MissedChangeCheck: Sendable {
     }
   }
 
-  /// To find the latest put, etcd loads every value of the range. For more keys, only their number is compared.
+  /// Above this many keys, only the count is compared, because etcd loads every value to find the latest put.
   private static let sortedKeysMax = 1000
 
   private let keys: Selection
   private let start: Int64
-  /// Read at once, because its revision may have been compacted by the end of the wait.
+  /// The state of the keys at the start. It is read immediately, before its revision can be compacted.
   private let initial: Task<Summary, any Error>
   /// For each revision that the watch has returned, how it changed the number of keys.
   private let countChanges = Mutex<[Int64: Int]>([:])

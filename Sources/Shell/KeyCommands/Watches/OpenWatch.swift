@@ -10,21 +10,36 @@ struct OpenWatch {
   private(set) var stream: WatchStream
   /// The first revision whose changes the watch receives.
   let startRevision: Int64
-  /// The server also reports progress when etch asks for its own checks, and that is not printed.
+  /// True if the user asked for progress notifications. etch also requests them for its own checks.
   var showsProgress: Bool
   private let action: WatchOptions.Action
   private let printer: EventPrinter
   private let invocation: Invocation
 
-  /// Creates the watch. With `--settle`, this also runs the program for the first time.
-  init(_ request: WatchCreateRequest, _ options: WatchOptions, _ invocation: Invocation) async throws {
+  /// Creates the watch. With `--settle`, also runs the program for the first time.
+  static func start(_ request: WatchCreateRequest, _ options: WatchOptions, _ invocation: Invocation) async throws
+    -> OpenWatch
+  {
+    let watch = try await OpenWatch(request, options, invocation)
+    guard case .runWhenSettled(let program, _) = options.action else { return watch }
+    // The watch is already open, so any change that this run misses triggers another run.
+    do {
+      try await watch.runSettled(program)
+    } catch {
+      watch.stream.cancel()
+      throw error
+    }
+    return watch
+  }
+
+  private init(_ request: WatchCreateRequest, _ options: WatchOptions, _ invocation: Invocation) async throws {
     self.invocation = invocation
     action = options.action
     showsProgress = options.showsProgress
     var bursts: Bursts?
     if case .runWhenSettled(_, let quietTime) = options.action { bursts = Bursts(after: quietTime) }
 
-    // The end of an outage counts as a burst, so `bursts` has to hear of it.
+    // `bursts` observes the stream, because the end of an outage counts as a change.
     stream = try await WatchStream.$observer.withValue(bursts?.observer ?? WatchStream.observer) {
       try await invocation.openStream(for: request)
     }
@@ -33,15 +48,7 @@ struct OpenWatch {
     printer = EventPrinter(
       invocation, of: request.range, on: stream, created: created, showsAll: !options.program.isEmpty)
 
-    guard let bursts else { return }
-    stream = bursts.group(stream, of: request, invocation.filter, on: invocation.etcd)
-    // The watch is open, so a change that this run misses causes another.
-    do {
-      try await runSettled(options.program)
-    } catch {
-      stream.cancel()
-      throw error
-    }
+    if let bursts { stream = bursts.group(stream, of: request, invocation.filter, on: invocation.etcd) }
   }
 
   /// Handles the responses until the task is cancelled or the watch fails.
@@ -93,7 +100,7 @@ struct OpenWatch {
     ]
   }
 
-  /// A signal that ends etch ends the program first. Otherwise it could run beside that of the next start.
+  /// Runs the `--settle` program. A signal stops the program before etch exits, so it can't overlap with a restart.
   private func runSettled(_ program: [String]) async throws {
     try await invocation.accountingForSignals {
       try await invocation.session.sharingConnection { try await run(program, adding: $0) }

@@ -46,7 +46,7 @@ extension Command {
     let programLacksPrefix = !options.program.isEmpty && request.lacksPrefix
     if programLacksPrefix { try invocation.warnOfMissingPrefix(in: request) }
 
-    let watch = try await OpenWatch(request, options, invocation)
+    let watch = try await OpenWatch.start(request, options, invocation)
 
     if !programLacksPrefix { await invocation.hintIfNoKeyIsWatched(by: request) }
     await invocation.hintAtWildcard(in: request.key)
@@ -77,7 +77,7 @@ extension WatchCreateRequest {
 }
 
 extension Invocation {
-  /// The watched keys in words. Scripts see only the first argument in the list of jobs.
+  /// Describes the watched keys for the watch's title. Scripts get only the first argument.
   fileprivate func subject(of request: WatchCreateRequest) -> String {
     let typed = words[0].bytes
     guard audience.hasPerson else { return Quoting.quoted(typed) }
@@ -89,7 +89,7 @@ extension Invocation {
   }
 
   fileprivate func hintIfNoKeyIsWatched(by request: WatchCreateRequest) async {
-    // A script's `watch DIR/` has had a note already.
+    // `watch DIR/` in a script has already printed a note about this.
     guard audience == .person, !waitsForLiteralDirectory else { return }
     if request.rangeEnd.isEmpty { return await hintAtDirectory(request.key) }
     guard isPattern(at: 0) else { return }

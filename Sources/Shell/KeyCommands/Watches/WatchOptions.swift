@@ -72,7 +72,7 @@ struct WatchOptions {
     return .runWhenSettled(program: program, after: quietTime)
   }
 
-  /// etcdctl's messages differ from those for `get` and `del`.
+  /// Determines the scope. `KeyScope`'s own checks aren't used, because etcdctl has other error messages for `watch`.
   private static func scope(byKeyCount count: Int, in arguments: some Arguments) throws -> KeyScope {
     switch (count, arguments[Scope.prefix]) {
     case (1, false): return .key

@@ -17,7 +17,7 @@ extension Invocation {
     try await checkObjectStays(in: request)
     let isDryRun = self[DryRun.flag]
     let isPlain = condition == nil && timeToLive == nil && !isDryRun
-    // The conditions spare each put of a script two asynchronous calls.
+    // `asks` and `isAttended` are tested here, so that a script's puts avoid the cost of two async calls.
     if asks, !isDryRun { try await confirmValue(of: request) }
     if isAttended, let response = try await overwriteOrCheckName(with: isPlain ? request : nil) {
       return .done(response)
@@ -36,7 +36,7 @@ extension Invocation {
     }
   }
 
-  /// The prompt asks for the previous value by itself, which etcd denies to a user who may only write.
+  /// Sends the put. If etch itself added `prevKv` and etcd denies it to a write-only user, retries without it.
   private func send(_ request: PutRequest, when condition: WriteCondition?) async throws(EtcdError) -> WriteOutcome<
     PutResponse
   > {
