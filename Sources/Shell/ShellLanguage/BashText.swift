@@ -1,8 +1,8 @@
-/// The parts of a text to which Bash may give a meaning. Nothing is evaluated.
+/// Finds the parts of a text that Bash would interpret, such as variables and expansions, without evaluating them.
 ///
-///     2>"$dir"/'a;b'        unquoted  2>"""/"        variables  dir
+/// For example, `2>"$dir"/'a;b'` has the variable `dir`, and its ``unquoted`` text is `2>"""/"`.
 public struct BashText {
-  /// The text with a `"` in the place of each quotation, escape and expansion.
+  /// The text outside quotes. A `"` replaces each double quote, single-quoted string, escape and expansion.
   public private(set) var unquoted: [UInt8] = []
   /// Each `$NAME` and `${NAME}`.
   public private(set) var variables: [(name: String, isQuoted: Bool)] = []
@@ -51,6 +51,7 @@ public struct BashText {
     }
   }
 
+  /// True if Bash treats the `$` that was just read as an ordinary character.
   private var isDollarLiteral: Bool {
     guard let next = rest.first else { return true }
     if "'\"".utf8.contains(next) { return isQuoted }
@@ -62,7 +63,7 @@ public struct BashText {
     guard let (name, end) = Word.variableName(in: rest) else { return false }
     // Bash joins continued lines before it looks for the end of a name.
     let isContinued = rest.first != UInt8(ascii: "{") && rest[end...].starts(with: "\\\n".utf8)
-    if isContinued, rest[end...].dropFirst(2).first.map(Word.isNameCharacter) == true { return false }
+    if isContinued, let next = rest[end...].dropFirst(2).first, Word.isNameCharacter(next) { return false }
     variables.append((name, isQuoted))
     rest = rest[end...]
     return true
@@ -90,10 +91,11 @@ public struct BashText {
 
   /// True if the text has `{a,b}` or `{1..3}`. Other braces are ordinary characters.
   public var hasBraceExpansion: Bool {
+    // One entry for each open brace: whether a `,` or `..` has followed it.
     var isListByDepth: [Bool] = []
     for (index, byte) in unquoted.enumerated() {
       if byte == UInt8(ascii: "{") { isListByDepth.append(false) }
-      if byte == UInt8(ascii: "}"), isListByDepth.popLast() == true { return true }
+      if byte == UInt8(ascii: "}"), let isList = isListByDepth.popLast(), isList { return true }
       if !isListByDepth.isEmpty, byte == UInt8(ascii: ",") || unquoted[index...].starts(with: "..".utf8) {
         isListByDepth[isListByDepth.count - 1] = true
       }

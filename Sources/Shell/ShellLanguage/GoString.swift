@@ -23,7 +23,7 @@ public enum GoString {
   private static func escape(_ bytes: [UInt8], _ position: inout Int, into value: inout [UInt8]) throws(ShellError) {
     let letter = bytes[position]
     let column = position
-    func bad() -> ShellError {
+    func badEscape() -> ShellError {
       ShellError(
         "bad escape \\\(Quoting.shown([letter]))",
         remedy: #"the valid escape sequences are \a \b \f \n \r \t \v \\ \" \x41 \101 \u0041 \U00000041"#,
@@ -33,7 +33,7 @@ public enum GoString {
       let text = String(decoding: bytes[position..<min(position + count, bytes.count)], as: UTF8.self)
       guard text.utf8.count == count, !text.hasPrefix("+"), !text.hasPrefix("-"),
         let number = UInt32(text, radix: radix)
-      else { throw bad() }
+      else { throw badEscape() }
       position += count
       return number
     }
@@ -50,13 +50,13 @@ public enum GoString {
     case UInt8(ascii: "x"): value.append(UInt8(try digits(2, radix: 16)))
     case UInt8(ascii: "u"), UInt8(ascii: "U"):
       let number = try digits(letter == UInt8(ascii: "u") ? 4 : 8, radix: 16)
-      guard let scalar = Unicode.Scalar(number) else { throw bad() }
+      guard let scalar = Unicode.Scalar(number) else { throw badEscape() }
       value.append(contentsOf: String(Character(scalar)).utf8)
     case UInt8(ascii: "0")...UInt8(ascii: "7"):
       position -= 1
-      guard let byte = UInt8(exactly: try digits(3, radix: 8)) else { throw bad() }
+      guard let byte = UInt8(exactly: try digits(3, radix: 8)) else { throw badEscape() }
       value.append(byte)
-    default: throw bad()
+    default: throw badEscape()
     }
   }
 }

@@ -1,14 +1,17 @@
 import JSONSyntax
 
-/// Finds the end of a JSON object or array, so that it can be typed without quotes, spaces and line breaks included.
+/// Finds the end of a JSON object or array that is typed without quotes, and may contain spaces and line breaks.
+///
+/// If the first line leaves a bracket open, the second line is either more JSON or the next command. It counts as JSON
+/// if it begins with a JSON value or a closing bracket.
 struct JSONExtent {
-  /// True where a line break ends a word in any case.
+  /// True if the JSON must not continue past a line break.
   private let endsWithLine: Bool
   private var nesting = JSONNesting()
   private var isAtLineStart = false
   /// The first bytes after the first bracket, without spaces: enough to tell if a value begins there.
   private var beginning: [UInt8] = []
-  /// The start of a `true`, `false` or `null` on the second line, as long as it may turn out to be a command.
+  /// The bytes read so far of a possible `true`, `false` or `null` that begins the second line.
   private(set) var literal: [UInt8] = []
   /// True if there is more than spaces after the first line.
   private(set) var spansLines = false
@@ -21,7 +24,7 @@ struct JSONExtent {
   private static let longestLiteralLength = "false".utf8.count
   private static let literals = ["true", "false", "null"].map { Array($0.utf8) }
 
-  /// True if the next byte can belong to it. On the second line it can't if a command begins there.
+  /// Returns true if `byte` can be the next byte of the JSON text.
   func continues(with byte: UInt8) -> Bool {
     if byte == 0 { return false }
     if !literal.isEmpty {
@@ -29,7 +32,8 @@ struct JSONExtent {
       return Self.literals.contains { $0.starts(with: literal + [byte]) }
     }
     if byte == UInt8(ascii: "\n") { return !endsWithLine && !nesting.isInString && mayBeginValue }
-    return !isAtLineStart || spansLines || Self.isBlank(byte) || Self.beginsValue(byte) || Self.beginsLiteral(byte)
+    let beginsSecondLine = isAtLineStart && !spansLines
+    return !beginsSecondLine || Self.isBlank(byte) || Self.beginsValue(byte) || Self.beginsLiteral(byte)
   }
 
   private var mayBeginValue: Bool {
@@ -37,7 +41,7 @@ struct JSONExtent {
     return Self.beginsValue(first) || Self.literals.contains { beginning.starts(with: $0) }
   }
 
-  /// True for the first byte of any other value than a literal, and for a closing bracket.
+  /// True for a bracket, and for the first byte of a string or a number.
   private static func beginsValue(_ byte: UInt8) -> Bool { "\"{}[]-0123456789".utf8.contains(byte) }
   private static func beginsLiteral(_ byte: UInt8) -> Bool { "tfn".utf8.contains(byte) }
 
@@ -50,7 +54,7 @@ struct JSONExtent {
       literal.append(byte)
     } else if isAtLineStart, !spansLines, Self.beginsLiteral(byte) {
       literal = [byte]
-    } else if !literal.isEmpty || isAtLineStart && !isBlank {
+    } else if !literal.isEmpty || (isAtLineStart && !isBlank) {
       spansLines = true
       literal = []
     }
@@ -66,7 +70,8 @@ struct JSONExtent {
   static func end(in bytes: [UInt8], from start: Int) -> Int? {
     guard let end = closing(in: bytes, from: start) else { return nil }
     let text = Array(bytes[start..<end])
-    return isJSON(text) || Word.Template(json: text) != nil ? end : nil
+    guard isJSON(text) || Word.Template(json: text) != nil else { return nil }
+    return end
   }
 
   /// Returns the position after the bracket that closes the one at `start`.
@@ -75,6 +80,6 @@ struct JSONExtent {
     return bytes[start...].firstIndex { extent.closes(with: $0) }.map { $0 + 1 }
   }
 
-  /// Typos don't count, because the text is stored as it was typed.
+  /// True if the text looks like JSON. Minor syntax errors are tolerated, because the text is stored as typed.
   static func isJSON(_ bytes: [UInt8]) -> Bool { JSONScanner.resemblesJSON(bytes[...]) }
 }

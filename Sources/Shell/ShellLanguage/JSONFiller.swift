@@ -1,6 +1,6 @@
 import JSONSyntax
 
-/// Puts the values of variables into JSON, so that none can change what stands around it.
+/// Escapes or validates the values of variables that are inserted into JSON, so that they can't alter its structure.
 ///
 ///     {"name": "$name"}      any text, escaped
 ///     {"port": $port}        one JSON value
@@ -8,9 +8,10 @@ struct JSONFiller {
   private var nesting = JSONNesting()
 
   /// Reads the text up to the next variable.
-  mutating func pass(_ text: ArraySlice<UInt8>) { nesting.add(text) }
+  mutating func advance(past text: ArraySlice<UInt8>) { nesting.add(text) }
 
-  func filling(_ value: [UInt8], of name: String, in word: Word) throws(ShellError) -> [UInt8] {
+  /// Returns the bytes that replace the variable `name` at the current position.
+  func replacement(for value: [UInt8], of name: String, in word: Word) throws(ShellError) -> [UInt8] {
     guard String(validating: value, as: UTF8.self) != nil else {
       throw .badArguments("$\(name) cannot be inserted into JSON because its value is not valid UTF-8", at: word)
     }
@@ -35,7 +36,7 @@ struct JSONFiller {
 }
 
 extension Word.Template {
-  /// The kind of JSON that has a `$`; nil for JSON without one, and for any other text.
+  /// Classifies JSON text that contains a `$`. Returns nil if the text has no `$` or isn't JSON.
   init?(json text: [UInt8]) {
     guard text.contains(UInt8(ascii: "$")) else { return nil }
     var word = Word(text)

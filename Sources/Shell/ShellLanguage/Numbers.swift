@@ -1,6 +1,6 @@
 import GoText
 
-/// Numbers as they are typed.
+/// Parses the numbers and durations in a command's arguments.
 public enum Numbers {
   /// The reason why a text is not an integer.
   public enum Problem: String {
@@ -11,7 +11,7 @@ public enum Numbers {
   /// About 127 years, which still fits into 64 bits as nanoseconds.
   private static let secondsLimit = 4e9
 
-  /// Decimal, or hexadecimal after `0x`, within 64 bits.
+  /// Parses a decimal integer, or a hexadecimal one after `0x`. `refuse` builds the error for any other text.
   public static func integer(_ text: String, refuse: (Problem) -> ShellError) throws(ShellError) -> Int64 {
     let isHex = text.hasPrefix("0x") || text.hasPrefix("0X")
     if let value = isHex ? Int64(text.dropFirst(2), radix: 16) : Int64(text) { return value }

@@ -1,6 +1,6 @@
 extension Quoting {
-  /// The name of a key, a directory or a file as it is typed at the prompt, where it then selects exactly that name.
-  /// Backslashes leave nothing open, so the user can keep typing after it.
+  /// Escapes the name of a key, directory or file, so that typing the result selects exactly that name.
+  /// Backslashes are preferred to quotes, so that the user can keep typing after the name.
   ///
   ///     /docs/Release\ Notes/      /svc/\[::1]:80      /u/web\@7      /users/ann@example.com
   ///
@@ -10,10 +10,13 @@ extension Quoting {
     let name = Array(bytes)
     if name.isEmpty || (isKey && name.last == slash) { return quoted(name, always: true) }
     guard let text = String(validating: name, as: UTF8.self), isPrintable(text), Typography.lookalike(in: name) == nil
-    else { return name.last == slash ? quoted(name.dropLast(), always: true) + "/" : quoted(name, always: true) }
+    else {
+      let isDirectory = name.last == slash
+      return isDirectory ? quoted(name.dropLast(), always: true) + "/" : quoted(name, always: true)
+    }
     var escaped: [UInt8] = []
     for (index, byte) in name.enumerated() {
-      if hasMeaning(at: index, in: name) { escaped.append(UInt8(ascii: "\\")) }
+      if needsEscape(at: index, in: name) { escaped.append(UInt8(ascii: "\\")) }
       escaped.append(byte)
     }
     return String(decoding: escaped, as: UTF8.self)
@@ -24,7 +27,7 @@ extension Quoting {
     "\(name(key, isKey: isKey))@\(revision)"
   }
 
-  private static func hasMeaning(at index: Int, in name: [UInt8]) -> Bool {
+  private static func needsEscape(at index: Int, in name: [UInt8]) -> Bool {
     switch Unicode.Scalar(name[index]) {
     case " ", "'", "\"", "\\", "$", "`", "*", "?", "[", "|", "<", ">": true
     case "#", "{": index == 0

@@ -11,14 +11,14 @@ public enum Quoting {
       return "$'" + escaped(bytes) + "'"
     }
     if text.isEmpty { return "''" }
-    let begins =
+    let looksLikeSyntax =
       text == "&" || text.utf8.first == UInt8(ascii: "#") || text.hasPrefix("<<") || opensJSON(text)
       || Typography.lookalike(in: text.utf8) != nil
-    if !always, !begins, !text.utf8.contains(where: { special.contains($0) }) { return text }
+    if !always, !looksLikeSyntax, !text.utf8.contains(where: { special.contains($0) }) { return text }
     return text.contains("'") ? doubleQuoted(text, escaping: "\"\\$") : "'\(text)'"
   }
 
-  /// The word as a user would type it, so that its variables are replaced again.
+  /// Quotes a word, but keeps its variables outside single quotes, so that they expand when the result is parsed.
   public static func quoted(_ word: Word) -> String {
     if word.variableParts.isEmpty { return quoted(word.bytes) }
     if word.origin == .bare { return word.text }
@@ -41,7 +41,7 @@ public enum Quoting {
     return result + "\""
   }
 
-  /// The word in a line to type, after the command and its flags. Without `--`, a leading dash would begin a flag.
+  /// Quotes a positional argument for a suggested command. Puts `--` before an argument that looks like a flag.
   public static func argument(_ bytes: some Collection<UInt8>) -> String {
     (bytes.first == UInt8(ascii: "-") ? "-- " : "") + quoted(bytes)
   }
@@ -79,11 +79,11 @@ public enum Quoting {
   /// - Parameter keepsLines: counts newlines and tabs as printable.
   public static func isPrintable(_ text: String, keepsLines: Bool = false) -> Bool {
     func isPlain(_ scalar: Unicode.Scalar) -> Bool {
-      scalar.isPrintable || keepsLines && (scalar == "\n" || scalar == "\t")
+      scalar.isPrintable || (keepsLines && (scalar == "\n" || scalar == "\t"))
     }
     if text.unicodeScalars.allSatisfy(isPlain) { return true }
     return text.allSatisfy { character in
-      character.unicodeScalars.allSatisfy { isPlain($0) || $0.isJoiner && character.usesJoiners }
+      character.unicodeScalars.allSatisfy { isPlain($0) || ($0.isJoiner && character.usesJoiners) }
     }
   }
 

@@ -13,6 +13,7 @@ public struct RequestLine {
       guard position < bytes.count else { return words }
       let column = position + 1
       defer {
+        // Once the word is appended below, mark it as a template if it may contain variables.
         let typed = bytes[(column - 1)..<position]
         if typed.first != UInt8(ascii: "'"), typed.contains(UInt8(ascii: "$")) {
           words[words.count - 1].template = .text

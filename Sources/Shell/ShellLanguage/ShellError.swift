@@ -8,8 +8,8 @@ public struct ShellError: Error, Sendable, Equatable {
   public var message: String
   /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
   public var plainMessage: String?
-  /// The messages that a release gives for the same error when its output goes elsewhere, or shows secrets. They are
-  /// only matched, and never printed.
+  /// Other messages that this error may have, depending on where output goes and whether secrets are shown. They are
+  /// only used for matching, and are never printed.
   public var otherWordings: [String] = []
   public var cause: String?
   /// The syntax of the command, if it was used incorrectly.
@@ -23,7 +23,7 @@ public struct ShellError: Error, Sendable, Equatable {
   /// The position of the word that caused the error, counted from 1. Nil if the whole statement did.
   public var line: Int?
   public var column: Int?
-  /// The place in the word where a slash would correct the line.
+  /// The offset in the word at which inserting a slash would correct the command.
   public var missingSlashOffset: Int?
 
   public init(

@@ -27,7 +27,7 @@ public struct Statement: Sendable, Equatable {
   ///     get /app | jq '.port' > port        words  [get] [/app] [|] [jq] [.port] [>] [port]
   ///                                         tail   from word 2 on, "jq '.port' > port"
   ///
-  /// Its words are in the statement, too: the command may take them as they stand.
+  /// The tail's words also remain in ``Statement/words``, because a command may treat them as ordinary arguments.
   public struct Tail: Sendable, Equatable {
     public enum Operator: String, Sendable { case pipe = "|", write = ">", append = ">>", read = "<" }
 

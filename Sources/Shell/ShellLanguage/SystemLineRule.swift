@@ -7,7 +7,7 @@ public struct SystemLineRule: Sendable {
     case text
     /// The rest of the line is for the system shell.
     case systemLine
-    /// The same, unless a space and a single argument follow the `!`. Then the rest is split into words as usual.
+    /// Like `systemLine`, except that in `! WORD`, with a space and one argument, the words are split as usual.
     case systemLineIfAttached
   }
 

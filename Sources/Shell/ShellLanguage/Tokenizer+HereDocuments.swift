@@ -1,10 +1,11 @@
-/// Values that follow their statement, line by line.
+/// Reads here-documents: the lines between `<<EOF` and `EOF`.
 extension Tokenizer {
   mutating func readHereDocument(
     _ input: UnsafeBufferPointer<UInt8>, _ position: inout Int, _ lineStart: inout Int
   ) -> Statement? {
     let end = Self.endOfLine(input, position)
-    // Reads the line feed on its own: it may end the statement, whose tail needs the line before it.
+    // Leave the line feed to the next call. It may end the statement, and by then the caller must have copied this line
+    // into the statement's tail.
     guard end == position else {
       hereLine.append(contentsOf: UnsafeBufferPointer(rebasing: input[position..<end]))
       position = end
@@ -12,21 +13,21 @@ extension Tokenizer {
     }
     position += 1
     startLine(position, &lineStart)
-    takeHereLine(line - 1)
+    processHereDocumentLine(line - 1)
     return hereDocuments.isEmpty ? takeStatementUnlessContinued() : nil
   }
 
   /// Ends the first open here-document with the line just read, or adds the line to it.
-  mutating func takeHereLine(_ number: Int) {
+  mutating func processHereDocumentLine(_ number: Int) {
     var text = hereLine[...]
     hereLine = []
     let document = hereDocuments[0]
     if document.stripsTabs { text = text.drop { $0 == UInt8(ascii: "\t") } }
-    let bare = text.last == UInt8(ascii: "\r") ? text.dropLast() : text
-    if bare.elementsEqual(document.delimiter) {
+    let withoutReturn = text.last == UInt8(ascii: "\r") ? text.dropLast() : text
+    if withoutReturn.elementsEqual(document.delimiter) {
       hereDocuments.removeFirst()
       // The script was saved with Windows' line ends, which are not part of the value.
-      if bare.count < text.count { words[document.index].bytes.replace("\r\n".utf8, with: "\n".utf8) }
+      if withoutReturn.count < text.count { words[document.index].bytes.replace("\r\n".utf8, with: "\n".utf8) }
       if !words[document.index].bytes.contains(UInt8(ascii: "$")) { words[document.index].template = nil }
     } else {
       if text.trimmed.elementsEqual(document.delimiter) { paddedDelimiterLine = number }

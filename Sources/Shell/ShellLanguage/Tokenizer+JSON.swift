@@ -2,26 +2,32 @@
 extension Tokenizer {
   var isJSON: Bool { if case .json = mode { true } else { false } }
 
+  /// Accepts the buffered text as JSON. It becomes the current word, as if it had been quoted.
   mutating func takeJSON() {
-    countLines(of: heldBack)
-    current = heldBack
-    template = Word.Template(json: heldBack).map { ($0, heldBack.count) }
-    verbatim = heldBack
-    heldBack = []
+    countLines(of: possibleJSON)
+    current = possibleJSON
+    template = Word.Template(json: possibleJSON).map { ($0, possibleJSON.count) }
+    verbatim = possibleJSON
+    possibleJSON = []
     bareCount = 0
     endQuote()
   }
 
+  /// Advances the line and column counters past `text`, which begins at the start of the current word.
   mutating func countLines(of text: [UInt8]) {
     let newline = UInt8(ascii: "\n")
     line += text.count { $0 == newline }
-    consumedOfLine = text.lastIndex(of: newline).map { text.count - $0 - 1 } ?? wordStart.column - 1 + text.count
+    if let lastNewline = text.lastIndex(of: newline) {
+      consumedOfLine = text.count - lastNewline - 1
+    } else {
+      consumedOfLine = wordStart.column - 1 + text.count
+    }
   }
 
-  /// The error for JSON on several lines. Its lines must not run as commands.
+  /// Discards invalid multi-line JSON, so that its lines don't run as commands, and returns the error to report.
   mutating func refuseJSON(isClosed: Bool) -> ShellError {
     let place = Word([], line: wordStart.line, column: wordStart.column)
-    countLines(of: heldBack)
+    countLines(of: possibleJSON)
     reset()
     mode = isClosed ? .skip : .gap
     return .badArguments(
@@ -30,13 +36,12 @@ extension Tokenizer {
       at: place)
   }
 
-  /// Reads text that began like JSON, but isn't, as ordinary words. After a line break in it, there can only be spaces
-  /// and the start of the next command.
+  /// Tokenizes the buffered text again as ordinary words, after it has turned out not to be JSON.
   ///
-  /// - Returns: the statement that the text ends.
-  mutating func readHeldBack() throws(ShellError) -> Statement? {
-    let text = heldBack
-    heldBack = []
+  /// - Returns: the current statement, if a line break in the text ends it.
+  mutating func rereadAsWords() throws(ShellError) -> Statement? {
+    let text = possibleJSON
+    possibleJSON = []
     consumedOfLine = wordStart.column - 1
     mode = .bare
     isRereading = true
@@ -46,7 +51,7 @@ extension Tokenizer {
     }
     var position = 0
     return try text.withUnsafeBufferPointer { buffer throws(ShellError) in
-      // The rest of the text, after a statement or an error, contains no other statement.
+      // Consume the rest. After a line break, the buffer holds at most the start of a command, so no statement is lost.
       defer { while position < buffer.count { _ = try? next(buffer, &position) } }
       return try next(buffer, &position)
     }

@@ -5,7 +5,7 @@
 ///     bareCount          1           the bytes before the first quote
 ///     countAtQuoteEnd    4           the bytes up to the end of the last one
 extension Tokenizer {
-  /// True if a backslash has no use before this byte in a shell, as in `C:\temp`. It was meant to stay, then.
+  /// True if the byte never needs escaping. A backslash before it, as in `C:\temp`, was probably meant literally.
   static func isOrdinary(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
@@ -17,8 +17,8 @@ extension Tokenizer {
     }
   }
 
-  /// True if a quote at this point belongs to data, as in `{port:"x"}` or `a["b"]`, and not to the word's notation, as
-  /// in `--key="a b"`.
+  /// True if a quote at this position is probably part of the value, as in `{port:"x"}` or `a["b"]`, rather than shell
+  /// quoting, as in `--key="a b"`.
   var isInData: Bool {
     guard let first = current.first, let last = current.last, !current.starts(with: Array("<<".utf8)) else {
       return false
@@ -77,7 +77,7 @@ extension Tokenizer {
     }
     let text = UnsafeBufferPointer(rebasing: input[start..<position])
     current.append(contentsOf: text)
-    if isDoubleQuoted, text.contains(UInt8(ascii: "$")) { variables.noteDollar() }
+    if isDoubleQuoted, text.contains(UInt8(ascii: "$")) { variables.recordDollar() }
     // The caller waits for more input, or refuses the NUL byte.
     guard position < input.count, input[position] != 0 else { return }
     variables.end(at: current.count)
@@ -118,7 +118,7 @@ extension Tokenizer {
     }
   }
 
-  /// Reads one digit of an escape such as `\x1b`, or ends the number at a byte that is none.
+  /// Reads one digit of an escape such as `\x1b`. A byte that isn't a digit ends the escape.
   mutating func readNumber(_ byte: UInt8, _ position: inout Int, _ column: Int) throws(ShellError) {
     guard case .ansiNumber(let radix, var value, var digits, let limit, let isScalar) = mode else { return }
     if let digit = Character(Unicode.Scalar(byte)).hexDigitValue, digit < radix {
@@ -137,7 +137,7 @@ extension Tokenizer {
     current += bytes
   }
 
-  /// Nil if the value is out of range.
+  /// Encodes the value of a numeric escape as UTF-8 or as a single byte. Returns nil if it is out of range.
   private static func bytes(of value: UInt32, isScalar: Bool) -> [UInt8]? {
     if isScalar { return Unicode.Scalar(value).map { Array(String($0).utf8) } }
     return UInt8(exactly: value).map { [$0] }

@@ -30,7 +30,7 @@ public struct Tokenizer {
 
   enum Mode {
     case gap, bare, comment
-    /// After a `{` or `[` at the start of a word, which may be JSON. The text so far is in `heldBack`.
+    /// After a `{` or `[` at the start of a word, which may be JSON. The text so far is in `possibleJSON`.
     /// Boxed, because the mode is copied several times for each word.
     indirect case json(JSONExtent)
     case single, double, ansi
@@ -53,6 +53,7 @@ public struct Tokenizer {
 
   var mode = Mode.gap
   var words: [Word] = []
+  /// The bytes of the word being read, without its quotes and escapes.
   var current: [UInt8] = []
   /// The start of the current word, or of the escape in it.
   var wordStart = (line: 1, column: 1)
@@ -63,24 +64,24 @@ public struct Tokenizer {
   var countAtQuoteEnd = 0
   /// The parts of the current word that precede a quote or escape, and are outside any.
   var bareRanges: [Range<Int>] = []
-  /// The current word as typed, from its first quote or escape on with what precedes it.
+  /// The current word as typed. Only maintained once the word has a quote or an escape.
   var verbatim: [UInt8] = []
   /// True if the current word has quotes or backslashes that a shell drops, but that were probably meant to stay.
   var losesCharacters = false
   var variables = VariableParts()
-  /// Text that may turn out to be JSON.
-  var heldBack: [UInt8] = []
+  var possibleJSON: [UInt8] = []
+  /// True while `possibleJSON`, which wasn't JSON after all, is tokenized again as ordinary words.
   var isRereading = false
-  /// Set if the current word begins with JSON of this length that has a `$`.
+  /// The kind and length of the JSON that begins the current word, if that JSON contains a `$`.
   var template: (kind: Word.Template, count: Int)?
   private var tail: Statement.Tail?
   /// True if the tail begins in text that is being read a second time.
   var tailIsReread = false
   /// The length of the tail's text at the end of the last word.
   private var tailCountAtWordEnd = 0
-  /// True from a line break after a final operator until the next word. The tail's text has one space for all of that.
+  /// True between a line that ends in an operator and the next word. In the tail's text, this gap becomes one space.
   private var isAfterTrailingOperator = false
-  private var continues = false
+  private var isAfterLineContinuation = false
   private var hasGluedComment = false
   /// True between a `#` after words and the next byte, which may come in a later piece of input.
   private var isCommentNew = false
@@ -89,7 +90,7 @@ public struct Tokenizer {
 
   var hereDocuments: [(index: Int, delimiter: [UInt8], stripsTabs: Bool)] = []
   var hereLine: [UInt8] = []
-  /// A line that would end the here-document but for its spaces.
+  /// The number of a line that has the here-document's delimiter with extra whitespace, for the error message.
   var paddedDelimiterLine: Int?
 
   /// The number of the next byte's line, and how many of that line's bytes were in earlier pieces of input.
@@ -104,13 +105,13 @@ public struct Tokenizer {
 
   /// A longer statement is a mistake, such as an unclosed quote; etcd refuses requests of more than 1.5 MiB.
   public static let statementLimit = SizeLimit.standard.bytes
-  /// A word takes about 80 bytes, however short it is. No request that etcd takes needs as many.
+  /// The most words in a statement. This bounds memory, since even a short word takes about 80 bytes.
   static let wordLimit = 500_000
   /// True after a statement whose end is unknown, such as one that was too long. The rest of the input may be its data.
   public private(set) var isLost = false
 
-  /// - Parameter isTyped: true at a prompt. There a row after an open bracket was meant to belong to it, while in a
-  ///   script it may be the next command.
+  /// - Parameter isTyped: true at a prompt, where the line after an open bracket always continues the value. In a
+  ///   script, that line may be the next command.
   public init(
     line: Int = 1, isTyped: Bool = false, rule: SystemLineRule = .firstWordOnly, continuation: Continuation? = nil
   ) {
@@ -123,7 +124,7 @@ public struct Tokenizer {
   /// True if a statement has begun that needs more input.
   var isInStatement: Bool {
     switch mode {
-    case .gap, .comment, .skip: !words.isEmpty || continues
+    case .gap, .comment, .skip: !words.isEmpty || isAfterLineContinuation
     default: true
     }
   }
@@ -137,7 +138,7 @@ public struct Tokenizer {
     case .single, .ansi, .ansiEscape, .ansiNumber: return .quote("'")
     case .double, .doubleEscape, .escapedReturn(isQuoted: true): return .quote("\"")
     case .hereDocument: return .hereDocument(String(decoding: hereDocuments[0].delimiter, as: UTF8.self))
-    default: return continues ? .continuation : nil
+    default: return isAfterLineContinuation ? .continuation : nil
     }
   }
 
@@ -174,12 +175,12 @@ public struct Tokenizer {
 
     while position < input.count {
       let start = position
-      let isHeldBack = isJSON
+      let isInPossibleJSON = isJSON
       // A here-document before the operator is the command's value, not a part of the other program's line.
       let isInTail =
         tail != nil && tailIsReread == isRereading && !(isHereDocument && hereDocuments[0].index < tail!.index)
       defer {
-        if bareCount != nil, !isHeldBack { verbatim += input[start..<position] }
+        if bareCount != nil, !isInPossibleJSON { verbatim += input[start..<position] }
         if isInTail, !isAfterTrailingOperator { tail?.text += input[start..<position] }
       }
       let byte = input[position]
@@ -188,7 +189,7 @@ public struct Tokenizer {
         position += 1
         guard !isSkipping else { continue }
         if isJSON {
-          countLines(of: heldBack)
+          countLines(of: possibleJSON)
           lineStart = position - 1 - consumedOfLine
         }
         let place = Word([], line: line, column: position - lineStart)
@@ -227,26 +228,27 @@ public struct Tokenizer {
           wordStart = (line, column)
           bareCount = nil
           isAfterTrailingOperator = false
-          mode = JSONExtent.begins(with: byte) && !isRereading ? .json(JSONExtent(endsWithLine: tail != nil)) : .bare
+          let mayBeJSON = JSONExtent.begins(with: byte) && !isRereading
+          mode = mayBeJSON ? .json(JSONExtent(endsWithLine: tail != nil)) : .bare
         }
-        continues = false
+        isAfterLineContinuation = false
       case .json(var extent):
         var isClosed = false
         while position < input.count, !isClosed, extent.continues(with: input[position]) {
           isClosed = extent.closes(with: input[position])
           position += 1
         }
-        heldBack += input[start..<position]
-        let isEnded = isClosed || position < input.count && input[position] != 0
-        if isClosed, JSONExtent.isJSON(heldBack) || Word.Template(json: heldBack) != nil {
+        possibleJSON += input[start..<position]
+        let isEnded = isClosed || (position < input.count && input[position] != 0)
+        if isClosed, JSONExtent.isJSON(possibleJSON) || Word.Template(json: possibleJSON) != nil {
           takeJSON()
           lineStart = position - consumedOfLine
-        } else if isEnded, extent.spansLines || isTyped && heldBack.contains(UInt8(ascii: "\n")) {
+        } else if isEnded, extent.spansLines || (isTyped && possibleJSON.contains(UInt8(ascii: "\n"))) {
           defer { lineStart = position - consumedOfLine }
           throw refuseJSON(isClosed: isClosed)
         } else if isEnded {
           defer { lineStart = position - consumedOfLine }
-          if let ended = try readHeldBack() { return ended }
+          if let ended = try rereadAsWords() { return ended }
         } else {
           mode = .json(extent)
         }
@@ -284,7 +286,7 @@ public struct Tokenizer {
           // A backslash at the end of a line joins it with the next. Alone between spaces it isn't a word.
           if current.isEmpty, bareCount == 0, quoteStart == wordStart {
             mode = .gap
-            continues = true
+            isAfterLineContinuation = true
           } else {
             mode = .bare
           }
@@ -327,7 +329,7 @@ public struct Tokenizer {
           openQuote(.ansi, column - 1)
         } else {
           current.append(UInt8(ascii: "$"))
-          variables.noteDollar()
+          variables.recordDollar()
           mode = .bare
         }
       case .carriageReturn(let inWord):
@@ -382,7 +384,7 @@ public struct Tokenizer {
     defer { abandon(); mode = .gap }
     if case .json(let extent) = mode {
       if extent.spansLines || !extent.literal.isEmpty { throw refuseJSON(isClosed: false) }
-      if let ended = try readHeldBack() { return ended }
+      if let ended = try rereadAsWords() { return ended }
     }
     if isCutAfterBackslash {
       throw .badArguments(
@@ -399,7 +401,7 @@ public struct Tokenizer {
       throw .badArguments(
         "unexpected end of input after a backslash", at: Word([], line: quoteStart.line, column: quoteStart.column))
     case .hereDocument:
-      takeHereLine(line)
+      processHereDocumentLine(line)
       if hereDocuments.isEmpty { return takeStatement() }
     case .systemLine: return takeSystemLine()
     case .bare: try endWord()
@@ -428,11 +430,11 @@ public struct Tokenizer {
   /// empty after a space. Nil in a comment or a here-document, where there is nothing to complete.
   public var unfinished: (words: [Word], typed: Word, quote: Character?)? {
     if isJSON {
-      if heldBack.contains(UInt8(ascii: "\n")) {
-        return (words, Word(heldBack, line: wordStart.line, column: wordStart.column, origin: .quoted), nil)
+      if possibleJSON.contains(UInt8(ascii: "\n")) {
+        return (words, Word(possibleJSON, line: wordStart.line, column: wordStart.column, origin: .quoted), nil)
       }
       var copy = self
-      _ = try? copy.readHeldBack()
+      _ = try? copy.rereadAsWords()
       return copy.unfinished
     }
     switch mode {
@@ -443,7 +445,7 @@ public struct Tokenizer {
       var variables = self.variables
       if case .dollar = mode {
         bytes.append(UInt8(ascii: "$"))
-        variables.noteDollar()
+        variables.recordDollar()
       }
       variables.end(at: bytes.count)
       let origin: Word.Origin = bareCount == nil ? .bare : .quoted
@@ -458,7 +460,7 @@ public struct Tokenizer {
 
   private var isHereDocument: Bool { if case .hereDocument = mode { true } else { false } }
   private var isCutAfterBackslash: Bool {
-    if case .bare = mode { consumedOfLine == 0 } else { continues && !words.isEmpty }
+    if case .bare = mode { consumedOfLine == 0 } else { isAfterLineContinuation && !words.isEmpty }
   }
 
   /// What a `!` would mean at the start of the next word.
@@ -507,8 +509,9 @@ public struct Tokenizer {
     losesCharacters = false
     defer { bareCount = nil }
     let less = UInt8(ascii: "<")
-    if word.bytes.count >= 2, word.bytes[0] == less, word.bytes[1] == less, bareCount ?? 2 >= 2 {
-      let stripsTabs = word.bytes.count > 2 && word.bytes[2] == UInt8(ascii: "-") && bareCount ?? 3 >= 3
+    let unquotedCount = bareCount ?? Int.max
+    if word.bytes.count >= 2, word.bytes[0] == less, word.bytes[1] == less, unquotedCount >= 2 {
+      let stripsTabs = word.bytes.count > 2 && word.bytes[2] == UInt8(ascii: "-") && unquotedCount >= 3
       let delimiter = Array(word.bytes.dropFirst(stripsTabs ? 3 : 2))
       if delimiter.isEmpty || delimiter[0] == less || delimiter.contains(UInt8(ascii: "\n")) {
         abandon()
@@ -559,16 +562,17 @@ public struct Tokenizer {
   }
 
   mutating func takeStatementUnlessContinued() -> Statement? {
-    guard let continuation, case let statement = Statement(words: words, line: statementLine, tail: tail),
-      statement.trailingOperator != nil, !hasHereDocumentInTail, continuation(statement)
-    else { return takeStatement() }
+    guard let continuation else { return takeStatement() }
+    let statement = Statement(words: words, line: statementLine, tail: tail)
+    let isContinued = statement.trailingOperator != nil && !hasHereDocumentInTail && continuation(statement)
+    guard isContinued else { return takeStatement() }
     if let text = tail?.text.prefix(tailCountAtWordEnd) { tail?.text = text.isEmpty ? [] : text + [UInt8(ascii: " ")] }
     isAfterTrailingOperator = true
     mode = .gap
     return nil
   }
 
-  /// The lines of such a document are in the tail's text, so no command can be added after them.
+  /// True if the tail has a here-document. Its lines end the tail's text, so no command can be appended.
   private var hasHereDocumentInTail: Bool {
     words.dropFirst(tail?.index ?? words.count).contains { $0.origin == .hereDocument }
   }
@@ -596,7 +600,7 @@ public struct Tokenizer {
     return takeStatement()
   }
 
-  /// The line in `let d = ! 'date +%F'`, where `!` is a command with one word.
+  /// Unquotes the command in `let d = ! 'date +%F'`. Returns nil unless `text` is a space and one quoted word.
   private static func quotedLine(_ text: [UInt8]) -> [UInt8]? {
     guard text.first == UInt8(ascii: " "), let text = String(validating: text, as: UTF8.self),
       let words = try? firstStatement(in: text)?.words, words.count == 1, words[0].origin == .quoted
@@ -615,12 +619,12 @@ public struct Tokenizer {
     current = []
     variables = VariableParts()
     losesCharacters = false
-    heldBack = []
+    possibleJSON = []
     template = nil
     hereDocuments = []
     hereLine = []
     paddedDelimiterLine = nil
-    continues = false
+    isAfterLineContinuation = false
     isAfterTrailingOperator = false
     hasGluedComment = false
     isCommentNew = false

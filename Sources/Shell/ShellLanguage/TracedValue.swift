@@ -15,7 +15,7 @@ package enum SecretEvidence: Comparable, Sendable {
 
 /// The value of a variable, with the facts that decide whether it stays hidden where it is used.
 package struct TracedValue: Sendable, Equatable {
-  /// Empty if the only secrets in the value are empty ones.
+  /// The value, or no bytes if all the secrets in it are empty strings.
   package var bytes: [UInt8]
   package var evidence: SecretEvidence
   /// The keys that the value was read from. A later line may show that they hold secrets.

@@ -16,10 +16,11 @@ enum Typography {
     scalar.properties.isWhitespace || scalar == "\u{200B}" || scalar == "\u{FEFF}"
   }
 
-  /// Returns the first character that stands where a plain one would have a meaning: a dash at the start of the word, a
-  /// space anywhere, a quote where one can open. Leaves the apostrophe of `it’s` alone.
+  /// Returns the first typographic character that was probably meant as shell syntax: a leading dash, any space, or an
+  /// opening quote. The apostrophe of `it’s` doesn't count.
   static func lookalike(in bytes: some Collection<UInt8>) -> Unicode.Scalar? {
-    guard bytes.reduce(0, |) >= 0x80 else { return nil }
+    let isASCII = bytes.reduce(0, |) < 0x80
+    if isASCII { return nil }
     var previous: Unicode.Scalar?
     for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
       defer { previous = scalar }
@@ -32,12 +33,12 @@ enum Typography {
 
   /// Returns the flag that was probably meant, such as `--prefix` for `–prefix`; nil if no such dash begins the word.
   static func plainFlag(_ bytes: some Collection<UInt8>) -> String? {
-    guard bytes.first.map({ $0 >= 0x80 || $0 == UInt8(ascii: "-") }) == true else { return nil }
+    guard let first = bytes.first, first >= 0x80 || first == UInt8(ascii: "-") else { return nil }
     let text = String(decoding: bytes, as: UTF8.self).unicodeScalars
     let dashes = text.prefix { $0 == "-" || isDash($0) }
     guard dashes.contains(where: isDash) else { return nil }
     let rest = text.dropFirst(dashes.count)
-    // A flag with one letter has one dash, and so has a number.
+    // One-letter flags and negative numbers take a single dash.
     let isLong = rest.prefix { $0 != "=" }.count > 1 && rest.first?.properties.isAlphabetic == true
     return (isLong ? "--" : "-") + String(rest)
   }

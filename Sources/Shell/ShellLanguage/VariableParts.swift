@@ -9,8 +9,8 @@ struct VariableParts {
   private var start = 0
   private var hasDollar = false
 
-  /// Called when a `$` is read that isn't quoted.
-  mutating func noteDollar() { hasDollar = true }
+  /// Called when a `$` is read outside quotes or in double quotes.
+  mutating func recordDollar() { hasDollar = true }
 
   /// Called before a quote or an escape, and at the end of the word.
   mutating func end(at position: Int) {
@@ -42,7 +42,7 @@ extension Word {
   ///
   /// The value of a variable is never taken for a flag, an operator or a keyword.
   ///
-  /// - Parameter keepsJSON: if the word is JSON, escapes the values so that it stays so.
+  /// - Parameter keepsJSON: if the word is JSON, escapes the values so that it remains valid JSON.
   public mutating func replaceVariables(
     keepingJSON keepsJSON: Bool = false, by value: (_ name: String, _ word: Word) throws(ShellError) -> [UInt8]
   ) throws(ShellError) {
@@ -54,9 +54,9 @@ extension Word {
     var position = 0
     for (name, place) in references {
       let before = bytes[position..<place.lowerBound]
-      json?.pass(before)
+      json?.advance(past: before)
       let plain = try value(name, self)
-      let filled = try json?.filling(plain, of: name, in: self) ?? plain
+      let filled = try json?.replacement(for: plain, of: name, in: self) ?? plain
       result += before
       valueParts.append(result.count..<result.count + filled.count)
       result += filled
@@ -70,10 +70,13 @@ extension Word {
     variableParts = []
   }
 
-  /// Marks the variables of a template, as strict mode reads it.
+  /// Enables variables in a word that has a ``template``, for strict mode. In text, `\$` becomes a literal `$`.
   public mutating func openTemplate() {
     guard let template = template.take() else { return }
-    guard template == .text else { return variableParts = [bytes.indices] }
+    guard template == .text else {
+      variableParts = [bytes.indices]
+      return
+    }
     let pieces = bytes.split(separator: Array("\\$".utf8), omittingEmptySubsequences: false)
     bytes = []
     for (index, piece) in pieces.enumerated() {
@@ -83,7 +86,7 @@ extension Word {
     }
   }
 
-  /// True if the word is JSON once its variables are replaced. Without a string, as in `[$host]`, it is taken for text.
+  /// True if the word is JSON once its variables are replaced. It must contain a `"`, so `[$host]` counts as text.
   var isJSONWithVariables: Bool {
     guard JSONExtent.begins(with: bytes.trimmed.first), bytes.contains(UInt8(ascii: "\"")) else { return false }
     var sample = bytes

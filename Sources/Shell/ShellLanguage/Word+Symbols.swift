@@ -1,5 +1,5 @@
-// In a key's name, the wildcards and `@` have a meaning only where they were typed outside quotes. Those in a variable's
-// value or in the current directory are ordinary characters.
+// A "symbol" is a wildcard or `@` in a key's name. It is "active", which means interpreted, only if it was typed
+// outside quotes. Symbols from a variable's value or from the current directory are ordinary characters.
 extension Word {
   public static func isWildcard(_ byte: UInt8) -> Bool {
     byte == UInt8(ascii: "*") || byte == UInt8(ascii: "?") || byte == UInt8(ascii: "[")
@@ -10,11 +10,12 @@ extension Word {
   /// True if the word was typed without quotes, escapes or variables.
   public var isBare: Bool { origin == .bare && endsBare }
 
-  /// The positions of the symbols that have a meaning.
+  /// The positions of the active symbols.
   public var activeSymbols: [Int] {
     guard let bareSymbols else { return isBare ? symbols : [] }
     // Counted from the end, because a directory may have been put before the typed text.
-    return zip(symbols.reversed(), bareSymbols.reversed()).filter(\.1).map(\.0).reversed()
+    let pairs = zip(symbols.reversed(), bareSymbols.reversed())
+    return pairs.compactMap { position, isUnquoted in isUnquoted ? position : nil }.reversed()
   }
 
   public var hasActiveWildcard: Bool { activeSymbols.contains { Self.isWildcard(bytes[$0]) } }
@@ -24,11 +25,13 @@ extension Word {
     let active = Set(activeSymbols)
     let backslash = UInt8(ascii: "\\")
     return bytes.enumerated().flatMap { index, byte in
-      byte == backslash || (Self.isWildcard(byte) && !active.contains(index)) ? [backslash, byte] : [byte]
+      let needsEscape = byte == backslash || (Self.isWildcard(byte) && !active.contains(index))
+      return needsEscape ? [backslash, byte] : [byte]
     }
   }
 
-  /// Cuts the word's end or replaces its beginning, and keeps track of its symbols and its variables' values.
+  /// Replaces the bytes, and adjusts ``bareSymbols`` and ``valueParts``. `new` must be the word with either its end
+  /// removed or its beginning replaced.
   public mutating func rewrite(to new: [UInt8]) {
     if new.contains(where: Self.isSymbol) { rememberBareSymbols() }
     if bytes.starts(with: new) {
@@ -44,7 +47,7 @@ extension Word {
     if bareSymbols == nil, isBare { bareSymbols = symbols.map { _ in true } }
   }
 
-  /// - Parameter ranges: the parts of a word with quotes that are outside them.
+  /// Records which symbols were typed outside quotes, given the word's unquoted ranges.
   mutating func markBareSymbols(in ranges: [Range<Int>]) {
     guard ranges.contains(where: { bytes[$0].contains(where: Self.isSymbol) }) else { return }
     var rest = ranges[...]

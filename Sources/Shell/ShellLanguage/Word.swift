@@ -11,7 +11,7 @@ public struct Word: Sendable, Equatable {
   public var origin: Origin
   /// True if the last byte is outside quotes, like the `;` in `'a b';`.
   public var endsBare: Bool
-  /// Nil for most words, which makes them cheaper to copy.
+  /// The rarely used properties. They are boxed, and nil for most words, which makes words cheaper to copy.
   private var marks: Marks.Box?
 
   private struct Marks: Sendable, Equatable {
@@ -55,7 +55,7 @@ public struct Word: Sendable, Equatable {
     set { allMarks.valueParts = newValue }
   }
 
-  /// The values of those variables that are secret or were read from keys, once for each use.
+  /// The values that were inserted from variables and are secret or were read from keys, once for each use.
   package var tracedValues: [TracedValue] {
     get { if case .of(let marks)? = marks { marks.tracedValues } else { [] } }
     set { allMarks.tracedValues = newValue }
@@ -63,7 +63,7 @@ public struct Word: Sendable, Equatable {
 
   public var hasSecretVariable: Bool { tracedValues.contains(where: \.isSecret) }
 
-  /// For each typed ``isSymbol(_:)``, whether it was outside quotes; nil if ``origin`` tells.
+  /// For each typed wildcard or `@`, whether it was outside quotes. If nil, ``isBare`` applies to all of them.
   var bareSymbols: [Bool]? {
     get { allMarks.bareSymbols }
     set { allMarks.bareSymbols = newValue }
@@ -74,7 +74,9 @@ public struct Word: Sendable, Equatable {
 
   /// False if no `$` in the word can stand for a variable.
   public var mayHaveVariables: Bool {
-    if template != nil { true } else if case .of(let marks)? = marks { !marks.variableParts.isEmpty } else { false }
+    if template != nil { return true }
+    guard case .of(let marks)? = marks else { return false }
+    return !marks.variableParts.isEmpty
   }
 
   public enum Template: Sendable {
@@ -111,7 +113,7 @@ public struct Word: Sendable, Equatable {
   /// The word for an error message: escaped where it would disturb a terminal, and shortened.
   public var shown: String { Quoting.shown(bytes) }
 
-  /// True for an argument of the program, whose quotes the calling shell has already read.
+  /// True if the word comes from etch's command line, so that the calling shell has already removed its quotes.
   public var isArgument: Bool { origin == .bare && !endsBare }
 
   /// True if both come from the same typed word, even if one has been expanded since.
