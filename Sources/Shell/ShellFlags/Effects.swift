@@ -1,10 +1,10 @@
-/// The things that a command may do. Guards decide by these, and not by the command's name.
+/// The side effects that a command may have. Checks such as read-only mode use these instead of command names.
 package struct Effects: OptionSet, Sendable {
   package let rawValue: Int
 
   package init(rawValue: Int) { self.rawValue = rawValue }
 
-  /// The default implementation is generic, and takes 4,000 instructions whenever the compiler doesn't specialise it.
+  /// Replaces the generic default implementation, which takes 4,000 instructions when it isn't specialised.
   package init(arrayLiteral elements: Effects...) { rawValue = elements.reduce(0) { $0 | $1.rawValue } }
 
   /// Changes keys, so that `undo` can revert it.
@@ -13,11 +13,11 @@ package struct Effects: OptionSet, Sendable {
   package static let administers = Effects(rawValue: 1 << 1)
   /// Undoes an earlier command.
   package static let undoes = Effects(rawValue: 1 << 2)
-  /// Follows from a parameter or a flag that names a file, unless the command writes files.
+  /// Reads local files. A file parameter or flag implies this, unless the command writes files.
   package static let readsFiles = Effects(rawValue: 1 << 3)
   package static let writesFiles = Effects(rawValue: 1 << 11)
   package static let runsPrograms = Effects(rawValue: 1 << 4)
-  /// Runs lines that aren't known yet. Each meets the guards when it has been read.
+  /// Runs further commands, as `source` and `txn` do. Each of those is checked when it is read.
   package static let runsLines = Effects(rawValue: 1 << 5)
   package static let readsInput = Effects(rawValue: 1 << 6)
   /// Continues until the user ends it.
@@ -26,15 +26,15 @@ package struct Effects: OptionSet, Sendable {
   package static let waits = Effects(rawValue: 1 << 8)
   /// Grants or revokes a lease, which a dry run can imitate and a transaction can't contain.
   package static let changesLeases = Effects(rawValue: 1 << 9)
-  /// Only changes how the session reads its later lines, so that `--check` runs it.
+  /// Only changes how the session reads later lines, as `alias` does. `--check` runs such commands.
   package static let configures = Effects(rawValue: 1 << 10)
   /// Reads keys, at the revision of `at` or `--rev`.
   package static let readsKeys = Effects(rawValue: 1 << 12)
-  /// Copies the node's keys for safekeeping, so the node must be the one that was meant.
+  /// Saves a backup of the node's keys.
   package static let backsUp = Effects(rawValue: 1 << 13)
-  /// Gives a verdict on the node, which misleads unless the node is the one that was meant.
+  /// Reports whether the cluster is healthy.
   package static let judgesHealth = Effects(rawValue: 1 << 14)
-  /// Looks after a cluster's storage, which achieves nothing unless the node is the one that was meant.
+  /// Maintains the cluster's storage.
   package static let maintains = Effects(rawValue: 1 << 15)
   /// Switches the session to another cluster or user, on which the following lines depend.
   package static let connects = Effects(rawValue: 1 << 16)

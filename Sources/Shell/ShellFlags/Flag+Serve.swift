@@ -1,5 +1,5 @@
 extension Flag {
-  /// A flag of `etch serve`, as far as completion scripts need it. The server reads its flags itself.
+  /// Describes a flag of `etch serve` for help and completion scripts. The server parses its flags itself.
   package init(ofServer name: String, _ kind: Kind, _ summary: String) {
     self.init(name: name, shorthand: nil, kind: kind, fallback: "", summary: summary, refusal: nil)
   }

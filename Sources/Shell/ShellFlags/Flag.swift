@@ -11,7 +11,7 @@ package struct Flag: Sendable {
   /// The default as help shows it; empty if there is none worth showing.
   package let fallback: String
   package let summary: String
-  /// etcdctl's message for a value that is not one of the choices. If it has one, the exit status is 4.
+  /// Builds etcdctl's message for a value that is not one of the choices. If set, that error has exit status 4.
   package let refusal: (@Sendable (_ typed: String) -> String)?
 
   package var role: Role?
@@ -29,15 +29,15 @@ package struct Flag: Sendable {
   /// True if the next word is the flag's value, unless the value is in the flag's own word.
   package var needsValue: Bool { kind != .bool && valueIfOmitted == nil }
 
-  /// The meaning of a flag for the guards.
+  /// Marks a flag that the shell itself treats specially.
   package enum Role: Sendable {
-    /// Stays out of the history, errors and the list of processes.
+    /// A secret, which is hidden in the history, in errors and in the process list.
     case password
     /// `name:password`
     case account
-    /// Makes the command's first key the beginning of many.
+    /// Makes the command's first key select many keys, as `--prefix` does.
     case scope
-    /// At a prompt, also takes a time.
+    /// A revision. At the prompt, it may also be a time.
     case revision
     /// A duration that etcd takes in whole seconds.
     case seconds
@@ -189,12 +189,12 @@ extension Flag {
     typed(name, nil, .duration, "\(fallback)", summary, fallback, nil) { $0.integer }.with(.seconds)
   }
 
-  /// The command's body gets a number for each spelling.
+  /// A flag for a revision. Forms such as `-3` and `now` are resolved to a number before the command runs.
   package static func revision(_ name: String, _ summary: String) -> TypedFlag<Int64> {
     integer(name, summary).with(.revision)
   }
 
-  /// A number that only one of etcd's programs uses.
+  /// An integer flag that is accepted only for compatibility with `program`.
   package static func ignored(_ name: String, of program: String) -> TypedFlag<Int64> {
     integer(name, "ignored (accepted for compatibility with \(program))")
       .changed { $0.isIgnored = true }
@@ -205,7 +205,7 @@ extension Flag {
     typed(name, nil, .lease, "0", summary, 0, nil) { $0.integer }
   }
 
-  /// A key, taken from the directory that the session is in. The default is a whole key.
+  /// A key, relative to the session's directory. The default is not relative.
   package static func key(_ name: String, default fallback: String = "", _ summary: String) -> TypedFlag<Data> {
     typed(name, nil, .key, fallback, summary, Data(fallback.utf8), nil) { Data($0.bytes) }
   }

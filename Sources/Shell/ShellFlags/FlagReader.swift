@@ -7,7 +7,7 @@ package struct FlagReader {
   let commandName: String?
   /// Whether the command takes a value, which may well begin with a dash.
   package var takesValue = false
-  /// Are read, but never suggested.
+  /// Flags that are accepted, but never suggested in errors.
   package var unlistedFlags: [Flag] = []
 
   private static let dashAdvice = "if a key or value begins with a dash, put -- before it"
@@ -43,7 +43,7 @@ package struct FlagReader {
     }
   }
 
-  /// The advice for a global shorthand that means something else to the Unix program of this name, as in `ls -lh`.
+  /// The remedy for a global shorthand that the Unix command of the same name uses differently, as in `ls -lh`.
   package func remedy(forGlobal flag: Flag, in word: Word) -> String? {
     guard !isLongFlag(word), let letter = flag.shorthand else { return nil }
     return remedy(forSpelling: "-\(letter)")
@@ -59,7 +59,9 @@ package struct FlagReader {
 
   private typealias Visitor = (Flag, _ inlineValue: ArraySlice<UInt8>?) throws(ShellError) -> Void
 
-  private var startsEtch: Bool { commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name } }
+  private var isReadingLaunchFlags: Bool {
+    commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name }
+  }
 
   private func isLongFlag(_ word: Word) -> Bool { word.bytes[1] == UInt8(ascii: "-") }
 
@@ -100,19 +102,18 @@ package struct FlagReader {
   private func unknown(_ word: Word, _ name: String) -> ShellError {
     let shown = Quoting.shown(Array("--\(name)".utf8))
     if let flag = GlobalFlags.connection.first(where: { $0.name == name }) {
-      let otherWay =
+      let alternative =
         switch name {
-        case GlobalFlags.endpoints.flag.name: ", or switch to other endpoints with `connect ENDPOINTS`"
-        case GlobalFlags.context.flag.name: ", or switch contexts with `use CONTEXT`"
-        case _ where GlobalFlags.host.contains { $0.name == name }: ", or pass it to `connect`"
-        case _ where GlobalFlags.identity.contains { $0.name == name }: ", or pass it to `connect ENDPOINTS`"
-        default: ", or set it in a context (see `help contexts`)"
+        case GlobalFlags.endpoints.flag.name: "switch to other endpoints with `connect ENDPOINTS`"
+        case GlobalFlags.context.flag.name: "switch contexts with `use CONTEXT`"
+        case _ where GlobalFlags.host.contains { $0.name == name }: "pass it to `connect`"
+        case _ where GlobalFlags.identity.contains { $0.name == name }: "pass it to `connect ENDPOINTS`"
+        default: "set it in a context (see `help contexts`)"
         }
       return ShellError(
         "--\(flag.name) cannot be set for a single command here",
         plainly: "--\(flag.name) applies to the whole session and cannot be set for one command",
-        remedy: "pass the flag when you start etch" + otherWay,
-        at: word)
+        remedy: "pass the flag when you start etch, or \(alternative)", at: word)
     }
     if let remedy = remedy(forSpelling: "--\(name)") {
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
@@ -131,9 +132,9 @@ package struct FlagReader {
     return ShellError("unknown flag: \(shown)", remedy: remedy(meant: near), at: word)
   }
 
-  /// The advice for a flag of another tool, from the table by which the prompt translates it.
+  /// The remedy for a flag that users know from another tool; nil if ``FlagSpelling`` has no entry for it.
   private func remedy(forSpelling name: String) -> String? {
-    let spellings = FlagSpelling.all(of: commandName ?? (startsEtch ? FlagSpelling.program : ""))
+    let spellings = FlagSpelling.all(of: commandName ?? (isReadingLaunchFlags ? FlagSpelling.program : ""))
     for spelling in spellings where spelling.names.contains(name) || spelling.names.contains("\(name)=") {
       switch spelling.replacement {
       case .advice(let advice): return advice
@@ -160,7 +161,7 @@ package struct FlagReader {
 
   private func remedy(meant: String?) -> String? {
     if let meant { return "did you mean --\(meant)?" }
-    if startsEtch {
+    if isReadingLaunchFlags {
       return "`etch options` lists the global flags, and `etch help scripts` explains how to run scripts"
     }
     guard let commandName else { return nil }

@@ -11,7 +11,7 @@ package struct FlagValues: Sendable {
     case bytes([UInt8])
     /// As typed; which key it names depends on the session's directory. See ``resolvingKeys(by:)``.
     case key([UInt8])
-    /// A revision that is not a number, and the error for it where only numbers are known.
+    /// A revision such as `now` or `5m`, with the error to throw where only numbers are allowed.
     case revision(TypedRevision, refusal: ShellError)
   }
 
@@ -33,7 +33,7 @@ package struct FlagValues: Sendable {
   /// The flag's value, or its default when it was not given.
   package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
 
-  // The same for the flags that every line asks for. Across modules, the generic one looks up its type at each call.
+  // A faster, non-generic overload: across modules, the generic subscript looks up type metadata on every call.
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
 
   /// The flag's value; nil when it was not given.
@@ -44,7 +44,7 @@ package struct FlagValues: Sendable {
     return flag.read(entries[position].value)
   }
 
-  /// Compares the names in place. A command may ask for a flag once for every key that it prints.
+  /// The index of the flag's last entry. Avoids copying entries, since a command may call this for every key.
   private func position(of name: String) -> Int? { entries.indices.last { entries[$0].name == name } }
 
   package func isGiven(_ flag: any CommandFlag) -> Bool { word(of: flag) != nil }
@@ -55,7 +55,7 @@ package struct FlagValues: Sendable {
     return position(of: flag.flag.name).map { entries[$0].word }
   }
 
-  /// The time or `now` that was given in the place of a revision; nil for a number. Ask this before reading the number.
+  /// The flag's value if it is a time or `now`, otherwise nil. Call this first: reading those as a number traps.
   package func revision(of flag: TypedFlag<Int64>, isAllowed: (TypedRevision) -> Bool) throws(ShellError)
     -> TypedRevision?
   {
@@ -79,7 +79,7 @@ package struct FlagValues: Sendable {
   /// All flags in their order, each with the text of its value, which is nil for a switch that was given alone.
   package var typed: [(name: String, text: [UInt8]?, word: Word)] { entries.map { ($0.name, $0.text, $0.word) } }
 
-  /// The same values under other flags; those without one are left out.
+  /// Returns the values with each flag replaced by `newFlag(name)`. Drops the flags for which that is nil.
   func renamed(_ newFlag: (_ name: String) -> (any CommandFlag)?) -> FlagValues {
     var values = FlagValues()
     values.entries = entries.compactMap { entry in
@@ -88,7 +88,7 @@ package struct FlagValues: Sendable {
     return values
   }
 
-  /// The same values, with whole keys in the place of those typed in a directory.
+  /// Returns the values with each key-valued flag resolved to a full key.
   package func resolvingKeys(by resolve: ([UInt8]) -> [UInt8]) -> FlagValues {
     if entries.isEmpty { return self }
     var values = self
@@ -100,11 +100,11 @@ package struct FlagValues: Sendable {
 
   package mutating func set(_ flag: Flag, to text: [UInt8], word: Word) throws(ShellError) {
     let value = try Self.read(text, for: flag, at: word)
-    // Written out again, a `~` would be in quotes.
+    // Keep a path's expanded form, because a suggested command would quote the `~`.
     entries.append(Entry(name: flag.name, value: value, text: flag.kind == .file ? value.bytes : text, word: word))
   }
 
-  /// Sets a flag in place of earlier values. Those of a flag given twice add up.
+  /// Sets a flag and removes its earlier values, which ``set(_:to:word:)`` would keep.
   package mutating func replace(_ flag: Flag, with text: [UInt8], word: Word) throws(ShellError) {
     entries.removeAll { $0.name == flag.name }
     try set(flag, to: text, word: word)

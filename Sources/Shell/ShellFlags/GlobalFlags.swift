@@ -1,7 +1,7 @@
 import ShellOutput
 
-/// Flags that belong to no single command. Most of ``all`` can also be set by a variable, `ETCDCTL_COMMAND_TIMEOUT`; the
-/// flag wins.
+/// Flags that belong to no single command. Most of ``all`` can also be set by an environment variable such as
+/// `ETCDCTL_COMMAND_TIMEOUT`, which the flag overrides.
 package enum GlobalFlags {
   // MARK: For every command, also in scripts and at the prompt
 
@@ -19,7 +19,7 @@ package enum GlobalFlags {
 
   package static let everywhere = Flag.list(format, hex, commandTimeout, showSecrets, help)
 
-  /// etcdutl takes it with every command, and the shell with those that lock a file.
+  /// In etcdutl, every command accepts this flag. In etch, only the commands that lock a database file do.
   package static let lockTimeout = Flag.duration(
     "timeout", "how long to wait for another process to unlock the database (0 waits forever; etcdutl's default is 10s)"
   )
@@ -89,8 +89,8 @@ package enum GlobalFlags {
 
   package static let all = everywhere + connection
 
-  /// The flags that have an environment variable. Scripts may already use names such as ETCDCTL_LOCAL for their own
-  /// purposes, and must not be sent to another cluster.
+  /// The flags that an environment variable can set. `--local` and `--ssh` are excluded, because a script that uses
+  /// ETCDCTL_LOCAL for its own purposes must not be sent to another cluster.
   package static let withVariable = all.filter { flag in
     !(host + Flag.list(showSecrets, help)).contains { $0.name == flag.name }
   }
@@ -156,7 +156,7 @@ package enum GlobalFlags {
   package static let script = Flag.list(variable, strict, warningsAsErrors, stay) + onlyForScripts
 
   package static let program = launch + script
-  /// The program's flags that may also follow a single command. `put KEY VALUE --version 3` must not succeed.
+  /// The launch flags that may also follow a command. The others are errors there, as in `put KEY VALUE --version 3`.
   package static let afterCommand = embedded + Flag.list(keepGoing, readOnly, salvage, until) + alsoForSingleCommands
 
   // MARK: Groups for help

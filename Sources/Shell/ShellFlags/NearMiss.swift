@@ -10,10 +10,10 @@ package enum NearMiss {
     var best: (name: String, distance: Int)?
     for name in names {
       let candidate = Array(name.lowercased().utf8)
-      let distance =
-        text.count > 1 && candidate.starts(with: text) ? 1 : Self.distance(text, candidate)
+      let isPrefix = text.count > 1 && candidate.starts(with: text)
+      let distance = isPrefix ? 1 : Self.distance(text, candidate)
       let allowed = max(1, min(text.count, candidate.count) / 3)
-      if distance <= allowed, distance < best?.distance ?? Int.max { best = (name, distance) }
+      if distance <= allowed, distance < (best?.distance ?? Int.max) { best = (name, distance) }
     }
     return best?.name
   }

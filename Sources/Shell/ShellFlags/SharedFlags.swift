@@ -6,7 +6,7 @@ package enum DryRun {
   package static func described(_ summary: String) -> TypedFlag<Bool> { Flag.bool("dry-run", summary) }
 }
 
-/// The ways to select many keys. A command's body gets `-r X` as `--prefix X/`, unless it has a `-r` of its own.
+/// The flags that select many keys. `-r X` is rewritten to `--prefix X/`, unless the command defines its own `-r`.
 package enum Scope {
   package static let prefix = Flag.scope("prefix", "apply to all keys that start with the specified prefix")
   package static let directory = Flag.scope("recursive", short: "r", "apply to all keys under the specified directory")
@@ -15,9 +15,9 @@ package enum Scope {
   ).withPlaceholder("PATTERN")
 }
 
-/// `--rev`. A command's body gets every spelling of a revision as a number.
+/// The two meanings of `--rev`. Forms such as `-3` and `now` are resolved to a number before the command runs.
 package enum Revision {
-  /// Becomes the revision of ``Invocation/viewpoint``.
+  /// For commands that read keys. Its value becomes the revision of ``Invocation/viewpoint``.
   package static let read = Flag.revision(
     "rev", "read the keys as they were at this revision (-3 means three revisions ago)")
   /// For commands about changes. Read it with ``Invocation/given(_:)``; 0 is `now`.

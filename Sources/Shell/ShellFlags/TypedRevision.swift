@@ -1,15 +1,15 @@
 import GoText
 import Keyspace
 
-/// A revision as typed: `812`, `-3` for three before the current one, `now`. At a prompt, which notes the times of
-/// revisions, also `5m` for five minutes ago, and `10:00`.
+/// A revision as the user types it: `812`, `-3` (three revisions ago) or `now`. The prompt records the times of
+/// revisions, so it also accepts `5m` (five minutes ago) and `10:00`.
 package enum TypedRevision: Equatable {
   case number(Int64)
   case before(Int64)
   case now
   case time(ClockTime)
 
-  /// - Parameter withTimes: false in scripts, where `5m` has always been a key.
+  /// - Parameter withTimes: whether to accept times. False in scripts, where `5m` is a key.
   package init?(_ text: some Sequence<UInt8>, withTimes: Bool = false) {
     let text = String(decoding: Array(text), as: UTF8.self)
     let digits = text.hasPrefix("-") ? text.dropFirst() : text[...]

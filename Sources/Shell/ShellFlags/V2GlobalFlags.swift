@@ -1,10 +1,10 @@
 import ShellLanguage
 
-/// etcdctl v2's global flags, which stand before the command, each with the flag that means the same today.
+/// Maps the global flags of etcdctl v2, which precede the command, to their v3 equivalents.
 package enum V2GlobalFlags {
   private enum Format: String, FlagChoice { case simple }
 
-  private static let all: [(flag: any CommandFlag, now: (any CommandFlag)?)] = [
+  private static let all: [(v2: any CommandFlag, v3: (any CommandFlag)?)] = [
     (Flag.text("endpoints", "comma-separated list of endpoints"), GlobalFlags.endpoints),
     (Flag.text("endpoint", "same as --endpoints"), GlobalFlags.endpoints),
     (Flag.text("peers", short: "C", "same as --endpoints"), GlobalFlags.endpoints),
@@ -25,36 +25,36 @@ package enum V2GlobalFlags {
     (GlobalFlags.help, GlobalFlags.help), (Flag.bool("version", short: "v", "print the version"), GlobalFlags.version),
   ]
 
-  package static var flags: [Flag] { all.map(\.flag.flag) }
+  package static var flags: [Flag] { all.map(\.v2.flag) }
 
-  /// Reads the flags before the command, and returns today's flags with their values.
+  /// Reads the v2 flags before the command, and returns their values under the v3 names.
   package static func read(_ words: ArraySlice<Word>, _ position: inout Int) throws(ShellError) -> FlagValues {
     var old = FlagValues()
     while position < words.endIndex, words[position].looksLikeFlag {
       try FlagReader(flags: flags, commandName: nil).read(words, &position, into: &old)
     }
-    return old.renamed { name in all.first { $0.flag.flag.name == name }?.now }
+    return old.renamed { name in all.first { $0.v2.flag.name == name }?.v3 }
   }
 
-  /// Reads the variables that etcdctl v2 had for these flags, such as ETCDCTL_PEERS, as today's flags.
+  /// Reads the environment variables of etcdctl v2, such as ETCDCTL_PEERS, as v3 flags.
   package static func read(_ environment: [String: String]) throws(ShellError) -> FlagValues {
     var flags = FlagValues()
-    // The last one counts: ETCDCTL_ENDPOINT takes precedence over ETCDCTL_PEERS.
-    for (old, now) in all.reversed() where environment[old.flag.variable] != nil {
-      guard let now, now.flag.name != old.flag.name else { continue }
-      try flags.set(now.flag, toVariable: old.flag.variable, in: environment)
+    // In reverse, so that earlier entries win: ETCDCTL_ENDPOINT takes precedence over ETCDCTL_PEERS.
+    for (v2, v3) in all.reversed() where environment[v2.flag.variable] != nil {
+      guard let v3, v3.flag.name != v2.flag.name else { continue }
+      try flags.set(v3.flag, toVariable: v2.flag.variable, in: environment)
     }
     return flags
   }
 
-  /// Today's flag for an old name: `cacert` for `ca-file`.
+  /// The v3 flag for a renamed v2 flag: `cacert` for `ca-file`.
   package static func successor(of name: String) -> Flag? { successor { $0.name == name } }
 
-  /// Today's flag for an old variable: `endpoints` for `ETCDCTL_PEERS`.
+  /// The v3 flag for a renamed v2 variable: `endpoints` for `ETCDCTL_PEERS`.
   package static func successor(ofVariable variable: String) -> Flag? { successor { $0.variable == variable } }
 
-  private static func successor(where isMeant: (Flag) -> Bool) -> Flag? {
-    guard let (old, now) = all.first(where: { isMeant($0.flag.flag) }), let now else { return nil }
-    return now.flag.name == old.flag.name ? nil : now.flag
+  private static func successor(where matches: (Flag) -> Bool) -> Flag? {
+    guard let (v2, v3) = all.first(where: { matches($0.v2.flag) }), let v3 else { return nil }
+    return v3.flag.name == v2.flag.name ? nil : v3.flag
   }
 }
