@@ -3,14 +3,13 @@ import EtcdAPI
 import ShellInput
 import ShellLanguage
 
-/// A snapshot, a backend file or a member's directory that a user has named. One that comes through a pipe is held in
-/// memory.
+/// A snapshot, backend file or data directory that the user has named. Piped input is copied into memory.
 public struct BackupSource: Sendable {
   public let path: String
   public let disk: any Disk
   /// Whether to read what is intact in spite of damage.
   public let salvages: Bool
-  /// The WAL to replay onto it, if any.
+  /// The WAL to replay onto the backup, if any.
   public package(set) var replay: ReplayOptions?
 
   /// - Parameters:
@@ -49,11 +48,11 @@ public struct BackupSource: Sendable {
     }
   }
 
-  /// Adds a remedy to an error from reading it.
+  /// Converts an error from reading the backup, and suggests `--salvage` if the backup is damaged.
   public func explained(_ error: EtcdError) -> ShellError {
     var explained = ShellError(error)
     guard error.code == .dataLoss, !salvages else { return explained }
-    // Not a line to paste: without the user's other words, `import` would take every key.
+    // No command is suggested: its other arguments are unknown here, and without them `import` would take every key.
     explained.remedy =
       """
       nothing was changed; to read the intact data and see what was lost, add --salvage (before --from-snapshot, or \

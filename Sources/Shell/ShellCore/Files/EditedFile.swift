@@ -8,7 +8,7 @@ import ShellLanguage
 ///
 /// Editors end a text with a newline. If the value has none, one is added for the editor and removed afterwards.
 package struct EditedFile {
-  /// Opens the file `$1` in the system shell. The variables may contain flags as well as the editor's name.
+  /// The shell command that opens the file `$1`. VISUAL and EDITOR are unquoted, because they may contain flags.
   package static let editor = "${VISUAL:-${EDITOR:-vi}} \"$1\""
 
   package let path: String
@@ -26,7 +26,8 @@ package struct EditedFile {
     do throws(DiskError) {
       let file = try disk.open(path, .create)
       defer { file.close() }
-      try file.write(Array(value) + (value.isEmpty || hasNewline ? [] : [Self.newline]), at: 0)
+      let needsNewline = !value.isEmpty && !hasNewline
+      try file.write(Array(value) + (needsNewline ? [Self.newline] : []), at: 0)
     } catch {
       throw ShellError(error)
     }
@@ -35,12 +36,13 @@ package struct EditedFile {
   package func read() throws(ShellError) -> Data {
     do throws(DiskError) {
       let bytes = try disk.read(path, limit: .standard)
-      return Data(!hasNewline && bytes.last == Self.newline ? bytes.dropLast() : bytes[...])
+      let hasAddedNewline = !hasNewline && bytes.last == Self.newline
+      return Data(hasAddedNewline ? bytes.dropLast() : bytes[...])
     } catch {
       throw ShellError(error)
     }
   }
 
-  /// A leftover file does no harm.
+  /// Deletes the file. Errors are ignored, because a leftover file does no harm.
   package func remove() { try? disk.remove(path) }
 }

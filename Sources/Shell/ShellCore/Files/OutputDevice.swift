@@ -4,10 +4,9 @@ import ShellLanguage
 
 /// A pipe, terminal or other device in the file system, which is written to directly.
 ///
-/// Writing never blocks a thread, neither for a pipe's reader to open it nor for it to read on. Cancelling the task
-/// ends the wait.
+/// Opening and writing poll instead of blocking, so that the task can be cancelled while it waits for a pipe's reader.
 package struct OutputDevice {
-  private static let pause = Duration.milliseconds(5)
+  private static let pollInterval = Duration.milliseconds(5)
 
   private let path: String
   private let descriptor: Int32
@@ -31,7 +30,7 @@ package struct OutputDevice {
       }
       // A pipe refuses a writer while it has no reader.
       guard errno == ENXIO, information.st_mode & S_IFMT == S_IFIFO else { throw Self.failure(path) }
-      try await Task.sleep(for: Self.pause)
+      try await Task.sleep(for: Self.pollInterval)
     }
   }
 
@@ -42,7 +41,7 @@ package struct OutputDevice {
       if count >= 0 {
         rest = rest.dropFirst(count)
       } else if errno == EAGAIN {
-        try await Task.sleep(for: Self.pause)
+        try await Task.sleep(for: Self.pollInterval)
       } else if errno != EINTR {
         throw Self.failure(path)
       }
@@ -60,10 +59,4 @@ package struct OutputDevice {
 private func systemClose(_ descriptor: Int32) -> Int32 { close(descriptor) }
 private func systemWrite(_ descriptor: Int32, _ bytes: UnsafeRawPointer, _ count: Int) -> Int {
   write(descriptor, bytes, count)
-}
-
-/// True if a file has more than an export of no keys, which is `{}` and a line feed.
-package func hasContent(_ path: String) -> Bool {
-  var facts = stat()
-  return stat(path, &facts) == 0 && facts.st_size > 3
 }

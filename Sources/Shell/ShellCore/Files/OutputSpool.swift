@@ -17,7 +17,7 @@ final class OutputSpool: Console.Sink {
   /// Nil if the file has no contents to lose, or if its directory is read-only.
   init?(replacing path: String, errors: Console) {
     guard hasContent(path) else { return nil }
-    // On the file's own disk, so that a lack of space shows before the file is emptied.
+    // Create the spool on the same disk as the file, so that a full disk is detected before the file is truncated.
     var name = Array("\(PosixDisk.folder(of: PosixDisk.withoutLinks(path)))/.etch-XXXXXX".utf8CString)
     let descriptor = mkstemp(&name)
     guard descriptor >= 0 else { return nil }
@@ -36,7 +36,7 @@ final class OutputSpool: Console.Sink {
     }
   }
 
-  /// Passes any output on to the program that writes the file. If output was lost, throws without starting it.
+  /// Sends the spooled output to the program that writes the file. If spooling failed, throws without starting it.
   func send(to program: @autoclosure () -> Pager) async throws(ShellError) {
     if let error = writeError.withLock({ $0 }) { throw ShellError(DiskError(.write, path, errno: error)) }
     if lseek(descriptor, 0, SEEK_CUR) == 0 { return }

@@ -9,7 +9,7 @@ public struct ReplayOptions: Sendable, Equatable {
   public let directory: String
   /// Nil to replay the whole WAL.
   public private(set) var lastRevision: Int64?
-  /// Set until the time of `--until` has been turned into a revision.
+  /// The value of `--until` if it is a time. ``resolveTime(in:)`` replaces it with ``lastRevision``.
   package private(set) var lastTime: ClockTime?
   /// False if the replay begins with an empty store.
   public let hasBackup: Bool
@@ -42,7 +42,7 @@ public struct ReplayOptions: Sendable, Equatable {
     }
   }
 
-  /// Replaces the time with a revision, and says which.
+  /// Converts ``lastTime``, if set, to a revision, and returns a note that tells the user which one was chosen.
   ///
   /// - Parameter history: the result of replaying the whole WAL.
   package mutating func resolveTime(in history: any Etcd) async throws(ShellError) -> String? {

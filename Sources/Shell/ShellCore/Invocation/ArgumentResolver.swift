@@ -4,7 +4,7 @@ import Keyspace
 import ShellFlags
 import ShellLanguage
 
-/// Reduces the ways to name revisions and keys to one, before a command's body runs.
+/// Normalizes the different ways to name revisions and keys, so that a command's body sees only one form.
 ///
 ///     typed                                   the body gets
 ///     ls /app@-1     ls /app --rev -1         /app, and the revision in its viewpoint
@@ -15,7 +15,7 @@ struct ArgumentResolver: Sendable {
   /// False for `rm -r` and `ls -r`, which keep their meaning from etcdctl v2.
   private let turnsDirectoryIntoPrefix: Bool
 
-  /// False if the command takes neither revisions nor ranges, so that only a typed line has anything to resolve.
+  /// True if the command takes `--rev` or `-r`.
   let hasFlagsToResolve: Bool
 
   init(own: [Flag], all: [Flag]) {
@@ -91,7 +91,7 @@ struct ArgumentResolver: Sendable {
 }
 
 extension Invocation {
-  /// The positions of the words that aren't for a program that the command runs.
+  /// The indices of the command's own arguments, without those of a program after `--`.
   var keyIndices: Range<Int> {
     guard command.syntax == .programAfterDashes, let wordsBeforeDashes else { return words.indices }
     return 0..<wordsBeforeDashes
@@ -99,7 +99,8 @@ extension Invocation {
 
   fileprivate func flaggedRevision(at word: Word) async throws -> Int64 {
     let isExtended = session.conventions.extendsArguments
-    if let typed = try flags.revision(of: Revision.start, isAllowed: { $0 == .now ? isExtended : takesTimes }) {
+    func isAllowed(_ typed: TypedRevision) -> Bool { typed == .now ? isExtended : takesTimes }
+    if let typed = try flags.revision(of: Revision.start, isAllowed: isAllowed) {
       return try await revision(typed, at: word)
     }
     let number = flags[Revision.start]
@@ -117,9 +118,12 @@ extension Invocation {
     if session.expandsPatterns, !word.activeSymbols.contains(key.count) { return (word.data, nil) }
     let isFromVariable = word.valueParts.contains { $0.contains(key.count) }
     if parameter.kind != .pastKey, parameter.kind != .revision {
-      // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
-      let isLabel = session.expandsPatterns || (audience == .person && command.effects.subtracting(.readsKeys).isEmpty)
-      guard isLabel, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange else { return (word.data, nil) }
+      // A person may paste the `KEY@REVISION` that `log` prints. In a script, `user@2` is just a key.
+      let acceptsRevisionSuffix =
+        session.expandsPatterns || (audience == .person && command.effects.subtracting(.readsKeys).isEmpty)
+      guard acceptsRevisionSuffix, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange else {
+        return (word.data, nil)
+      }
       if await exists(word.data, as: parameter, at: viewpoint.revision) == true {
         if session.isAttended, await exists(Data(key), as: parameter, at: viewpoint.revision) == true {
           inform("using the key \(Quoting.name(word.bytes)); for a revision of \(Quoting.name(key)), use --rev")
@@ -127,6 +131,7 @@ extension Invocation {
         return (word.data, nil)
       }
     } else if isFromVariable, !word.isOneVariable {
+      // In `/users/$name`, an `@` in the variable's value is part of the key.
       return (word.data, nil)
     } else if isFromVariable, await exists(word.data, as: parameter, at: viewpoint.revision) == true {
       return (word.data, nil)
@@ -165,15 +170,15 @@ extension Invocation {
 
   /// True if the first key is the start of a range, and so need not exist.
   var namesRange: Bool {
-    let keys = zip(keyIndices, command.parameters).map(\.1).filter(\.isKey)
+    let keys = command.parameters.prefix(keyIndices.count).filter(\.isKey)
     return command.flags.contains { $0.name == "from-key" && isGiven($0) }
       || keys.dropFirst().contains(where: \.isOptional)
   }
 
-  /// Nil if the server refuses to say. The command's own request will report that.
+  /// Whether any key matches the name. Nil if the lookup fails; the command's own request then reports the error.
   func exists(_ name: Data, as parameter: Parameter, at revision: Int64) async -> Bool? {
     var ranges = [KeyRange(key: name)]
-    if flags[Scope.directory] || parameter.kind == .directory && !flags[Scope.prefix] {
+    if flags[Scope.directory] || (parameter.kind == .directory && !flags[Scope.prefix]) {
       ranges.append(KeyRange(prefix: DirectoryPath.prefix(of: name)))
     } else if flags[Scope.prefix] || parameter.isPrefix {
       ranges = [KeyRange(prefix: name)]

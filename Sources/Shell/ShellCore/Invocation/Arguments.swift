@@ -17,7 +17,7 @@ package protocol Arguments {
 }
 
 extension Arguments {
-  /// A key in an error message, which keeps its released quoting wherever a script may match it.
+  /// Quotes a key for an error message. Scripts may match the message, so only the prompt uses backslash escapes.
   package func quoted(_ key: some Collection<UInt8>) -> String { isAttended ? Quoting.name(key) : Quoting.quoted(key) }
 
   // MARK: Flags

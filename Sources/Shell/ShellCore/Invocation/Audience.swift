@@ -1,14 +1,14 @@
 import ShellTerminal
 
-/// The reader of a command's results. It decides how they look and which notes go with them, never what is found.
+/// Who reads a command's output. This affects the formatting and the notes that are printed, but not the results.
 package enum Audience: Equatable, Sendable {
-  /// Reads at a terminal.
+  /// A person at a terminal.
   case person
-  /// A program, file or variable that the line names. `atTerminal`: a person reads the notes on standard error.
+  /// The target of `|`, `>` or `let`. If `atTerminal` is true, a person still reads standard error.
   case pipe(atTerminal: Bool)
-  /// Reads etch's standard output, which is not a terminal.
+  /// A program or file that receives etch's standard output.
   case script
-  /// Expects the bytes of etcdctl or etcdutl, also at a terminal: scripts run them by `ssh -t` and `kubectl exec -it`.
+  /// A caller that expects the exact output of etcdctl or etcdutl, even on a terminal, as under `ssh -t`.
   case etcdctl
 
   package var isPipe: Bool { if case .pipe = self { true } else { false } }

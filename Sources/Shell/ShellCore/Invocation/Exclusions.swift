@@ -31,17 +31,19 @@ final class Exclusions: Sendable {
     }
   }
 
-  fileprivate var unused: [[UInt8]] { unusedIndices.withLock { $0.map { texts[$0] } } }
+  fileprivate var unused: [[UInt8]] { unusedIndices.withLock { indices in indices.map { texts[$0] } } }
 
   /// Keeps an exclusion from being reported twice.
-  fileprivate func forget(_ text: [UInt8]) { unusedIndices.withLock { $0.removeAll { texts[$0] == text } } }
+  fileprivate func forget(_ text: [UInt8]) {
+    unusedIndices.withLock { indices in indices.removeAll { texts[$0] == text } }
+  }
 
   fileprivate static func message(for text: [UInt8]) -> String {
     "--exclude \(Quoting.quoted(text)) matches none of the selected keys"
   }
 
-  /// The number of edits between the last name in the pattern, or in a list that was mistaken for one, and a segment of
-  /// the key. Nil unless the name is such a segment, the beginning of one, or a misspelling.
+  /// The smallest edit distance between the pattern's last segment and a segment of the key; nil if none is similar.
+  /// The pattern is split at commas first, in case the user meant it as a list.
   fileprivate static func distance(from text: [UInt8], to key: Data) -> Int? {
     let segments = key.split(separator: DirectoryPath.separator).map { String(decoding: $0, as: UTF8.self) }
     return text.filter { !Word.isWildcard($0) }.split(separator: UInt8(ascii: ",")).flatMap { pattern in
@@ -56,17 +58,17 @@ final class Exclusions: Sendable {
     guard name.filter({ !$0.isNumber }) != segment.filter({ !$0.isNumber }),
       NearMiss.best(for: name, among: [segment]) != nil
     else { return nil }
-    // A forgotten extension, as of `config.json`, is a single slip.
+    // A forgotten file extension, as in `config` for `config.json`, counts as one edit.
     if segment.hasPrefix(name + "."), segment.count - name.count <= ".json".count { return 1 }
     return max(1, NearMiss.distance(Array(name.lowercased().utf8), Array(segment.lowercased().utf8)))
   }
 }
 
 extension Invocation {
-  /// The same changes, with a warning if a mistyped exclusion fails to protect one of their keys.
+  /// Wraps `changes` so that walking them warns if an exclusion matches no key, but resembles one that is changed.
   ///
-  /// - Parameter expectsNewNames: true for an import, whose file may well add a name that resembles an exclusion, or
-  ///   drop `leader_election` while `leader` is excluded. Those get only a note.
+  /// - Parameter expectsNewNames: true for an import, where similar names are often intended, such as `leader` and
+  ///   `leader_election`. Only very close matches get a warning then, and the others a note.
   package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
     // If the warning would stop the command, no change may pass until every exclusion has matched.
@@ -79,11 +81,14 @@ extension Invocation {
         for text in unused {
           for change in step.changes.reversed() where nearMatches[text]?.isMistake != true {
             guard let distance = Exclusions.distance(from: text, to: change.key) else { continue }
-            nearMatches[text] = (change.key, !expectsNewNames || distance <= (change.kind == .create ? 0 : 2))
+            let typoDistanceLimit = change.kind == .create ? 0 : 2
+            nearMatches[text] = (key: change.key, isMistake: !expectsNewNames || distance <= typoDistanceLimit)
           }
         }
         held.append(step)
-        if unused.isEmpty || !holdsBack { for step in exchange(&held, with: []) { try await take(step) } }
+        if holdsBack, !unused.isEmpty { return }
+        let released = exchange(&held, with: [])
+        for step in released { try await take(step) }
       }
       for text in exclusions.unused {
         guard let (key, isMistake) = nearMatches[text] else { continue }
@@ -102,7 +107,7 @@ extension Invocation {
     }
   }
 
-  /// A watch may yet see a matching key.
+  /// Prints a note for each exclusion that matched no key, except for commands that wait, such as `watch`.
   func noteUnusedExclusions() throws(ShellError) {
     guard let exclusions, command.effects.isDisjoint(with: [.keepsRunning, .waits]) else { return }
     for text in exclusions.unused {

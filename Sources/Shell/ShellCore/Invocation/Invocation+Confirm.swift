@@ -8,7 +8,7 @@ import ShellOutput
 import ShellTerminal
 
 extension Invocation {
-  /// True if a person will be asked. The facts for a question need not be gathered otherwise.
+  /// True if `confirm` would ask the user. Otherwise callers can skip the work of preparing a question.
   package var asks: Bool { person != nil || Question.askInView != nil }
 
   package func confirm(_ question: String) async throws { try await confirm(Question(question)) }
@@ -23,14 +23,14 @@ extension Invocation {
     throw ExitAfterReport(status: ExitStatus.error, message: state)
   }
 
-  /// Asks before an embedded node is left with the last copy of its keys.
+  /// Asks for confirmation if leaving the embedded node would lose its keys.
   package func confirmLeaving() async throws {
     guard asks, let loss = await session.lossOnLeaving() else { return }
     let kind = session.node.isInMemory ? "in-memory" : "embedded"
     try await confirm(Question("\(loss). Continue?"), otherwise: "still using the \(kind) node")
   }
 
-  /// The same before a switch to another cluster, which also ends the service for the embedded node's clients.
+  /// Asks for confirmation if switching clusters would lose the embedded node's keys or disconnect its clients.
   package func confirmSwitching() async throws {
     try session.checkScriptMayLeaveNode()
     let urls = session.node.urls.joined(separator: ",")
@@ -68,7 +68,7 @@ extension Invocation {
   /// Prints a line that belongs to a question. The person sees it even if a file, a program or a view gets the output.
   package func tell(_ line: String) {
     if audience.isPipe || divertedOutput != nil { return session.console.writeAtOnce(line + "\n") }
-    // A pager must not open under a question.
+    // Flush first, so that the question doesn't open a pager.
     console.flush()
     console.writeRaw(line + "\n")
   }

@@ -5,21 +5,21 @@ import ShellFlags
 import ShellLanguage
 
 extension Invocation {
-  /// This line with a correction, and with all of its other flags and arguments.
+  /// Builds a corrected version of this command line to suggest, keeping its other flags and arguments.
   ///
   ///     del /app/ --exclude keep --yes      adding --prefix      del --prefix --exclude keep /app/
   ///
   /// - Parameters:
-  ///   - added: switches to turn on. One that selects more keys replaces `--prefix` and `-r`, and drops `--yes`,
+  ///   - added: Boolean flags to add. A flag that selects more keys replaces `--prefix` and `-r`, and drops `--yes`,
   ///     because the user has not agreed to change those keys.
   ///   - revision: a value for `--rev`.
   ///   - replacements: new arguments by position, with keys as full names.
-  /// - Returns: the line, for `run:`. There is none if it would be invalid, would lose a part of this one, or would show
-  ///   a password. The caller's message must therefore describe the correction too.
+  /// - Returns: one command, or none if it would be invalid, incomplete or reveal a password. The caller's message must
+  ///   therefore describe the correction too.
   package func correctedLines(
     adding added: [Flag] = [], revision: Int64? = nil, replacing replacements: [Int: Data] = [:]
   ) -> [SuggestedCommand] {
-    // A pipe or a file may be meant to keep the only copy of the old values.
+    // The suggestion would omit a redirection, which may be what saves the only copy of the old values.
     guard divertedOutput == nil, let kept = keptFlags(beside: added), let operands = operands(replacing: replacements)
     else { return [] }
     var start: [SuggestedCommand] = ["\(syntax: command.name)"] + added.map { $0.spelled(with: nil) }
@@ -31,7 +31,7 @@ extension Invocation {
     return [SuggestedCommand(joining: start + sessionFlags + operands + (isBackground ? ["&"] : []))]
   }
 
-  /// Nil if a flag's value comes from a secret variable.
+  /// The typed flags to repeat in the corrected line. Nil if one of them is unknown or has a secret value.
   private func keptFlags(beside added: [Flag]) -> [SuggestedCommand]? {
     var dropped = added
     if added.contains(where: { $0.role == .scope }) {
@@ -49,7 +49,7 @@ extension Invocation {
     return kept
   }
 
-  /// The flags of a single command that its session has taken. The connection flags are added when the line is printed.
+  /// The command-line flags that became session settings. Connection flags are added later, when the line is printed.
   private var sessionFlags: [SuggestedCommand] {
     guard session.mode == .oneShot else { return [] }
     let settings = session.settings
@@ -66,7 +66,7 @@ extension Invocation {
 
   /// The arguments, with `--` where they need it. Nil if one of them can't be written out.
   private func operands(replacing replacements: [Int: Data]) -> [SuggestedCommand]? {
-    // The parser has copied the value of such a flag into the arguments.
+    // The parser copies the value of a flag such as `grep -e` into the arguments, and it must not appear twice.
     let isFirstInFlag = command.flags.contains { $0.role == .firstArgument && isGiven($0) }
     var operands: [SuggestedCommand] = []
     var needsDashes = false
@@ -110,7 +110,7 @@ extension Invocation {
   /// - Parameter isKey: true if a final slash belongs to a single key.
   package func suggestedName(_ key: Data, isKey: Bool = false) -> SuggestedCommand {
     let name = argument(forKey: key)
-    // Elsewhere, the command may be for the system shell.
+    // Outside the prompt, the user may paste the command into the system shell, so use ordinary quoting.
     guard session.mode == .prompt else { return "\(name)" }
     return "\(syntax: Quoting.name(name, isKey: isKey))"
   }

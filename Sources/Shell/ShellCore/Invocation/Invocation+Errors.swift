@@ -7,7 +7,7 @@ import ShellLanguage
 extension Invocation {
   /// Adds the cause and the remedy that the client can't know, because they depend on the line or on further requests.
   package func explained(_ error: EtcdError) async -> EtcdError {
-    // The command inside a wrapper has done it.
+    // In a wrapper such as `time`, the inner command has already explained the error.
     if command.wraps { return error }
     if error.is(.compacted) { return await explained(compaction: error) }
     if error.code == .permissionDenied { return await explained(denial: error) }
@@ -26,19 +26,19 @@ extension Invocation {
     let examiner = session.examiner(through: etcd)
     let seen = await CommandTimeout.$current.withValue(.seconds(1)) { await examiner.observe(.statusOnly) }
     guard let voters = seen.voters, voters.areTooFew else { return error }
-    return error.explained(
-      cause: "no quorum: \(voters.shortage)",
-      remedy:
-        "start the members that are down; `status` lists them and explains how to recover if they are permanently lost"
-        + (command.effects.contains(.readsKeys)
-          ? ". Until then, `get -r DIRECTORY --consistency s` reads one member's copy" : ""))
+    var remedy =
+      "start the members that are down; `status` lists them and explains how to recover if they are permanently lost"
+    if command.effects.contains(.readsKeys) {
+      remedy += ". Until then, `get -r DIRECTORY --consistency s` reads one member's copy"
+    }
+    return error.explained(cause: "no quorum: \(voters.shortage)", remedy: remedy)
   }
 
   private func explained(compaction error: EtcdError) async -> EtcdError {
     let namesRevision =
       viewpoint.revision != 0 || command.flags.contains { $0.name == "rev" && isGiven($0) }
-      || zip(command.parameters, words).contains {
-        [.revision, .integer].contains($0.kind) || $1.splitAtRevision(withTimes: takesTimes) != nil
+      || zip(command.parameters, words).contains { parameter, word in
+        [.revision, .integer].contains(parameter.kind) || word.splitAtRevision(withTimes: takesTimes) != nil
       }
     guard namesRevision else {
       return error.explained(
@@ -55,7 +55,7 @@ extension Invocation {
       remedy: session.addingReplayAdvice(to: "use revision \(oldest) or later"))
   }
 
-  /// Nil for a command that isn't about keys.
+  /// The command's first key or directory argument; nil if it takes none.
   private var firstKey: Data? {
     guard command.parameters.first?.kind != .user else { return nil }
     return command.parameters.firstIndex { $0.isKey || $0.kind == .directory }.map(directory(at:))

@@ -5,10 +5,10 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-// What the prompt does if a name without quotes doesn't exist as it was typed. It always says so.
+// At the prompt, an unquoted name that doesn't exist may be corrected. The user is always told about the correction.
 //
-//                                  a read         a write
-//     app/x, beside /app/          reads /app/x   is corrected
+//     typed                        a read         a write
+//     app/x, if only /app/ exists  reads /app/x   fails, and suggests /app/x
 //     /app, which is a directory   reads /app/    asks before it creates that key
 //
 // Most commands check the name before they run. `get`, `log` and `put` first try it as typed, which saves a round trip.
@@ -17,14 +17,14 @@ extension Invocation {
   /// Thrown to run the command again with another name.
   struct Retry: Error { let invocation: Invocation }
 
-  /// For a read whose argument is ``Parameter/triedAsTyped``, and has selected nothing. Returns if no name is better.
+  /// Call this after a read has found nothing. Throws ``Retry`` if the user probably meant a similar name.
   package func retryAfterMiss() async throws {
     guard isFirstNameUnchecked, let other = try await readingInexactName(at: 0) else { return }
     throw Retry(invocation: other)
   }
 
-  /// For a put whose key is ``Parameter/triedAsTyped``. One transaction either overwrites the key, or finds out whether
-  /// the new key would be a mistake.
+  /// Overwrites the key if it exists, and otherwise checks its name for mistakes, in a single transaction. Does nothing
+  /// unless the parameter is ``Parameter/triedAsTyped``.
   ///
   /// - Parameter request: nil to check only.
   /// - Returns: nil if the key has yet to be written.
@@ -56,13 +56,14 @@ extension Invocation {
     return nil
   }
 
-  /// The rule for the key in `mod(app/x) = 3`. A transaction must not compare one key and then write another.
+  /// Throws if the key in a comparison such as `mod(app/x) = 3` lacks its leading slash.
   package func checkSlash(of key: Data, inComparison word: Word) async throws {
     let evidence = NameEvidence(name: key, isPrefix: false, mayLackSlash: mayLackSlash(key))
     guard session.isAttended, word.isBare, evidence.mayLackSlash, try await gather(evidence).lacksLeadingSlash else {
       return
     }
-    throw missingSlash(before: key, in: word, at: word.bytes.prefix { $0 != UInt8(ascii: "(") }.count + 1)
+    let keyOffset = word.bytes.prefix { $0 != UInt8(ascii: "(") }.count + 1
+    throw missingSlash(before: key, in: word, at: keyOffset)
   }
 
   /// Returns the same read with the name that the user must have meant; nil to read the name as it was typed.
@@ -116,7 +117,7 @@ extension Invocation {
     return other
   }
 
-  /// `export /app` includes `/apple`.
+  /// Tells the user if a prefix also selects keys outside the directory, as `export /app` selects `/apple`.
   private func informOfKeysBesideDirectory(_ evidence: NameEvidence) {
     let directory = DirectoryPath.prefix(of: evidence.name)
     let inside = evidence.count(in: KeyRange(prefix: directory)) ?? 0
@@ -125,7 +126,7 @@ extension Invocation {
     inform("this prefix includes \(outside) outside \(Quoting.name(directory)); add the slash for only that directory")
   }
 
-  /// Protects against stray keys.
+  /// Before a write, throws if the name lacks its leading slash, and asks for confirmation if it names a directory.
   func checkWrittenName(at index: Int, for use: Parameter.KeyUse, _ known: NameEvidence? = nil) async throws {
     var evidence = known ?? evidence(at: index)
     let mayAsk = use == .creates && asks && !flags[DryRun.flag]
@@ -150,7 +151,7 @@ extension Invocation {
   private func gather(_ wanted: NameEvidence) async throws(EtcdError) -> NameEvidence {
     var evidence = wanted
     evidence.counts = try await askAll(orFail: wanted.ranges) { range async throws(EtcdError) -> Int64? in
-      // Without a quorum, a write should fail with its own error.
+      // Before a write, use a serializable read, so that a lost quorum is reported by the write and not by this check.
       let request = RangeRequest(range, at: viewpoint.revision) {
         $0.countOnly = true
         $0.serializable = command.effects.writes || flags[Consistency.flag] == .serializable

@@ -4,7 +4,7 @@ import ShellLanguage
 import ShellTerminal
 
 extension Invocation {
-  /// The error, extended by what the command has left behind, if anything.
+  /// Appends `remains`, which describes the command's unfinished work, to the error's cause.
   package func failure(_ error: any Error, leaving remains: String?) -> any Error {
     guard let remains else { return error }
     // The prompt doesn't show the error of an interrupted command.
@@ -14,11 +14,11 @@ extension Invocation {
     return failure
   }
 
-  /// Runs a task that must clean up, or say how far it came. A signal that would end the process cancels it first.
+  /// Runs `body`. A signal cancels it, and lets it clean up or report its progress before the process ends.
   package func accountingForSignals<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws
     -> Value
   {
-    // The prompt and a script cancel it themselves.
+    // The prompt and scripts have their own signal handlers, which cancel the command.
     guard session.mode == .oneShot else { return try await body() }
     let canceller = TaskCanceller<Value, any Error>()
     return try await session.endingAfter {
@@ -38,11 +38,9 @@ extension Invocation {
     }
   }
 
-  /// Runs a task that ends with Ctrl-C or SIGTERM, and is cancelled then so that it can clean up. Its output is never
-  /// paged.
+  /// Runs `body` without a pager until Ctrl-C or SIGTERM cancels it.
   ///
-  /// The prompt cancels the task itself. An interrupted one-shot has done its job and exits with success, unless `body`
-  /// throws a ``ShellError``.
+  /// A single command that is interrupted this way exits successfully, unless `body` throws a ``ShellError``.
   package func untilInterrupted(_ body: @escaping @Sendable () async throws -> Void) async throws {
     console.flush()
     if session.conventions.survivesInterrupts { return try await body() }
@@ -55,6 +53,9 @@ extension Invocation {
       try await Termination.interrupt.handling({ stop(SIGINT) }) {
         try await Termination.request.handling({ stop(SIGTERM) }) { try await run(body, by: canceller) }
       }
-    } catch  where canceller.isCancelled && session.mode == .oneShot && !(error is ShellError) {}
+    } catch {
+      let isNormalEnd = canceller.isCancelled && session.mode == .oneShot && !(error is ShellError)
+      if !isNormalEnd { throw error }
+    }
   }
 }

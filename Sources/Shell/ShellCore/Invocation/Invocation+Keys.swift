@@ -31,7 +31,7 @@ extension Invocation {
   /// The filter of a command that selects keys with one argument.
   package var filter: KeyFilter { filter(at: patterns.keys.first ?? 0) }
 
-  /// The name that means this key in the session's directory, for a person. A script gets the key itself.
+  /// The key relative to the session's directory if a person reads the output, and otherwise the full key.
   ///
   ///     in /app/     /app/port  ->  port        /web  ->  /web
   package func nameHere(_ key: Data) -> Data {
@@ -76,7 +76,7 @@ extension Invocation {
     }
   }
 
-  /// Reports which revision it has found, because times are not exact.
+  /// Finds the revision that was current at `time`, and prints it, because the lookup is approximate.
   private func revision(at time: ClockTime, _ word: Word) async throws(ShellError) -> Int64 {
     let times = session.revisionTimes
     guard let (revision, lastSeen) = times.revision(at: time) else {
@@ -84,15 +84,13 @@ extension Invocation {
         console.writeErrorLine(KubernetesClock.note(revision: revision, renewed: renewed, for: time))
         return revision
       }
+      var cause = "etcd does not store timestamps, and etch has not recorded the time of any revision yet"
+      if let start = times.start {
+        cause =
+          "etcd does not store timestamps, so etch can only look up times after \(start), when it began recording them"
+      }
       throw ShellError(
-        "no revision is known for \(time)",
-        cause: times.start.map {
-          """
-          etcd does not store timestamps, so etch can only look up times after \($0), when it began recording \
-          them
-          """
-        }
-          ?? "etcd does not store timestamps, and etch has not recorded the time of any revision yet",
+        "no revision is known for \(time)", cause: cause,
         remedy: "specify a revision number instead; `log KEY` lists the revisions of a key", at: word)
     }
     if let lastSeen {
@@ -106,7 +104,7 @@ extension Invocation {
     return revision
   }
 
-  /// The node for commands that list keys. A person who may read only some of them gets those, and is told so.
+  /// The client for listing keys. For a person with limited permissions, it returns the readable keys and says so.
   package var listedEtcd: any Etcd {
     guard session.isAttended || audience == .person, let user = session.node.user else { return etcd }
     return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
@@ -120,7 +118,7 @@ extension Invocation {
     }
   }
 
-  /// A key without a leading slash would get the current directory prepended a second time.
+  /// The argument that selects `key` from the current directory. In `app/`, the key `app/port` becomes `./port`.
   package func argument(forKey key: Data) -> Data {
     let directory = viewpoint.directory
     guard !directory.isEmpty, key.first != DirectoryPath.separator, key.starts(with: directory) else { return key }
@@ -129,8 +127,11 @@ extension Invocation {
 }
 
 extension Session {
-  /// The node for Tab and `browse`: a user sees the keys that are permitted.
-  package var permittedEtcd: any Etcd { node.user.map { PermittedEtcd(etcd, user: $0) { _ in } } ?? etcd }
+  /// The client for completion and `browse`, which silently omits the keys that the user may not read.
+  package var permittedEtcd: any Etcd {
+    guard let user = node.user else { return etcd }
+    return PermittedEtcd(etcd, user: user) { _ in }
+  }
 }
 
 extension Word {
@@ -140,11 +141,10 @@ extension Word {
     return TypedRevision(bytes[(sign + 1)...], withTimes: withTimes).map { (Array(bytes[..<sign]), $0) }
   }
 
-  /// True if a single variable has filled all that was typed.
+  /// True if the whole word is the value of one variable.
   package var isOneVariable: Bool {
     origin == .variable && valueParts.count == 1 && valueParts[0].upperBound == bytes.count
   }
-
 }
 
 extension CommandTable.Parsed {
@@ -157,19 +157,21 @@ extension CommandTable.Parsed {
     let runsProgram = command.parameters.last.map { $0.kind == .text && $0.isRepeated } ?? false
     let end = runsProgram ? leadingWordCount : words.count
     return words.enumerated().map { index, word in
-      guard index < end,
-        word.origin != .hereDocument || index < command.parameters.count - 1 || command.maximumWords < .max
-      else { return word }
+      guard index < end else { return word }
+      let isTrailingDocument =
+        word.origin == .hereDocument && index >= command.parameters.count - 1 && command.maximumWords == .max
+      if isTrailingDocument { return word }
       var word = word
       let kind = command.parameter(at: index).kind
       let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: withTimes) != nil
       guard [.key, .pastKey, .revision, .directory].contains(kind), !isRevision else { return word }
-      // A revision must not hide the steps before it: `..@3`.
-      let mayHaveRevision = kind == .pastKey || kind == .revision || withTimes && command.resolver.hasFlagsToResolve
-      let name = (mayHaveRevision ? word.splitAtRevision(withTimes: withTimes)?.key : nil) ?? word.bytes
+      // Split off the revision first, so that the `..` in `..@3` is resolved.
+      let mayHaveRevision = kind == .pastKey || kind == .revision || (withTimes && command.resolver.hasFlagsToResolve)
+      let split = mayHaveRevision ? word.splitAtRevision(withTimes: withTimes) : nil
+      let name = split?.key ?? word.bytes
       let isDirectory = kind == .directory && !flags[Scope.prefix]
       var resolved = isDirectory ? viewpoint.directory(name) : viewpoint.key(name)
-      // A person who has entered /app/ from the top level, where keys are used as typed, expects to return there.
+      // At the prompt, `..` from /app/ returns to the top level instead of `/`, unless the user came through `/`.
       let isParent = isDirectory && resolved == [DirectoryPath.separator] && name.starts(with: "..".utf8)
       if withTimes, isParent, !viewpoint.cameFromSlash { resolved = [] }
       word.rewrite(to: resolved + word.bytes[name.count...])

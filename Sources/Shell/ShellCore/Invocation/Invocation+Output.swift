@@ -13,7 +13,7 @@ extension Invocation {
 
   // MARK: Responses and tables
 
-  /// Prints output in the chosen format, as the etcdctl of the server's release writes it.
+  /// Prints output in the chosen format, matching the etcdctl version that belongs to the server's release.
   package func show(_ output: CommandOutput, part: RangePart = .whole) async throws(ShellError) {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
@@ -23,20 +23,21 @@ extension Invocation {
     try write(adaptedToPipe(output), part: part, by: writer)
   }
 
-  /// The same for a command that has its own look in the simple format.
-  package func show(_ output: CommandOutput, simply look: () async throws -> Void) async throws {
-    if format == .simple { try await look() } else { try await show(output) }
+  /// Prints output in the chosen format, but calls `printText` instead for the simple format.
+  package func show(_ output: CommandOutput, simply printText: () async throws -> Void) async throws {
+    if format == .simple { try await printText() } else { try await show(output) }
   }
 
   /// Prints records in the chosen format.
   package func show(_ records: Records) throws(ShellError) { try write(.records(records), by: outputWriter) }
 
-  /// The same for a command that has its own look in the simple format, and perhaps other columns in a table.
-  package func show(_ records: Records, asTable table: Records? = nil, simply look: () throws -> Void) throws {
-    if format == .simple { try look() } else { try show(format == .table ? table ?? records : records) }
+  /// Prints records, but calls `printText` for the simple format, and prefers `table` for the table format.
+  package func show(_ records: Records, asTable table: Records? = nil, simply printText: () throws -> Void) throws {
+    if format == .simple { return try printText() }
+    if format == .table, let table { try show(table) } else { try show(records) }
   }
 
-  /// A response that follows a report becomes rows of the same document.
+  /// Writes the output to the console, or appends it as rows if a JSON document has already been started.
   private func write(_ output: CommandOutput, part: RangePart = .whole, by writer: OutputWriter) throws(ShellError) {
     var out = ByteWriter()
     if let document, document.isBegun {
@@ -58,19 +59,19 @@ extension Invocation {
     report(fields() + ["text": .text(sentence)]) { console.writeLine(sentence) }
   }
 
-  /// Reports a result that is not a sentence. JSON has the fields; in all other formats, `look` writes to the console.
-  package func report(_ fields: @autoclosure () -> Record, look: () throws -> Void) rethrows {
-    guard printsFields else { return try look() }
+  /// Reports a result that is not a sentence. JSON has the fields; all other formats call `printText`.
+  package func report(_ fields: @autoclosure () -> Record, look printText: () throws -> Void) rethrows {
+    guard printsFields else { return try printText() }
     if let document { document.add(result: fields()) } else { console.write(fields().jsonLine) }
   }
 
-  /// Reports one of many things, before the result if there is one.
+  /// Reports one row of a list. Rows must come before the final result, if there is one.
   package func reportRow(_ sentence: String, _ fields: @autoclosure () -> Record = [:]) {
     reportRow(fields() + ["text": .text(sentence)]) { console.writeLine(sentence) }
   }
 
-  package func reportRow(_ fields: @autoclosure () -> Record, look: () throws -> Void) rethrows {
-    guard printsFields else { return try look() }
+  package func reportRow(_ fields: @autoclosure () -> Record, look printText: () throws -> Void) rethrows {
+    guard printsFields else { return try printText() }
     if let document { document.add(row: fields().json) } else { console.write(fields().jsonLine) }
   }
 
@@ -99,7 +100,7 @@ extension Invocation {
     }
   }
 
-  /// A command that keeps running has no end at which to close a document, so each of its reports is one.
+  /// True if all reports go into one JSON document. A command that never ends prints each report separately.
   var needsDocument: Bool { format == .json && printsFields && !command.effects.contains(.keepsRunning) }
 
   func runInDocument() async throws {
@@ -111,7 +112,7 @@ extension Invocation {
     isComplete = true
   }
 
-  // MARK: The look of keys and values
+  // MARK: Displaying keys and values
 
   /// A key with its revision: `/app/port@812`.
   ///
@@ -132,7 +133,7 @@ extension Invocation {
 
   /// True if `diff` and `grep` work on values as `get` shows them to a person, and not as they are stored.
   package var decodesValues: Bool {
-    !isHex && (format == .yaml || console.isTerminal && session.settings.decodesValues)
+    !isHex && (format == .yaml || (console.isTerminal && session.settings.decodesValues))
   }
 
   /// The settings for text on a terminal.

@@ -61,8 +61,8 @@ extension EtcdError {
   fileprivate func explained(_ user: String, lacks permission: String, for denied: KeyRange, granted: [KeyRange])
     -> EtcdError
   {
-    var cause = "user \(user) has no \(permission) permission for \(denied.permissionText)"
-    if !granted.isEmpty { cause += ", only for \(granted.permissionText)" }
+    let denial = "user \(user) has no \(permission) permission for \(denied.permissionText)"
+    let cause = granted.isEmpty ? denial : "\(denial), only for \(granted.permissionText)"
     let directory = DirectoryPath.prefix(of: denied.key)
     if denied.isSingleKey || denied == KeyRange(prefix: denied.key), granted.cover(KeyRange(prefix: directory)) {
       let name = Quoting.name(directory)
@@ -89,9 +89,10 @@ extension [KeyRange] {
 
   /// `user joe can read the prefix /app/, and write nothing`
   package func accessText(of user: String, writing writable: [KeyRange]) -> String {
-    let texts = [self, writable].map { $0.isEmpty ? "nothing" : $0.permissionText }
-    if self == writable, !isEmpty { return "user \(user) can read and write only \(texts[0])" }
-    return "user \(user) can read \(texts[0]), and write \(texts[1])"
+    let readableText = isEmpty ? "nothing" : permissionText
+    let writableText = writable.isEmpty ? "nothing" : writable.permissionText
+    if self == writable, !isEmpty { return "user \(user) can read and write only \(readableText)" }
+    return "user \(user) can read \(readableText), and write \(writableText)"
   }
 
   /// `user joe has read permission only for the prefix /app/`

@@ -4,8 +4,8 @@ import ShellLanguage
 import ShellOutput
 import StoredValues
 
-// What a pipe that was typed at the prompt receives. Text tools get Kubernetes objects as YAML. JSON tools get them as
-// JSON, and get values without their names. Any other program may copy or decode a value, so it gets the stored bytes.
+// Adapts output to the first program of a pipeline typed at the prompt. Text tools get Kubernetes objects as YAML. JSON
+// tools get them as JSON, and get values without their keys. All other programs get the stored bytes.
 extension Invocation {
   private enum PipeReader { case json, text }
 
@@ -24,7 +24,7 @@ extension Invocation {
     return Self.textTools.contains(program) ? .text : nil
   }
 
-  /// The value as the pipe's first program needs it; nil if that is the stored one.
+  /// Converts a Kubernetes object for the pipeline's first program. Returns nil if the value needs no conversion.
   package func pipedValue(_ value: Data) -> Data? {
     guard let pipeReader, session.settings.decodesValues, let object = KubernetesObject(value) else { return nil }
     if pipeReader == .text { return Data(object.yaml().dropLast()) }
@@ -45,17 +45,16 @@ extension Invocation {
     return "\(event.type.name) \(Quoting.name(event.kv.key, at: event.kv.modRevision))\(value)\(previous)"
   }
 
-  /// True if `-w json | jq` asks for an object's fields, as with kubectl, and not for those of etcdctl's response.
+  /// True if the jq filter after `-w json` names a field of a Kubernetes object, rather than of etcd's response.
   package func pipeNamesFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
     guard format == .json, pipeReader == .json, session.settings.decodesValues, let pipeline = typedPipeline,
       !pipeline.contains("kvs")
     else { return false }
-    // An Event has a count too, but that of a range is the number of keys.
+    // A Kubernetes Event also has a `count` field. When a range is read, assume that the response's field is meant.
     let responseFields = isOneKey ? [] : ["header", "count", "more"]
     // `.status` is a field, but `pods.status` may be the name of a file.
-    let names = pipeline.matches(of: /(?:^|\W|\$\w+)\.(\w+)/).map { String($0.1) }.filter {
-      !responseFields.contains($0)
-    }
+    let allNames = pipeline.matches(of: /(?:^|\W|\$\w+)\.(?<field>\w+)/).map { String($0.field) }
+    let names = allNames.filter { !responseFields.contains($0) }
     return kvs.contains { kv in
       KubernetesObject(kv.value)?.document.members?.contains { names.contains($0.name) } == true
     }

@@ -3,7 +3,7 @@ import EtcdAPI
 import ShellLanguage
 import ShellOutput
 
-// A command passes on all that it has to say, and these methods decide what its reader gets.
+// Commands call these methods unconditionally. The methods decide what to print, depending on who reads the output.
 //
 //     method    label on standard error    printed                 with --warnings-as-errors
 //     warn      warning:                   always                  an error
@@ -17,17 +17,17 @@ extension Invocation {
     for command in commands { console.writeErrorLine("  " + session.formatted(command)) }
   }
 
-  /// Prints a message only if a person reads the results, such as the reason why there are none.
+  /// Prints a message only if a person reads the output, for example to explain an empty result.
   package func hint(_ text: String, run commands: [SuggestedCommand] = []) {
     if audience == .person { inform(text, run: commands) }
   }
 
-  /// Runs the requests that only a hint needs.
+  /// Runs `body` only if hints are shown, so that scripts don't pay for the requests behind a hint.
   package func findHints(_ body: () async throws -> Void) async rethrows {
     if audience == .person { try await body() }
   }
 
-  /// Says what a command is waiting for. The person at the prompt waits, even if a file gets the results.
+  /// Tells a person at the terminal what the command is waiting for, even if its output is redirected.
   package func announceWait(_ title: String) {
     if audience.hasPerson { inform("\(title); press Ctrl-C to stop") }
   }
@@ -55,7 +55,7 @@ extension Invocation {
     console.writeRaw((style.map { terminalStyle.paint(line, $0) } ?? line) + "\n")
   }
 
-  /// Throws only if the line was typed. The same words in a script may be deliberate, and have always worked there.
+  /// Throws `error` only if the line was typed at the prompt. A script may use the same line on purpose.
   package func refuseIfTyped(_ error: ShellError) throws(ShellError) { if session.isAttended { throw error } }
 
   /// True if a person has typed the line and reads its result, which may then have more in it than a script expects.

@@ -4,7 +4,7 @@ import Keyspace
 import ShellFlags
 import ShellLanguage
 
-// What a name means at the prompt, and in a script with `:set patterns on`. Only its text decides.
+// Resolves key arguments at the prompt, and in scripts with `:set patterns on`. The columns are `Parameter.KeyUse`.
 //
 //                   reads           readsOne     changes        other uses
 //     '/app/*'      that key        that key     that key       that key
@@ -25,7 +25,7 @@ extension Invocation {
     return invocation
   }
 
-  /// Applies the rules to one argument. A command calls this itself only if it must first find out which that is.
+  /// Resolves one key argument. Commands call this directly if they only learn at run time which argument is a key.
   package func resolvingTypedKey(at index: Int, for use: Parameter.KeyUse, isTriedAsTyped: Bool = false) async throws
     -> Invocation
   {
@@ -65,21 +65,21 @@ extension Invocation {
       }
     }
     if use == .readsOne, invocation.isPattern(at: index) { try await invocation.useOnlyMatch(at: index) }
-    // `mkdir` has no other way to make a directory.
+    // A destination that `mkdir` has declared is a directory, even though it has no keys yet.
     if use == .receives, !selectsMany, session.declaredDirectories.contains(DirectoryPath.prefix(of: word.data)) {
       invocation.words[index].bytes = Array(DirectoryPath.prefix(of: word.data))
     }
     return invocation
   }
 
-  /// Brackets are as common in names as in patterns, so a name that was copied from elsewhere may have been meant.
+  /// Tells the user if a pattern with brackets is also the literal name of an existing key, such as `/pages/[id]`.
   private func informOfKey(namedLikePattern word: Word, as parameter: Parameter) async {
     guard word.bytes.contains(UInt8(ascii: "[")), await exists(word.data, as: parameter, at: viewpoint.revision) == true
     else { return }
     inform("\(word.shown) is a pattern here; for the key or directory of that name, type \(Quoting.name(word.bytes))")
   }
 
-  /// For the arguments in which `DIR/` is not a directory.
+  /// Rejects or explains a trailing slash in the name of a lock or permission, where it doesn't select a directory.
   private func explainFinalSlash(of word: Word, as parameter: Parameter) throws(ShellError) {
     let name = Quoting.name(word.bytes)
     switch parameter.subject {
@@ -146,7 +146,7 @@ extension Invocation {
     words[index].rewrite(to: Array(match.last == DirectoryPath.separator ? match.dropLast() : match))
   }
 
-  /// A line that was tried at the prompt must not silently do nothing in a script.
+  /// Prints a note if a script's wildcard, which the prompt would expand, is taken literally and selects no key.
   private func noteLiteralWildcard(at index: Int, for use: Parameter.KeyUse) async throws(ShellError) {
     let word = words[index]
     let parameter = command.parameter(at: index)
@@ -166,10 +166,10 @@ extension Invocation {
   package var waitsForLiteralDirectory: Bool {
     guard !command.effects.isDisjoint(with: Session.waitingEffects), words.count == 1 else { return false }
     let parameter = command.parameter(at: 0)
-    return words[0].endsBare && words[0].bytes.last == DirectoryPath.separator && parameter.kind == .key
-      && !parameter.isPrefix
-      && parameter.use == .reads && !flags[Scope.prefix] && !flags[Scope.directory] && session.mode != .oneShot
-      && !session.expandsPatterns && !session.settings.isEtcdctlLine
+    let endsInSlash = words[0].endsBare && words[0].bytes.last == DirectoryPath.separator
+    let readsKey = parameter.kind == .key && !parameter.isPrefix && parameter.use == .reads
+    guard endsInSlash, readsKey, !flags[Scope.prefix], !flags[Scope.directory] else { return false }
+    return session.mode != .oneShot && !session.expandsPatterns && !session.settings.isEtcdctlLine
   }
 
   private func noteLiteralDirectory() async {
@@ -181,7 +181,7 @@ extension Invocation {
   }
 
   package func noMatch(for word: Word) -> ShellError {
-    // The prompt has already said so if such a key exists.
+    // At the prompt, `informOfKey(namedLikePattern:as:)` has already given this advice.
     let mayBeName = !session.isAttended && word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "["))
     let remedy = mayBeName ? "if this is a key's name, quote it" : nil
     return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word)

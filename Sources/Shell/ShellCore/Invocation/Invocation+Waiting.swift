@@ -1,21 +1,24 @@
 import EtcdAPI
 import ShellTerminal
 
-// A command that waits tells its user whenever it can't see what it is waiting for.
+// Status messages for commands that wait, such as `watch` and `lock`.
 extension Invocation {
   /// Begins the lines of a background job: `[1] `.
   package var jobLabel: String { jobNumber.map { "[\($0)] " } ?? "" }
 
   /// Prints a note about a wait on standard error, as it happens.
   package func informWhileWaiting(_ text: String) {
-    // A script's output is held back while it runs a program, which may take hours.
+    // A script's job bypasses buffering, because output is held back for as long as the script runs a program.
     guard isBackground, session.mode == .script else { return console.writeErrorLine(jobLabel + text) }
     session.console.writeAtOnce((jobLabel + text).escapingControls + "\n")
   }
 
-  /// Returns an outage that is reported with these words.
+  /// Creates an outage tracker that prints `problem` when the outage begins, and `recovery` when it ends.
   package func outage(_ problem: String, endingWith recovery: String) -> Outage {
-    Outage { reason in informWhileWaiting(reason.map { Self.text(of: problem, because: $0) } ?? recovery) }
+    Outage { reason in
+      guard let reason else { return informWhileWaiting(recovery) }
+      informWhileWaiting(Self.text(of: problem, because: reason))
+    }
   }
 
   /// Runs a task that waits. If that takes more than a moment, prints what it is waiting for.

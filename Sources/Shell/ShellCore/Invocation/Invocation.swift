@@ -14,7 +14,7 @@ package struct Invocation: Arguments, Sendable {
   package let wordsBeforeDashes: Int?
   /// The here-document for a flag that names standard input as its file, as in `diff --with - <<E`.
   package private(set) var documentForFlag: Word?
-  /// The command in the last words of a wrapper.
+  /// The command that a wrapper such as `time` or `let` runs.
   package var inner: CommandTable.Parsed? { nesting?.inner }
   private let nesting: CommandTable.Parsed.Nesting?
   private let redirection: Redirection?
@@ -22,9 +22,9 @@ package struct Invocation: Arguments, Sendable {
   let jobNumber: Int?
   package var isBackground: Bool { jobNumber != nil }
   package let session: Session
-  /// Receives the output: the session's console, or a page at the prompt.
+  /// Receives the output: the session's console, a pager, or the target of a redirection.
   package let console: Console
-  /// The session's position when the command was typed, at the revision that the line names if it reads keys.
+  /// The directory and revision that the command works from. For a read, `--rev` overrides the session's revision.
   package internal(set) var viewpoint: Viewpoint
   /// All flags, for commands that pass them on.
   package internal(set) var flags: FlagValues
@@ -32,7 +32,7 @@ package struct Invocation: Arguments, Sendable {
   var patterns: [Int: KeyFilter] = [:]
   /// Nil without `--exclude`.
   var exclusions: Exclusions?
-  /// True if the first argument may turn out to be an inexact name.
+  /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
   private let release = ServerRelease()
   /// The pipe, file or view that gets the output, for a command that runs another one; nil if there is none.
@@ -59,9 +59,8 @@ package struct Invocation: Arguments, Sendable {
     self.divertedOutput = divertedOutput
     self.etcd = etcd
     if !parsed.flags.isEmpty, let index = parsed.words.firstIndex(where: { $0.origin == .hereDocument }),
-      parsed.flags.inOrder(command.flags.filter { $0.kind == .file }).contains(where: {
-        Word($0.value.bytes).text == "-"
-      })
+      parsed.flags.inOrder(command.flags.filter { $0.kind == .file })
+        .contains(where: { Word($0.value.bytes).text == "-" })
     {
       documentForFlag = parsed.words[index]
       words.remove(at: index)
@@ -113,7 +112,8 @@ package struct Invocation: Arguments, Sendable {
 
   /// True if the command has put a key without learning what it replaced.
   package var hasWrittenBlindly: Bool {
-    (etcd as? WriteRecorder)?.write?.commits.contains { $0.replaced == nil } == true
+    guard let write = (etcd as? WriteRecorder)?.write else { return false }
+    return write.commits.contains { $0.replaced == nil }
   }
 
   /// The release of etcd that the server runs.
@@ -133,7 +133,7 @@ package struct Invocation: Arguments, Sendable {
   package var conventions: Conventions { session.conventions }
   package var isAttended: Bool { session.isAttended }
 
-  // For the flags that most lines ask for. Across modules, the generic subscript looks up its types at each call.
+  // Faster, non-generic overloads: across modules, the generic subscript looks up type metadata on every call.
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
   package subscript(flag: TypedFlag<Int64>) -> Int64 { given(flag) ?? flag.fallback }
 

@@ -45,6 +45,6 @@ extension Invocation {
     }
   }
 
-  /// The same for a command without `--from-key`.
+  /// The range that the first words name, for a command that has no `--from-key` flag.
   package func keyRange() throws(ShellError) -> KeyRange { keyRange(try KeyScope(self)) }
 }

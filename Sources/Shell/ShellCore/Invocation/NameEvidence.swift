@@ -2,20 +2,21 @@ import Essentials
 import EtcdAPI
 import Keyspace
 
-/// What exists under a typed name, and under the names that the user may have meant. One round trip finds all of it.
+/// Key counts for a typed name and for similar names, used to detect a missing leading slash or a directory.
 struct NameEvidence {
   private static let slash = Data([DirectoryPath.separator])
 
   let name: Data
   let isPrefix: Bool
   let mayLackSlash: Bool
-  /// For each of ``ranges``; nil if the user is not permitted to find out.
+  /// The number of keys in each of ``ranges``; nil where the user has no read permission.
   var counts: [Int64?] = []
 
   var ranges: [KeyRange] {
     var all = [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))]
     if isPrefix { all.append(KeyRange(prefix: name)) }
-    for other in mayLackSlash ? [Self.slash + name, outermost, Self.slash + outermost] : [] {
+    guard mayLackSlash else { return all }
+    for other in [Self.slash + name, outermost, Self.slash + outermost] {
       all += ranges(of: other).filter { !all.contains($0) }
     }
     return all
@@ -29,7 +30,7 @@ struct NameEvidence {
     return exists(Self.slash + name) || (exists(Self.slash + outermost) && !exists(outermost))
   }
 
-  /// A role for a directory usually doesn't cover the key of the same name.
+  /// True if the name is a directory but not a key, or if the user may read only the directory.
   var isOnlyDirectory: Bool {
     guard let inside = count(in: KeyRange(prefix: DirectoryPath.prefix(of: name))) else { return false }
     guard let own = count(in: KeyRange(key: name)) else { return true }
@@ -37,11 +38,14 @@ struct NameEvidence {
   }
 
   /// True if keys begin with the name, although no key or directory has it.
-  var isOnlyPrefix: Bool { counts.prefix(2).allSatisfy { $0 == 0 } && count(in: KeyRange(prefix: name)) ?? 0 > 0 }
+  var isOnlyPrefix: Bool {
+    let keyAndDirectoryCounts = counts.prefix(2)
+    return keyAndDirectoryCounts.allSatisfy { $0 == 0 } && (count(in: KeyRange(prefix: name)) ?? 0) > 0
+  }
 
   private var outermost: Data { DirectoryPath.entry(of: name, below: Data()).name }
 
-  private func exists(_ name: Data) -> Bool { ranges(of: name).contains { count(in: $0) ?? 0 > 0 } }
+  private func exists(_ name: Data) -> Bool { ranges(of: name).contains { (count(in: $0) ?? 0) > 0 } }
 
   private func ranges(of name: Data) -> [KeyRange] {
     if isPrefix || name.last == DirectoryPath.separator { return [KeyRange(prefix: name)] }

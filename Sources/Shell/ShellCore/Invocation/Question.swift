@@ -8,9 +8,9 @@ package struct Question: Sendable {
   package var text: String
   /// Printed before the question, with control characters already escaped.
   package var facts: [String]
-  /// Gives every line of which the facts are a summary; nil if they leave nothing out.
+  /// Prints the full list that ``facts`` summarizes, when the user answers `l`. Nil if the facts are complete.
   package var listAll: (@Sendable (_ show: (String) -> Void) async throws -> Void)?
-  /// True if Enter alone means yes, for a question whose yes writes nothing.
+  /// True if pressing Enter means yes. Use this only if confirming writes nothing.
   package var isYesByDefault = false
 
   package init(_ text: String, facts: [String] = []) {
@@ -18,11 +18,11 @@ package struct Question: Sendable {
     self.facts = facts
   }
 
-  /// Asks in the place of the prompt, for the commands that a full-screen view runs. A keystroke is easily made
-  /// by accident, so even a single-key write needs confirmation there.
+  /// Set while a full-screen view runs a command, so that the view asks the question. A keystroke is easily made by
+  /// accident, so even a single-key write needs confirmation there.
   @TaskLocal package static var askInView: Asker?
 
-  /// A class, because optimised code of Swift 6.3 crashes when it binds a task-local value that is an async function.
+  /// Wraps the closure in a class, because optimised Swift 6.3 code crashes if a task-local is an async function.
   package final class Asker: Sendable {
     let ask: @Sendable (Question) async -> Bool
 

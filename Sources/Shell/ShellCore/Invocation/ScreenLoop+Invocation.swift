@@ -3,8 +3,8 @@ import ShellLanguage
 import ShellTerminal
 
 extension ScreenLoop {
+  /// - Parameter remedy: the advice to show if full-screen output is unavailable.
   /// - Throws: if the session has no terminal that can move its cursor.
-  /// - Parameter remedy: the commands that do without one.
   package convenience init(for invocation: Invocation, remedy: String) throws(ShellError) {
     let session = invocation.session
     guard session.console.isTerminal, !invocation.audience.isPipe, LineEditor.isPossible() else {

@@ -4,8 +4,8 @@ import Keyspace
 import ShellLanguage
 import ShellOutput
 
-/// A clock in the history of a Kubernetes cluster, from before a prompt was opened. The scheduler, the nodes and others
-/// renew their leases every few seconds, and write the time into them.
+/// Maps times to revisions in a Kubernetes cluster. etcd stores no timestamps, but Kubernetes components renew their
+/// Lease objects every few seconds, and each renewal contains the time.
 ///
 ///     revision of /registry/leases/kube-system/kube-scheduler     812        845        877
 ///     renewTime                                                   10:00:00   10:00:02   10:00:04
@@ -35,7 +35,7 @@ package struct KubernetesClock {
     newest = found.header.revision
   }
 
-  /// The times of the revisions between the renewals that the history still has.
+  /// The revision and time of each renewal that has not been compacted.
   package func times() async -> RevisionTimes {
     var times = RevisionTimes()
     _ = try? await KeyHistory(range: KeyRange(key: key), etcd: etcd).read { entry in
@@ -45,12 +45,12 @@ package struct KubernetesClock {
     return times
   }
 
-  /// The last renewal up to a time. Later revisions may be from after that time, although no renewal lies between.
+  /// Finds the last renewal at or before `time` by binary search.
   ///
   /// - Returns: nil if the history doesn't reach back that far.
   package func renewal(before time: ClockTime) async -> (revision: Int64, time: ClockTime)? {
     let oldest = await etcd.oldestRevision() ?? 1
-    // The lease may be younger than the history.
+    // The lease may have been created after the oldest available revision.
     guard let start = try? await etcd.range(.with { $0.key = key }).kvs.first?.createRevision else { return nil }
     var low = max(oldest, start)
     var high = newest
@@ -59,7 +59,8 @@ package struct KubernetesClock {
       guard let then = await renewal(upTo: middle) else { return nil }
       if then.time <= time { low = middle } else { high = middle - 1 }
     }
-    return await renewal(upTo: low).flatMap { $0.time <= time && $0.revision >= oldest ? $0 : nil }
+    guard let found = await renewal(upTo: low), found.time <= time, found.revision >= oldest else { return nil }
+    return found
   }
 
   static func note(revision: Int64, renewed: ClockTime, for time: ClockTime) -> String {

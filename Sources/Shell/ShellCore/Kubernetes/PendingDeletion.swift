@@ -13,7 +13,7 @@ package struct PendingDeletion: Sendable {
   private let time: String
   package var lastRevisionWithoutMark: Int64?
 
-  /// Nil for any other value.
+  /// Returns nil unless the value is a Kubernetes object with a `deletionTimestamp`.
   package init?(_ kv: KeyValue) {
     guard KubernetesObject.mayBe(kv.value),
       let time = KubernetesObject(kv.value)?.document["metadata"]?["deletionTimestamp"]?.string
@@ -22,7 +22,7 @@ package struct PendingDeletion: Sendable {
     self.time = time
   }
 
-  /// Goes back through the key's history, which may have been compacted.
+  /// Searches the key's history backwards to set ``lastRevisionWithoutMark``, unless that revision is compacted.
   package mutating func findLastRevisionWithoutMark(before kv: KeyValue, in history: any Etcd) async {
     var revision = kv.modRevision - 1
     while revision > 0, let earlier = try? await history.readablePair(key, at: revision) {

@@ -46,6 +46,6 @@ extension Invocation {
 }
 
 extension Session {
-  /// True if the etch that started this program has a single node.
+  /// True if this process runs under `etch -- PROGRAM`, and the parent has a single node instead of a cluster.
   var isParentWithoutLab: Bool { usesNodeOfParent && environmentVariable(LabSocket.variable) == nil }
 }

@@ -1,7 +1,7 @@
 import ShellLanguage
 
 extension CommandTable {
-  /// No command begins this far into a line. Without a limit, a line of words such as `!a` would take quadratic time.
+  /// After this many words, `!` is always text. Otherwise a long line of words like `!a` would take quadratic time.
   private static let wrapperWordLimit = 256
 
   /// The rule that makes `!` start a system shell line wherever a command can begin.
@@ -18,8 +18,8 @@ extension CommandTable {
     return allowsSpaceAfterExclamationMark(after: words) ? .systemLine : .systemLineIfAttached
   }
 
-  /// Existing scripts rely on two readings of a `!` that is followed by a space. In `let x = ! ls -l` and
-  /// `assert --fails ! ls -l` it takes the rest of the line. Elsewhere it takes one argument: `time ! 'ls -l' > FILE`.
+  /// True if `!` followed by a space takes the rest of the line, as in `let x = ! ls -l` and `assert --fails ! ls -l`.
+  /// Elsewhere it takes one argument, as in `time ! 'ls -l' > FILE`. Existing scripts rely on both forms.
   private func allowsSpaceAfterExclamationMark(after words: [Word]) -> Bool {
     guard let first = words.first, let last = words.last, let wrapper = self[fullFirst(first.text)] else {
       return false

@@ -2,7 +2,7 @@ import Platform
 import ShellLanguage
 import ShellTerminal
 
-/// The file in `watch /app/ > FILE &`. etch writes it without a system shell, which Ctrl-C at the prompt would end.
+/// The output file of a job, as in `watch /app/ > FILE &`. etch writes it directly, since Ctrl-C would kill a shell.
 final class JobFile: Console.Sink {
   private let path: String
   private let descriptor: Int32
@@ -11,7 +11,7 @@ final class JobFile: Console.Sink {
 
   /// Opens the file for the next job.
   init(_ path: String, after sign: Word, in session: Session) throws(ShellError) {
-    // Jobs must leave Dispatch a descriptor for a timer, and one without which its thread monitor crashes on Linux.
+    // Besides the file, Dispatch needs one descriptor for a timer, and one for its thread monitor on Linux.
     do { try requireDescriptors(3) } catch { throw Self.failure(writing: path, error.code) }
     // Without O_NONBLOCK, this would wait for the reader of a named pipe.
     let flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK

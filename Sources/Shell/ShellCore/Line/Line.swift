@@ -35,7 +35,7 @@ package struct Line: Sendable {
       tailCount = reader.tailCount ?? 0
     } catch {
       command = .failure(error)
-      tailCount = reader.tailCount ?? statement.words.dropFirst().drop { $0.sign == nil }.count
+      tailCount = reader.tailCount ?? statement.words.dropFirst().drop(while: { $0.sign == nil }).count
     }
     self.statement = statement
     isVariableMissing = reader.isVariableMissing
@@ -44,8 +44,7 @@ package struct Line: Sendable {
     words = reader.words
   }
 
-  /// The fast path for a write without variables or operators, of which a script may have millions. Nil for other
-  /// lines.
+  /// A fast path for a `put` or `del` without variables or operators. Returns nil for any other statement.
   init?(plain statement: Statement, _ table: CommandTable) {
     let words = statement.words
     guard statement.tail == nil, !statement.isBackground, !words.isEmpty,
@@ -74,11 +73,11 @@ package struct Line: Sendable {
 
   /// The error without the line's secrets.
   package func masked(_ error: any Error, in session: Session) -> any Error {
-    let isAsked = words.prefix { $0.text != "--" }.contains {
+    let hasShowSecretsFlag = words.prefix { $0.text != "--" }.contains {
       $0.looksLikeFlag && $0.text == "--\(GlobalFlags.showSecrets.flag.name)"
     }
-    return SecretMask(words, table: session.table, showsValues: isAsked || session.settings.showsSecrets).applied(
-      to: error)
+    let mask = SecretMask(words, table: session.table, showsValues: hasShowSecretsFlag || session.settings.showsSecrets)
+    return mask.applied(to: error)
   }
 }
 
@@ -107,15 +106,5 @@ extension Word {
     guard endsBare, let last = bytes.last else { return true }
     return ![UInt8(ascii: ";"), UInt8(ascii: "&"), UInt8(ascii: "|"), UInt8(ascii: "<"), UInt8(ascii: ">")]
       .contains(last)
-  }
-
-  /// The pipe or redirection operator that this word spells; its command may still treat it as text.
-  ///
-  /// Nil for a command-line argument, which must have been quoted to get past the calling shell.
-  package var sign: Statement.Tail.Operator? {
-    guard bytes.count <= 2, let first = bytes.first, "|<>".utf8.contains(first), origin == .bare, endsBare else {
-      return nil
-    }
-    return Statement.Tail.Operator(rawValue: text)
   }
 }

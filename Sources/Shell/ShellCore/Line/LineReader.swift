@@ -91,7 +91,7 @@ struct LineReader {
   private mutating func refuseTrailingOperator(after parsed: CommandTable.Parsed) throws(ShellError) {
     let last = words[words.count - 1]
     guard last.joinsCommands, parsed.redirection != nil || !table.takesAsText(last, in: parsed) else { return }
-    // A warning would say that the operator is treated as text.
+    // Drop the warning that the operator is treated as text, which would contradict the error.
     warnings.removeAll { $0.problem.line == last.line && $0.problem.column == last.column }
     throw .trailingOperator(last)
   }
@@ -250,6 +250,7 @@ struct LineReader {
     case .requests where before.last(where: { $0.isKeyword("if") || $0.isKeyword("then") })?.text == "if": break
     default: return false
     }
+    // The previous word is a value if it follows a comparison operator.
     let isValue = before.dropLast().last?.bytes.last.map("=<>".utf8.contains) ?? false
     return before.last?.bytes.last == UInt8(ascii: ")") && !isValue
   }
@@ -266,30 +267,30 @@ struct LineReader {
   private mutating func remedy(forOperatorAsTextAt index: Int, in head: CommandTable.Head) throws(ShellError) -> String?
   {
     let command = head.parsed.command
-    let keep = "if you mean a literal \(words[index].text), quote it to silence this warning"
+    let quotingAdvice = "if you mean a literal \(words[index].text), quote it to silence this warning"
     let next = index + 1 < words.count ? words[index + 1] : nil
     let isLast = next?.looksLikeFlag ?? true
     switch command.syntax {
     case .literal:
       guard command.maximumWords == .max else { return nil }
-      if next?.isKeyword("put") == true { return "to store the text, use `put KEY VALUE`; \(keep)" }
-      return "to pipe or redirect, use the system shell: `!\(command.name) …`; \(keep)"
+      if next?.isKeyword("put") == true { return "to store the text, use `put KEY VALUE`; \(quotingAdvice)" }
+      return "to pipe or redirect, use the system shell: `!\(command.name) …`; \(quotingAdvice)"
     case .requests, .comparisons:
       let endsClause = isLast || [";", "and", "then", "else"].contains { next?.isKeyword($0) == true }
-      return index > head.end && endsClause ? keep : nil
+      return index > head.end && endsClause ? quotingAdvice : nil
     case .usual, .programAfterDashes:
       try expandVariables(upTo: index, for: command)
       var before = head.parsed
       try before.readArguments((head.earlyFlags + words[head.end..<index])[...], globals: table.commonFlags)
       if command.effects.contains(.runsPrograms), before.wordsBeforeDashes != nil {
-        return "to pipe or redirect, run the program with `-- sh -c '…'`; \(keep)"
+        return "to pipe or redirect, run the program with `-- sh -c '…'`; \(quotingAdvice)"
       }
       guard before.words.count < command.maximumWords else { return nil }
       let parameter = command.parameters[min(before.words.count, command.parameters.count - 1)]
       // `grep > /app` searches for `>`, but `get > FILE` lacks its key.
-      if before.words.isEmpty { return parameter.kind == .text && !parameter.isOptional ? keep : nil }
+      if before.words.isEmpty { return (parameter.kind == .text && !parameter.isOptional) ? quotingAdvice : nil }
       let takesAnyText = parameter.kind == .value || (parameter.kind == .key && !parameter.isRepeated)
-      return isLast && takesAnyText ? keep : nil
+      return isLast && takesAnyText ? quotingAdvice : nil
     case .wrapper, .assignment, .quotation, .definition: return nil
     }
   }
@@ -390,7 +391,7 @@ extension Command {
   /// True if the command's word is a line for the system shell.
   package var runsSystemLine: Bool { syntax == .literal && effects.contains(.runsPrograms) }
 
-  /// The number of words that a flag before a command takes with its value; nil if the word is no such flag.
+  /// For a flag that a command follows, such as `--fails`: 2 if its value is a separate word, else 1. Otherwise nil.
   fileprivate func wordCount(ofFlagBeforeCommand word: Word) -> Int? {
     let name = word.text.prefix { $0 != "=" }
     guard word.looksLikeFlag, let flag = flags.first(where: { $0.role == .command && name == "--\($0.name)" }) else {

@@ -2,19 +2,19 @@ import Platform
 
 /// Rewrites a line for the system shell so that it fails if a program in the middle of a pipeline fails.
 ///
-/// `pipefail` would also fail it for a `grep` without a match and for a program whose reader exits early, and not every
-/// `sh` has it.
+/// `pipefail` is no substitute: not every `sh` has it, and it also fails for `grep` without a match and for `| head`.
 struct PipelineCheck: Sendable {
   let text: String
-  /// Has one file for each reader that may exit early. The file is emptied when that reader exits.
+  /// Holds a marker file for each reader that may exit early, such as `head`. The file is emptied when it exits.
   private let directory: String?
   private let markerFiles: Set<String>
 
-  /// Each command of a pipeline runs in a subshell, which can reach the line's own shell only by a signal.
+  /// The shell functions that the rewritten line calls. They run in subshells, so they report a failure with SIGUSR1.
   ///
-  /// Status 141 means SIGPIPE. A closed pipe makes Python exit with 1 or 120, curl with 23, and xargs with 123 or 125.
-  /// There is no race: a subshell keeps its end of the pipe open until `etch_read` or `etch_check` has returned.
-  /// `etch_mark` appends, because several commands share one file, which must not be empty even for a moment.
+  /// - `etch_mark FILE` fills a marker file. It appends, because a shared file must never be empty in between.
+  /// - `etch_read FILE COMMAND…` runs a reader, and empties its marker file before the pipe closes.
+  /// - `etch_check STATUS NAME ALLOWED FILE` fails the line unless the status is allowed or 141 (SIGPIPE). Once the
+  ///   reader has exited, it also accepts the broken-pipe statuses of Python (1, 120), curl (23) and xargs (123, 125).
   private static let functions = """
     trap 'exit 1' USR1; \
     etch_mark() { printf reading 2>/dev/null >>"$1" || true; }; \
@@ -37,6 +37,7 @@ struct PipelineCheck: Sendable {
       let rest = String(decoding: bytes[range.upperBound...], as: UTF8.self)
       var opening = " { "
       var marker = "''"
+      // Look for a later command in the pipeline that may exit early: `head`, `grep -q` or `grep -m`.
       if let beforeReader = rest.prefixMatch(of: /[^;&]*?\|(?=\s*(?:head\b|grep -\w*[qm]))/)?.output {
         let reader = range.upperBound + beforeReader.utf8.count
         directory = directory ?? UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")

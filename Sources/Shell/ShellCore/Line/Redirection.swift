@@ -40,9 +40,7 @@ package final class Redirection: Sendable {
     throw ShellError(error.message, status: error.status, at: input)
   }
 
-  private var isPipe: Bool {
-    output?.sign.sign == .pipe
-  }
+  private var isPipe: Bool { output?.sign.sign == .pipe }
 
   /// - Parameters:
   ///   - output: receives the output of the last program; nil for the process's own.
@@ -57,7 +55,7 @@ package final class Redirection: Sendable {
     let effects = parsed.allEffects
     let name = isPipe ? "the external program" : "the output file"
     if try HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
-      // Even a read has to run, because its failure would stop the script.
+      // The dry run skips the redirection, but still runs the command, because its failure would stop the script.
       try await invoke(Console(sink: DiscardedOutput(errors: session.console), to: .redirection()))
     } else if parsed.isBackground {
       let file = try JobFile(line.paths(with: session.variables).first ?? "", after: sign, in: session)
@@ -79,8 +77,8 @@ package final class Redirection: Sendable {
     session.console.flush()
     session.console.lendTerminal()
     defer { session.console.takeTerminalBack() }
-    // A program such as `head` may end first. As with SIGPIPE, that ends the command when it prints more, but never in
-    // the middle of a write. A watch ends at once, since its next event may never come.
+    // If a program such as `head` exits first, the command is cancelled at its next output, as with SIGPIPE, unless it
+    // changes the cluster. A watch is cancelled at once, since its next event may never come.
     let canceller = TaskCanceller<Void, any Error>()
     let isEndless = effects.contains(.keepsRunning)
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
@@ -92,7 +90,7 @@ package final class Redirection: Sendable {
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }
-    // A command that fails before it prints anything starts no program, and so leaves its file as it was.
+    // Other commands start the program at their first output, so that an early failure leaves the file unchanged.
     if isWaiting { _ = sink.program }
     let replacedFile = line.files(with: session.variables, onlyReplaced: true).last
     var spool: OutputSpool?
@@ -103,7 +101,7 @@ package final class Redirection: Sendable {
     }
     let console = Console(
       sink: spool ?? sink, to: .redirection(replacedFile: replacedFile, isPlain: output?.isPlain == true && isStrict))
-    // `del --prev-kv > FILE` must not lose the only copy. The system shell still runs, and reports the file.
+    // Skip `del --prev-kv > FILE` if the old values can't be saved. The system shell still runs and prints the error.
     let isSkipped = effects.onlyChangesCluster && line.isFileUnwritable(with: session.variables)
     let command = canceller.start {
       Task(executorPreference: session.node.executor) { if !isSkipped { try await invoke(console) } }
@@ -143,7 +141,7 @@ package final class Redirection: Sendable {
 }
 
 extension Effects {
-  /// True for a write or a transaction, but not for a program or a script, which may create its output's directory.
+  /// True for a write or a transaction. False for a program or script, which might create the output's directory.
   fileprivate var onlyChangesCluster: Bool {
     (writes || contains([.runsLines, .readsKeys])) && !contains(.runsPrograms)
   }
@@ -155,7 +153,7 @@ extension Effects {
 }
 
 extension Result<Void, any Error> {
-  /// `diff --exit-code` fails after it has printed its whole result.
+  /// True after success, or after a failure that follows the complete output, as with `diff --exit-code`.
   fileprivate var hasCompleteOutput: Bool {
     if case .failure(let error) = self { error is ExitAfterReport } else { true }
   }
@@ -174,7 +172,7 @@ private final class FileInput: LineInput {
   let path: String
   private let file: OneShotInput
   private let outer: any LineInput
-  /// `repeat` reads the value once per run.
+  /// The cached contents, because `repeat` asks for them on every run.
   private let value = Mutex<[UInt8]?>(nil)
 
   init(_ name: Word, outer: any LineInput) throws(ShellError) {
@@ -187,7 +185,7 @@ private final class FileInput: LineInput {
     }
   }
 
-  /// Unlike etch, other programs expect a descriptor that blocks.
+  /// Opens the file again in blocking mode, which other programs expect.
   func openForProgram() -> Int32? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     return descriptor < 0 ? nil : descriptor

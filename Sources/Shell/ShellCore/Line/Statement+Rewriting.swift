@@ -19,8 +19,8 @@ extension Statement {
     return statement
   }
 
-  /// The statement with the error's missing slash; nil if the error is not about one of the command's words. It omits
-  /// `--yes`, because the user has not agreed to change the keys that it now selects.
+  /// Inserts the slash that the error reports as missing; nil if the error is not about one of the command's words.
+  /// Removes `--yes`, because the user has not agreed to change the keys that the corrected statement selects.
   package func corrected(for error: ShellError) -> Statement? {
     guard let offset = error.missingSlashOffset,
       let index = commandWords.lastIndex(where: { $0.line == error.line && $0.column == error.column }), index > 0
@@ -29,8 +29,8 @@ extension Statement {
     statement.words[index].bytes.insert(UInt8(ascii: "/"), at: offset)
     let command = statement.commandWords
     let beforeDashes = command.prefix { $0.text != "--" }
-    let asking = beforeDashes.filter { $0.text != "--yes" && $0.text != "-y" }
-    return statement.replacingCommand(with: asking + command.dropFirst(beforeDashes.count))
+    let withoutYes = beforeDashes.filter { $0.text != "--yes" && $0.text != "-y" }
+    return statement.replacingCommand(with: withoutYes + command.dropFirst(beforeDashes.count))
   }
 
   package var withoutTrailingSemicolon: Statement {
@@ -58,7 +58,7 @@ extension Statement {
 }
 
 extension Word {
-  /// The words as one, with spaces between them. Nil if that would lose some of what was typed.
+  /// Joins words with spaces. Returns nil if one is a here-document, or has lost quotes that were meant literally.
   package init?(joining words: ArraySlice<Word>) {
     guard words.allSatisfy({ $0.verbatim == nil && $0.origin != .hereDocument }) else { return nil }
     if words.count == 1 {
@@ -93,7 +93,7 @@ extension Word {
     return word
   }
 
-  /// Quoted words stay quoted, so that they don't become operators or patterns.
+  /// The word as a user would type it. Quoted parts stay quoted, so that they don't become operators or patterns.
   package var sourceText: String {
     if template == .json || template == .jsonWithGaps { return text }
     guard variableParts.isEmpty else { return Quoting.quoted(self) }

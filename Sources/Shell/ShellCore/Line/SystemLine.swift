@@ -7,6 +7,7 @@ import ShellLanguage
 /// files that it writes.
 package struct SystemLine: Sendable {
   let text: String
+  /// True if the line was generated for `> FILE` or `>> FILE`.
   private(set) var isOnlyFile = false
   private let outline: SystemLineOutline
 
@@ -17,7 +18,7 @@ package struct SystemLine: Sendable {
 
   /// The line that puts its input into a file.
   init(_ sign: Statement.Tail.Operator, file text: String) {
-    // The script may have a variable named PATH.
+    // `command -p` finds `cat` even if the script has set a variable named PATH.
     self.init("command -p cat \(sign.rawValue) \(text)")
     isOnlyFile = true
   }
@@ -29,7 +30,7 @@ package struct SystemLine: Sendable {
     paths(with: variables, onlyReplaced: onlyReplaced).filter { !$0.hasPrefix("/dev/") }
   }
 
-  /// The same, including devices.
+  /// The targets of `>` and `>>`, including devices, with their variables expanded.
   func paths(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
     let targets = outline.targets.filter { !onlyReplaced || !$0.isAppended }
     return targets.map { target in
@@ -42,7 +43,7 @@ package struct SystemLine: Sendable {
     }
   }
 
-  /// A variable in the name of such a file that neither etch, the environment nor the line itself sets.
+  /// The first variable in a target's name that is set neither by etch, the environment nor the line itself.
   func unknownName(in variables: Variables) -> String? {
     let words = text.split { !$0.isLetter && !$0.isNumber && !"_${".contains($0) }
     return outline.targets.flatMap(\.name.references).map(\.name).first {
@@ -59,7 +60,9 @@ package struct SystemLine: Sendable {
     return first.files(with: variables).contains { path in
       if path.contains(where: "$~*?[{".contains) { return false }
       let isDirectory = access(path + "/", F_OK) == 0
-      return isDirectory || access(access(path, F_OK) == 0 ? path : PosixDisk.folder(of: path), W_OK) != 0
+      if isDirectory { return true }
+      let exists = access(path, F_OK) == 0
+      return access(exists ? path : PosixDisk.folder(of: path), W_OK) != 0
     }
   }
 

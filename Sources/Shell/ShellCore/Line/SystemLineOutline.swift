@@ -26,7 +26,7 @@ struct SystemLineOutline: Sendable {
     var levels = [Level(listStart: 0, commandStart: 0)]
     var quote: UInt8?
     var targetStart: Int?
-    // A `|` means something else in these, and a function or a here-document would need a real parser.
+    // Stop looking for pipes at `case`, `((`, `[[`, a function or a here-document, which would need a real parser.
     let unsupportedStart = text.firstMatch(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/).map {
       text.utf8[..<$0.range.lowerBound].count
     }
@@ -34,7 +34,7 @@ struct SystemLineOutline: Sendable {
     var isFirstList = true
     for (index, byte) in bytes.enumerated() {
       let before = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
-      if isEscaped || byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'") {
+      if isEscaped || (byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'")) {
         isEscaped.toggle()
       } else if quote != nil {
         if byte == quote { quote = nil }
@@ -58,7 +58,8 @@ struct SystemLineOutline: Sendable {
           levels.removeLast()
         } else if ";&|".utf8.contains(byte), !"<>".utf8.contains(before) {
           endCommand(at: index, in: bytes, &levels[levels.count - 1])
-          if isFirstList, levels.count == 1, levels[0].blockStarts.isEmpty, levels[0].listStart == index + 1 {
+          let endsTopLevelList = levels.count == 1 && levels[0].blockStarts.isEmpty && levels[0].listStart == index + 1
+          if isFirstList, endsTopLevelList {
             isFirstList = false
             let next = bytes[(index + 1)...].first { !" \t\n".utf8.contains($0) }
             isBackground = byte == UInt8(ascii: "&") && (next == nil || next == UInt8(ascii: "#"))
@@ -74,14 +75,17 @@ struct SystemLineOutline: Sendable {
     targets.append((name, bytes[..<range.lowerBound].suffix(2).elementsEqual(">>".utf8)))
   }
 
+  /// Handles the `;`, `&` or `|` at `index`: tracks the blocks that the command opens or closes, and records a pipe.
   private mutating func endCommand(at index: Int, in bytes: [UInt8], _ level: inout Level) {
     let command = String(decoding: bytes[level.commandStart..<index], as: UTF8.self)
     let keywords =
       command.prefixMatch(of: /(?:\s*(?:if|elif|while|until|then|else|do|\{|!)\s)*/)?.output ?? command.prefix(0)
     var start = level.commandStart + keywords.utf8.count
-    var lead = keywords
-    if let loop = command[keywords.endIndex...].prefixMatch(of: /\s*for\s/) { lead = command[..<loop.range.upperBound] }
-    for opening in lead.matches(of: /(?:^|\s)(?:if|while|until|for|\{)(?=\s)/) {
+    var openers = keywords
+    if let loop = command[keywords.endIndex...].prefixMatch(of: /\s*for\s/) {
+      openers = command[..<loop.range.upperBound]
+    }
+    for opening in openers.matches(of: /(?:^|\s)(?:if|while|until|for|\{)(?=\s)/) {
       level.blockStarts.append(level.commandStart + command.utf8[..<opening.range.lowerBound].count)
     }
     if command.contains(/^\s*(done|fi|\})(\s|$)/) { start = level.blockStarts.popLast() ?? index }

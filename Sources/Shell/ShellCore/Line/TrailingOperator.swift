@@ -1,8 +1,8 @@
 import ShellFlags
 import ShellLanguage
 
-// A system shell reads another line after a final `&&`, `||` or `|`. If etch took that word for a key, `get /a &&`
-// would succeed as a range, and the line that it was meant to guard would run.
+// A line that ends in `&&`, `||` or `|` is rejected, unless that word is a value. Otherwise `get /a &&` would succeed
+// with `&&` as the end of a range, and the next line would run unconditionally.
 extension CommandTable {
   /// True if the command's last word is a value, a pattern or other text, which may look like an operator.
   func takesAsText(_ last: Word, in parsed: Parsed) -> Bool {
@@ -18,8 +18,9 @@ extension CommandTable {
       guard let sign = parsed.words.dropLast().last?.bytes.last else { return false }
       return "=<>".utf8.contains(sign)
     case .requests:
-      let start = parsed.words.lastIndex { $0.endsInSemicolon || $0.isKeyword("then") || $0.isKeyword("else") }
-      let words = start.map { Array(parsed.words[($0 + 1)...]) } ?? parsed.words
+      let separator = parsed.words.lastIndex { $0.endsInSemicolon || $0.isKeyword("then") || $0.isKeyword("else") }
+      var words = parsed.words
+      if let separator { words.removeSubrange(...separator) }
       guard let request = try? parse(words, globals: []), request.command.syntax == .usual else { return false }
       return takesAsText(last, in: request)
     case .usual, .wrapper, .assignment, .quotation:

@@ -12,7 +12,7 @@ extension Warning {
 }
 
 extension Session {
-  /// Replaces the variables in a word that a command has read from the script's next lines, or warns of them.
+  /// Expands the variables in a word of a command's input lines. Outside strict mode, only warns about them.
   package func filled(_ word: Word) throws(ShellError) -> Word {
     var word = word
     if settings.isStrict {
@@ -32,7 +32,7 @@ extension LineReader {
   mutating func lint(wordAt index: Int, of command: Command?) {
     if let warning = shellSyntaxWarning(forWordAt: index, of: command) { return warnings.append(warning) }
     let word = words[index]
-    // `$command /a`, `--$flag`
+    // Warn if a variable supplies the name of a command or flag, as in `$command /a` and `--$flag`.
     guard variables.areInUse, let start = word.references.first?.place.lowerBound else { return }
     let isFlag =
       word.looksLikeFlag && !word.bytes[..<start].contains(UInt8(ascii: "=")) && command?.readsFlags != false
@@ -88,20 +88,21 @@ extension LineReader {
 }
 
 extension Warning {
-  /// `<file`, `|jq`, `2>/dev/null`
+  /// A warning for an operator without a space after it: `<file`, `|jq`, `2>/dev/null`.
   fileprivate init?(attachedOperatorIn word: Word, isSecret: @autoclosure () -> Bool) {
     guard let sign = word.attachedOperator else { return nil }
     let isKnown = Statement.Tail.Operator(rawValue: sign) != nil
+    let fix = isKnown ? "add a space after the \(sign)" : "redirect the whole etch command in your system shell"
     self = .syntax(
       """
       \(isSecret() ? "this argument" : word.shown) is treated as text, not as a \
       \(sign == "|" ? "pipe" : "redirection")
       """,
-      remedy: (isKnown ? "add a space after the \(sign)" : "redirect the whole etch command in your system shell")
-        + ", or quote the argument to keep it as typed", at: word)
+      remedy: "\(fix), or quote the argument to keep it as typed", at: word)
   }
 
-  /// `get /a|jq .port`, `put /a< FILE`. Keys may contain these characters, so the following argument decides.
+  /// A warning for an operator inside a name: `get /a|jq .port`, `put /a< FILE`. Keys may contain these characters, so
+  /// a key gets the warning only if another argument follows it.
   fileprivate init?(embeddedOperatorIn parsed: CommandTable.Parsed, at index: Int) {
     let word = parsed.words[index]
     let parameters = parsed.command.parameters
@@ -128,7 +129,7 @@ extension Warning {
       at: word)
   }
 
-  /// `$(date)`, `${name:-default}`
+  /// A warning for a shell expansion that etch doesn't support: `$(date)`, `${name:-default}`.
   fileprivate init?(expansionIn word: Word) {
     let keep = "to keep the text as typed, use single quotes"
     let parts = word.variableParts.map { String(decoding: word.bytes[$0], as: UTF8.self) }
@@ -145,7 +146,7 @@ extension Warning {
     }
   }
 
-  /// A `$NAME` that is not expanded outside strict mode.
+  /// A warning for a `$NAME` that is not expanded outside strict mode.
   fileprivate init?(unexpandedVariableIn word: Word, _ variables: Variables, isSecret: @autoclosure () -> Bool) {
     if word.template == .jsonWithGaps { return nil }
     var opened = word

@@ -1,13 +1,13 @@
-/// A command line that a command passes to the system, as far as its text shows which cluster it uses.
+/// The command line of an external program, with heuristics that tell which cluster the program uses.
 package struct ExternalProgram {
   let text: String
-  /// True if it follows a pipe or redirection.
+  /// True if the program reads the command's output through a pipe or redirection.
   let readsOutput: Bool
 
-  /// True if it runs etch or etcdctl, also through `xargs`, `sh -c` or `$(…)`.
+  /// True if the command line runs etch or etcdctl, also through `xargs`, `sh -c` or `$(…)`.
   package var runsEtcdClient: Bool { !clientCalls.isEmpty }
 
-  /// True if the text names a cluster, and so does each of its calls of etch or etcdctl.
+  /// True if the command line selects a cluster with a variable, or with a flag on every call of etch or etcdctl.
   var selectsCluster: Bool {
     if text.contains(/ETCDCTL_(ENDPOINTS|CONTEXT)=/) { return true }
     let flag = /--(endpoints|context|local|ssh|data-dir|from-snapshot|replay|nodes)\b/

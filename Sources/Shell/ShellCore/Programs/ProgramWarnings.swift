@@ -4,12 +4,12 @@ import Platform
 import ShellLanguage
 import ShellTerminal
 
-/// Warns if the program of `etch -- PROGRAM` may have missed the embedded node or its seed.
+/// Warns if the program of `etch -- PROGRAM` may be using another cluster instead of the embedded node.
 package struct ProgramWarnings {
   private let session: Session
   private let isStrict: Bool
 
-  /// - Parameter isStrict: whether `--strict` was passed. `:set strict` in the seed applies only to the seed.
+  /// - Parameter isStrict: whether `--strict` was passed. `:set strict` in the setup script doesn't count.
   package init(in session: Session, isStrict: Bool) {
     self.session = session
     self.isStrict = isStrict
@@ -22,7 +22,7 @@ package struct ProgramWarnings {
       guard let value = environmentVariable(name), !value.isEmpty else { continue }
       let endpoints = Connection.endpoints(in: value)
       if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }
-      // The value may contain a password.
+      // The warning omits the value, which may contain a password.
       try session.warn(
         Warning(
           "the program inherits the environment variable \(name), which may point to another cluster",
@@ -30,7 +30,7 @@ package struct ProgramWarnings {
     }
   }
 
-  /// In strict mode, throws if the program has succeeded without using the node.
+  /// Warns about unread input and an unused node. In strict mode, success without using the node is an error.
   package func programDidExit(with status: Int32, afterSignal: Bool) throws(ShellError) {
     let wasKilled = status > 128
     if wasKilled { return }
@@ -42,8 +42,10 @@ package struct ProgramWarnings {
           remedy: "if the input contains etch commands to run before the program, add `-f -`"))
     }
     guard session.node.monitor?.hasSeenRequest == false else { return }
-    var remedy = "make the program connect to $ETCH_ENDPOINTS"
-    if !session.isReached(at: Connection.defaultEndpoints) { remedy += ", or start etch with `--listen 2379`" }
+    var remedy =
+      session.isReached(at: Connection.defaultEndpoints)
+      ? "make the program connect to $ETCH_ENDPOINTS"
+      : "make the program connect to $ETCH_ENDPOINTS, or start etch with `--listen 2379`"
     if status != ExitStatus.success { remedy += "; if it passes --endpoints to etcdctl, see `help developing`" }
     let message = "the program never used the embedded node; it may have used another etcd"
     if isStrict, status == ExitStatus.success { throw ShellError(message, remedy: remedy) }

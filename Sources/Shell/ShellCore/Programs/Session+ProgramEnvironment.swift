@@ -27,8 +27,8 @@ extension Session {
     return variables
   }
 
-  /// Calls `body` with the environment variables with which `etch --endpoints "$ETCH_ENDPOINTS"` connects as this
-  /// session does. There are none for an embedded node, which has ``endpointVariables``.
+  /// Calls `body` with environment variables that let a child `etch --endpoints "$ETCH_ENDPOINTS"` reuse this session's
+  /// connection settings. For an embedded node the list is empty; see ``endpointVariables``.
   package func sharingConnection(_ body: ([(String, String)]) async throws -> Void) async throws {
     if node.isEmbedded { return try await body([]) }
     let endpoints = etcd.endpoints
@@ -36,7 +36,7 @@ extension Session {
     do throws(ShellError) {
       socket = try connection.makeSocket(endpoints: endpoints)
     } catch {
-      // The program may have its own flags, or not run etch at all.
+      // Only warn, because the program may have its own connection flags, or not run etch at all.
       try warn(Warning(error.message, cause: error.cause, remedy: error.remedy))
     }
     defer { socket?.remove() }
@@ -67,7 +67,7 @@ extension Session {
       : "pass this session's connection flags to the program"
     let message = "external programs may connect to a different cluster"
     if external.readsOutput, external.runsEtcdClient {
-      // The client would act elsewhere on the keys that were read here.
+      // The piped client would take keys from this cluster and act on another, so the prompt refuses the line.
       try warn(Warning(message, cause: other, remedy: remedy, refusal: .typed))
     } else if external.runsEtcdClient {
       try warn(Warning(message, cause: other, remedy: remedy))
@@ -88,7 +88,8 @@ extension Session {
       return isReached(at: Connection.endpoints(in: text)) ? nil : "they inherit ETCDCTL_ENDPOINTS=\(text)"
     }
     if let name = value(of: GlobalFlags.context.flag) {
-      return !node.isEmbedded && name == connection.context ? nil : "they inherit ETCDCTL_CONTEXT=\(name)"
+      let isCurrentContext = !node.isEmbedded && name == connection.context
+      return isCurrentContext ? nil : "they inherit ETCDCTL_CONTEXT=\(name)"
     }
     if let domain = value(of: GlobalFlags.discoveryDomain.flag) {
       return node.isEmbedded ? "they inherit ETCDCTL_DISCOVERY_SRV=\(domain)" : nil

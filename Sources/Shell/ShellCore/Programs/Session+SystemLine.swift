@@ -13,7 +13,7 @@ extension Invocation {
 }
 
 extension Session {
-  /// A script's locks protect all of its programs.
+  /// The owner for the session's child processes. They count as running under a lock while the script holds any.
   package var programOwner: ChildProcess.Owner { programOwner { false } }
 
   /// - Parameter holdsOwnLock: tells whether the command that runs the program still holds a lock for it.
@@ -45,11 +45,11 @@ extension Session {
   private func startInBackground(_ line: SystemLine) throws(ShellError) {
     let variables = try programVariables(for: line)
     let check = settings.checksPipelines ? line.makePipelineCheck() : nil
-    // The shell stays to report the status. Like the program, it must survive Ctrl-C until etch stops both. It must not
-    // keep etch's output open if the program doesn't.
+    // The wrapping shell waits for the program in order to report its status. It ignores Ctrl-C, because etch stops it,
+    // and closes its own output, so that only the program can keep etch's output open.
     let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"
     let child = try ChildProcess.start(["sh", "-c", text], adding: variables, for: programOwner, input: .nothing)
-    // The arguments may contain a password.
+    // Messages show only the program's name, because the arguments may contain a password.
     let name = line.text.firstMatch(of: /(?:^|[\s(])([\w.\/-]+)(?=[\s);&])/)?.1 ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""
     jobs.backgroundPrograms.add(

@@ -2,10 +2,12 @@ import Platform
 import ShellFlags
 import ShellLanguage
 
-/// Accepts the shell syntax that etch reads exactly as Bash does, and a few forms that can have only one meaning.
+/// Checks that etch interprets a pasted command line the same way as Bash, and throws a ``Difference`` otherwise.
 ///
-///     value(/a) = 1       put /a "$N" with N=-Xmx2g       Bash would fail
-///     {"a": 1}            put /a $N with N='a b'          Bash would damage the value, which gets a note
+/// Two kinds of differences are accepted, because the author's intent is clear:
+///
+///     value(/a) = 1       put /a "$N" with N=-Xmx2g       would fail in Bash
+///     {"a": 1}            put /a $N with N='a b'          Bash would alter the value; etch prints a note
 struct BashAgreement {
   struct Difference: Error {
     /// Names the syntax without quoting the line, which may contain a password.
@@ -121,17 +123,17 @@ struct BashAgreement {
       return try check(value: word, text, at: argument, of: parsed)
     }
     let value = try expanded(word)
-    let isBeforeDashes = argument.map { $0 < parsed?.leadingWordCount ?? 0 } ?? (parsed == nil)
+    let isBeforeDashes = if let parsed, let argument { argument < parsed.leadingWordCount } else { parsed == nil }
     let becomesFlag = value.origin == .variable && Word(value.bytes).looksLikeFlag && isBeforeDashes
     if becomesFlag || unquotedValues(in: text).contains(" --".utf8) { throw .flagInVariable(word) }
     if var difference = splitting(of: word, text, into: value) {
-      if argument.flatMap({ parsed?.command.parameter(at: $0).kind }) == .value { difference.remedy = nil }
+      if let parsed, let argument, parsed.command.parameter(at: argument).kind == .value { difference.remedy = nil }
       throw difference
     }
     return nil
   }
 
-  /// A value may be the result of an earlier line, so a refusal of its spaces would stop the script halfway.
+  /// Checks a value with variables. Unquoted spaces only get a note, since an error could stop a script halfway.
   private func check(
     value word: Word, _ text: BashText, at argument: Int, of parsed: CommandTable.Parsed
   ) throws(Difference) -> Difference? {
@@ -144,7 +146,7 @@ struct BashAgreement {
       throw .flagInVariable(word)
     }
     var difference = splitting(of: word, text, into: value)
-    // etcdctl would get no value and fail, whereas an empty one would wipe the key.
+    // Bash would drop the empty word and etcdctl would fail, whereas etch would overwrite the key with an empty value.
     if var difference, value.bytes.isEmpty {
       difference.remedy = "give the variable a value, or put it in double quotes to store an empty one"
       throw difference
@@ -175,11 +177,12 @@ struct BashAgreement {
   private static func isBlank(_ byte: UInt8) -> Bool { " \t\n".utf8.contains(byte) }
 
   private func check(hereDocument word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
-    // For etch it is an argument, which could become the end of a range.
-    if var withoutIt = parsed {
-      let isLast = withoutIt.words.popLast()?.hasPosition(of: word) == true
-      guard isLast, withoutIt.words.count >= withoutIt.command.minimumWords, withoutIt.effects.contains(.readsInput),
-        withoutIt.redirection?.input == nil, !word.bytes.isEmpty
+    // etch passes a here-document as an argument. Unless it is the command's input, it could become a range's end.
+    if var withoutDocument = parsed {
+      let isLast = withoutDocument.words.popLast()?.hasPosition(of: word) == true
+      guard isLast, withoutDocument.words.count >= withoutDocument.command.minimumWords,
+        withoutDocument.effects.contains(.readsInput),
+        withoutDocument.redirection?.input == nil, !word.bytes.isEmpty
       else { throw Difference(syntax: "a here-document that gives the command no input", word: word) }
     }
     if word.quotedSource != nil { return }
@@ -202,7 +205,7 @@ struct BashAgreement {
     }
   }
 
-  /// The word with the values of its variables. One that is not set is left to the parser, which reports it.
+  /// Expands the word's variables. If one is not set, returns the word unchanged, and the parser reports the error.
   private func expanded(_ word: Word) throws(Difference) -> Word {
     var plain = word
     plain.openTemplate()
@@ -215,11 +218,14 @@ struct BashAgreement {
 }
 
 extension Word {
-  /// Only JSON is taken as it was typed, although it isn't bare.
+  /// True for JSON typed without outer quotes, the only word whose quoted source equals its bytes.
   fileprivate var isUnquotedJSON: Bool { quotedSource == bytes && !endsBare }
 
-  /// The metacharacters that this word may have in `txn if mod(/a) > 1 then put /a 1; del /b`, unlike `2>"log"`.
-  fileprivate var comparisonSigns: String { sign != nil || text.contains(")>") || text.contains(")<") ? "()<>" : "();" }
+  /// The metacharacters that are allowed in this word of a line such as `txn if mod(/a) > 1 then put /a 1; del /b`.
+  fileprivate var comparisonSigns: String {
+    let hasComparisonOperator = sign != nil || text.contains(")>") || text.contains(")<")
+    return hasComparisonOperator ? "()<>" : "();"
+  }
 
   /// True for `{"a":1}`, of which Bash would remove the quotes.
   fileprivate var beginsWithQuotedJSON: Bool {
@@ -241,7 +247,7 @@ extension BashText {
 }
 
 extension CommandTable.Parsed {
-  /// Bash rejects such a line, so its operators are etch's own.
+  /// True if the line has an unquoted `mod(/a)` or similar. Bash rejects that, so the line must use etch's syntax.
   fileprivate var hasUnquotedComparison: Bool {
     [.comparisons, .requests].contains(command.syntax)
       && words.prefix(2).contains {

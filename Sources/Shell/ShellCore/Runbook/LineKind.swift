@@ -3,6 +3,7 @@ import ShellLanguage
 /// Says whether a statement was written for etch or for a system shell. The prompt, scripts and `--check` decide this
 /// here, before they parse the statement.
 package indirect enum LineKind: Sendable {
+  /// `put /a 1`, in etch's own syntax.
   case own
   /// `etcdctl put /a 1`
   case client(PastedCommand)
@@ -25,7 +26,7 @@ package indirect enum LineKind: Sendable {
       self = .client(pasted)
       return
     }
-    // etch's commands really pass their pipeline to the system shell, except for `echo`.
+    // etch's commands hand their pipeline to the system shell, so a client there is fine. `echo` takes `|` as text.
     let hasPipeline = table.beginsCommand(name) && table[name]?.syntax != .literal
     if Self.callsClient(BashText(hasPipeline ? statement.commandWords : statement.words).unquoted, table) {
       self = .compound
@@ -45,13 +46,14 @@ package indirect enum LineKind: Sendable {
     }
   }
 
-  /// Splits at parentheses. After an argument, as in `echo Done (etch get /a shows it)`, Bash starts no command there.
+  /// Splits the text at `(`, and keeps the pieces that begin a command, unlike the one in `echo Done (see etch get)`.
   private static func commands(in text: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
     let pieces = text.split(separator: UInt8(ascii: "("), omittingEmptySubsequences: false)
-    return zip([[]] + pieces, pieces).filter { before, _ in
+    return zip([[]] + pieces, pieces).compactMap { before, piece in
       let words = before.split(whereSeparator: RequestLine.isBlank).map { String(decoding: $0, as: UTF8.self) }
-      return "$<>".utf8.contains(before.last ?? 0) || words.allSatisfy(leadingWords.contains)
-    }.map(\.1)
+      let beginsCommand = "$<>".utf8.contains(before.last ?? 0) || words.allSatisfy(leadingWords.contains)
+      return beginsCommand ? piece : nil
+    }
   }
 
   /// True if one of the commands in a system shell's line runs etch, etcdctl or etcdutl.

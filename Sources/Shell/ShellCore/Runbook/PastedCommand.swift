@@ -18,7 +18,7 @@ package struct PastedCommand: Sendable {
   /// The words that ``statement`` leaves out.
   private(set) var removedWords: [Word] = []
 
-  /// Shell prompts, and the programs and flags that only pass a command on.
+  /// The words to skip before the program's name: shell prompts, `sudo`, `env` and their flags.
   static let prefixes: Set = ["$", "%", ">", "❯", "sudo", "env", "-E", "-H", "-i"]
 
   /// Nil if the statement doesn't run one of etcd's programs or etch.
@@ -34,11 +34,12 @@ package struct PastedCommand: Sendable {
     if isForEtcdctl { command = translatedFromEtcdctl(command, table) }
     for flag in Flag.list(GlobalFlags.format, GlobalFlags.hex) {
       guard let value = environment[flag.variable], !value.bytes.isEmpty else { continue }
-      command = (flag.needsValue ? [Word("--\(flag.name)"), value] : [Word("--\(flag.name)=\(value.text)")]) + command
+      let flagWords = flag.needsValue ? [Word("--\(flag.name)"), value] : [Word("--\(flag.name)=\(value.text)")]
+      command = flagWords + command
     }
     statement = typed.replacingCommand(with: command)
 
-    // After `< FILE`, the line for the system shell is put together from these words, so they must keep their quotes.
+    // The pipeline after `< FILE` is rebuilt from its words for the system shell, so restore their original quotes.
     let isComparison = command.last?.bytes.last == UInt8(ascii: ")")
     guard typed.tail?.kind == .read, !isComparison else { return }
     for (index, word) in statement.words.enumerated().dropFirst(command.count + 2) where word.origin == .quoted {
@@ -52,7 +53,7 @@ package struct PastedCommand: Sendable {
     return text.replacing(/^[\/~]\S* # (?=(\S+=\S* )*\S*(etcdctl|etcdutl|etch) )/.anchorsMatchLineEndings(), with: "")
   }
 
-  /// The `#` may be root's prompt, but the line may also have been disabled on purpose.
+  /// True if a line begins with `# etcdctl`, where the `#` could be either root's prompt or a comment.
   package static func isCommentedOut(_ text: String) -> Bool {
     text.split(separator: "\n").contains { $0.hasPrefix("# etcdctl ") }
   }
@@ -61,7 +62,7 @@ package struct PastedCommand: Sendable {
     while let word = words.popFirst() {
       if let (name, value) = word.assignment {
         environment[name] = value
-      } else if word.text == "-u" {
+      } else if word.text == "-u" {  // `sudo -u USER`
         words = words.dropFirst()
       } else if !Self.prefixes.contains(word.text) {
         return word.text.split(separator: "/").last.flatMap { ProgramName(rawValue: String($0)) }
@@ -111,7 +112,7 @@ package struct PastedCommand: Sendable {
     return kept
   }
 
-  /// etcdctl accepts abbreviations such as `compact`, and deletes a range without --range.
+  /// Expands etcdctl's abbreviations such as `compact`, and adds `--range` to `del A B`.
   private mutating func translatedFromEtcdctl(_ typed: [Word], _ table: CommandTable) -> [Word] {
     let etcdctl = CommandTable(table.commands, for: .etcdctl)
     guard let parsed = try? etcdctl.parse(typed) else { return typed }

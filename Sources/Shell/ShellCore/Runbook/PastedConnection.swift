@@ -12,9 +12,9 @@ struct PastedConnection {
   private var context: String?
   /// The value of `--ssh`. A line without the flag was written for the session's SSH host.
   private var sshValue: String?
-  /// The variables may have been exported by an earlier line, so errors name them.
+  /// The connection variables in the line's environment. Errors list them, since an earlier line may have set them.
   private var variableNames: [String] = []
-  /// True if an `export` line has set one of them.
+  /// True if an `export` line has set a connection variable.
   private let hasExportedVariables: Bool
 
   /// - Parameter expand: replaces the variables in a value.
@@ -82,7 +82,7 @@ struct PastedConnection {
     }
   }
 
-  /// Runbooks use any of a node's client certificates. Without authentication, these all have the same access.
+  /// True for the certificate that `--local` found, or for any other that is used with the same CA while auth is off.
   private func isEquivalentToConfiguredCertificate(_ path: String, of current: Connection) async -> Bool {
     guard current.certificateFile == nil, let configuration = current.localConfiguration else { return false }
     if path == configuration.certificate?.path { return true }
@@ -90,7 +90,7 @@ struct PastedConnection {
     return (try? await session.etcd.authStatus(AuthStatusRequest()).enabled) == false
   }
 
-  /// Has no password, because `connect` asks for it.
+  /// The `connect` command to suggest. It omits the password, which `connect` asks for.
   private var connectCommand: [SuggestedCommand] {
     var endpoints = named.endpoints
     if endpoints.isEmpty, named.localSource == nil {

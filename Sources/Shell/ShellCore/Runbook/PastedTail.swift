@@ -2,7 +2,7 @@ import ShellLanguage
 
 /// The part of a pasted line from its first pipe or output redirection on.
 ///
-/// Bash itself reads this part, but in a process of its own, and with `cat` in the place of the command.
+/// etch runs this part in a separate Bash process. For a redirection, it pipes the output to `cat > FILE` there.
 struct PastedTail {
   /// The builtins that act on the shell itself, and so on the lines that follow.
   static let shellBuiltins: Set<Substring> = [
@@ -24,39 +24,44 @@ struct PastedTail {
     text = String(decoding: line.unquoted, as: UTF8.self)
   }
 
-  /// Names what would have another result here than in a shell script; nil if there is nothing.
+  /// Describes the first construct that would behave differently than in a shell script; nil if there is none.
   var unsupportedSyntax: String? {
-    guard line.isComplete, text.last.map("|&<>".contains) == false else { return "an unfinished command" }
+    guard line.isComplete, let last = text.last, !"|&<>".contains(last) else { return "an unfinished command" }
     if line.expansions.contains(where: { $0.contains(/\$\{?(0|BASH_SOURCE)/) }) { return "the script's name" }
-    // `cat` would get any other word, as in `del /a > log --prefix`.
-    guard text.prefixMatch(of: /(?:[\d&]?>[>&|]? ?(?:>\(.*\)|[^\s|&;<>()]++) ?)*(?:$|[|;]|&&)/) != nil else {
-      return "an argument or input"
-    }
+    // Any other word, such as the flag in `del /a > log --prefix`, would be passed to `cat`.
+    let onlyRedirectionsUntilNextCommand = /(?:[\d&]?>[>&|]? ?(?:>\(.*\)|[^\s|&;<>()]++) ?)*(?:$|[|;]|&&)/
+    guard text.prefixMatch(of: onlyRedirectionsUntilNextCommand) != nil else { return "an argument or input" }
     for (separator, words) in laterCommands where ["exit", "exec", "return"].contains(words[0]) {
-      // A failure ends the script here as well.
-      let isFailure = words.dropFirst().first.flatMap { Int($0) }.map { $0 != 0 } ?? (separator == "||")
+      // A failing `exit` is supported, because its status stops the etch script too.
+      let status = words.dropFirst().first.flatMap { Int($0) }
+      let isFailure = if let status { status != 0 } else { separator == "||" }
       if words[0] != "exit" || !isFailure { return "`\(words[0])`" }
     }
     return nil
   }
 
-  /// True for `> log && cd prod`, of which the following lines would see nothing.
+  /// True if a command changes the shell's state, as in `> log && cd prod`. Later lines would not see that change.
   var changesShell: Bool {
-    laterCommands.contains { Self.shellBuiltins.contains($1[0]) || $1.allSatisfy { $0.contains("=") } }
+    laterCommands.contains { _, words in
+      Self.shellBuiltins.contains(words[0]) || words.allSatisfy { $0.contains("=") }
+    }
   }
 
   /// True for `> log || true`, in which `||` sees only the status of `cat`.
-  var handlesFailure: Bool { sign.sign != .pipe && laterCommands.contains { $0 == "||" && $1[0] != "exit" } }
+  var handlesFailure: Bool {
+    sign.sign != .pipe && laterCommands.contains { $0.separator == "||" && $0.words[0] != "exit" }
+  }
 
-  /// The commands that a shell script would run in its own process, unlike those in a pipeline or in parentheses.
+  /// The commands after `;`, `&&` and `||`. Those in a pipeline or in parentheses run in subshells, and are left out.
   private var laterCommands: [(separator: Substring, words: [Substring])] {
     var text = text
     // A regular expression would take quadratic time for parentheses that are never closed.
     if let open = text.firstIndex(of: "("), let close = text[open...].lastIndex(of: ")") {
       text.replaceSubrange(open...close, with: " _")
     }
-    return text.replacing(/(?:^|[^|])\| ?(?:while|for|if|\{) .* (?:done|fi|\})/, with: " _")
-      .matches(of: /(;|&&|\|\|) ?(?:(?:\{|if|then|else|do) )*([^|&; ][^|&;]*)/)
-      .map { ($0.1, $0.2.split(separator: " ")) }
+    let pipedBlock = /(?:^|[^|])\| ?(?:while|for|if|\{) .* (?:done|fi|\})/
+    return text.replacing(pipedBlock, with: " _")
+      .matches(of: /(?<separator>;|&&|\|\|) ?(?:(?:\{|if|then|else|do) )*(?<command>[^|&; ][^|&;]*)/)
+      .map { ($0.separator, $0.command.split(separator: " ")) }
   }
 }

@@ -9,7 +9,7 @@ extension Runbook {
     "alias", "at", "cd", "cp", "diff", "du", "export", "find", "grep", "jobs", "kill", "ls", "mkdir", "mv", "pwd", "rm",
     "rmdir", "set", "source", "tree", "unalias", "watch",
   ]
-  /// These have the same meaning, as far as their syntax agrees.
+  /// The commands that mean the same in etch and in Bash.
   private static let sharedCommands: Set = ["echo", "exit", "sleep"]
   /// A failing line that begins with one of these can only be from a shell script.
   private static let shellKeywords: Set = ["if", "for", "while", "until", "case", "function", "trap", "[", "[["]
@@ -34,9 +34,9 @@ extension Runbook {
       if pendingNote == nil { pendingNote = noteOnMeaning(of: line) }
     case .client(let pasted):
       hasClientLines = true
-      // Bash would not take `$NAME` as text.
+      // A syntax warning, such as for an unexpanded `$NAME`, means that Bash would differ, so it is an error here.
       if let warning = line.warnings.first { throw line.masked(warning.problem, in: session) }
-      if let tail = PastedTail(of: line.statement), let message = doubt(about: tail, of: pasted, line) {
+      if let tail = PastedTail(of: line.statement), let message = caveat(about: tail, of: pasted, line) {
         try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
       }
     case .export(let words):
@@ -47,13 +47,14 @@ extension Runbook {
     }
     if hasClientLines, let note = pendingNote.take() {
       try note.asPossibleMistake.enforce(session.settings)
-      if !exchange(&hasShownNote, with: true) { session.note(note) }
+      if !hasShownNote { session.note(note) }
+      hasShownNote = true
     }
     return true
   }
 
   /// What an accepted pipe or redirection may still do differently in Bash.
-  private func doubt(about tail: PastedTail, of pasted: PastedCommand, _ line: Line) -> String? {
+  private func caveat(about tail: PastedTail, of pasted: PastedCommand, _ line: Line) -> String? {
     if tail.changesShell {
       return "a separate shell runs the rest of this line, so it has no effect on the following lines"
     }
@@ -63,14 +64,14 @@ extension Runbook {
     return "in a script, `etch get` passes on only the value, without the key"
   }
 
-  /// Takes note of a refused line on which it depends whether Bash runs the following ones.
+  /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then`, would make the following lines conditional.
   mutating func recordBlock(openedBy line: Line) {
     guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
     let opensBlock = ["then", "do", "in", "&&", "||"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
     if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
   }
 
-  /// Nil for a mistyped command, unlike a line of a shell script.
+  /// Adds an explanation to the error if the line seems to be written for Bash; otherwise returns nil.
   private func explaining(_ original: ShellError, ifMeantForBash line: Line) -> ShellError? {
     let words = line.statement.words
     let name = words[0].text
@@ -90,7 +91,8 @@ extension Runbook {
     else { return nil }
     error.cause = error.cause ?? "etch does not support a system shell's other commands and assignments"
     let isPlainAssignment = !error.commands.isEmpty && agreement.isExact(line)
-    return isPlainAssignment || CommandSpelling.first(matching: words) != nil ? error : withGeneralRemedy(error)
+    let hasSpecificRemedy = isPlainAssignment || CommandSpelling.first(matching: words) != nil
+    return hasSpecificRemedy ? error : withGeneralRemedy(error)
   }
 
   private func noteOnMeaning(of line: Line) -> Warning? {

@@ -1,19 +1,19 @@
 import ShellLanguage
 import ShellTerminal
 
-/// Checks the lines that were written for a system shell. Such a line never silently differs from Bash.
+/// Checks lines that were pasted from a shell script, such as `etcdctl put /a 1`, and reports differences from Bash.
 package struct Runbook: Sendable {
   let session: Session
   /// The session whose connection the lines must name; nil if it is not known yet.
   package var connected: Session?
   /// True if a later line seems to be for etcdctl or etch.
   package var looksLikeShellScript = false
-  /// True once such a line has been read.
+  /// True once a line that runs etcdctl or etch has been read.
   var hasClientLines = false
-  /// The note for a line before the first of those.
+  /// A note that a line means something else in Bash. It is shown only once ``hasClientLines`` is true.
   var pendingNote: Warning?
   var hasShownNote = false
-  /// True after a line such as `if …; then`, beyond which only `--keep-going` gets.
+  /// True after a refused line such as `if …; then`. With `--keep-going`, its body must not run unconditionally.
   var mayBeInBlock = false
 
   private static let isBashInstalled = ChildProcess.isInstalled("bash")
@@ -75,7 +75,7 @@ package struct Runbook: Sendable {
     }
   }
 
-  /// The variables don't change the session's connection, but later lines must not ignore the cluster that they name.
+  /// Records exported variables. They don't change the connection, but later pasted lines are checked against them.
   private func export(_ words: [Word]) async throws {
     // Even a refused line counts, since the script may keep going.
     for (name, value) in words.compactMap(\.assignment) { session.script.exported[name] = expanded(value) ?? value }
@@ -100,7 +100,7 @@ package struct Runbook: Sendable {
     }
   }
 
-  /// The session would run the pasted command, and the system the other client, which chooses its own cluster.
+  /// Throws if the pasted line also pipes to or runs another etcdctl or etch, which might use a different cluster.
   package func refuseSecondClient(in layers: [CommandTable.Parsed]) throws(ShellError) {
     guard layers.flatMap(\.externalPrograms).contains(where: \.runsEtcdClient) else { return }
     throw ShellError(
@@ -112,7 +112,7 @@ package struct Runbook: Sendable {
         """)
   }
 
-  /// A runbook's keys are not relative to the session's directory, and its pipes expect Bash and etcdctl's output.
+  /// Runs a pasted command as a shell script would: without a current directory, and with Bash running its pipes.
   package func run(asEtcdctl: Bool, _ body: () async throws -> Void) async throws {
     let before = session.settings
     session.change { settings in
@@ -133,7 +133,7 @@ package struct Runbook: Sendable {
 
   var agreement: BashAgreement { BashAgreement(variables: session.variables, isStrict: session.settings.isStrict) }
 
-  /// A line that etch's own grammar rejects as well keeps that message, which scripts may match.
+  /// The error for a difference from Bash. If the line has an error of its own, that message is kept for scripts.
   private func refusal(of line: Line, _ kind: LineKind, for difference: BashAgreement.Difference) -> ShellError {
     var error = ShellError.badArguments("etch cannot run this line as Bash would", at: difference.word)
     switch (kind, line.warnings.first, line.command) {
@@ -163,16 +163,17 @@ package struct Runbook: Sendable {
     return error
   }
 
-  /// Never suggests running a file with Bash, which would drop `-v` and `--atomic`, and apply `rm` to local files.
+  /// The remedy for unsupported syntax. It never suggests running a file with Bash, where `rm` deletes local files.
   var generalRemedy: String {
-    guard [nil, "-c"].contains(session.input.scriptName) else { return "see `help lines for etcdctl`" }
+    let isScriptFile = ![nil, "-c"].contains(session.input.scriptName)
+    if isScriptFile { return "see `help lines for etcdctl`" }
     return """
       put literal text in single quotes; or put ! before the line to run it in the system shell, without this \
       session's connection
       """
   }
 
-  /// Nil if a variable is set neither in the session nor in etch's environment.
+  /// Expands the word's variables. Returns nil if one is set neither in the session nor in etch's environment.
   private func expanded(_ word: Word) -> Word? {
     func value(of name: String) -> [UInt8]? {
       session.script.exported[name]?.bytes ?? session.variables.values[name]

@@ -4,7 +4,7 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-/// `--dry-run` and `--atomic`: the script runs on an overlay, which is shown or committed in the end.
+/// Implements `--dry-run` and `--atomic`. Writes go to an in-memory overlay, which is shown or committed at the end.
 package struct HeldWrites {
   package typealias ShowDifferences = @Sendable ([KeyChange], _ revisions: (old: Int64, new: Int64)) -> Void
 
@@ -17,8 +17,8 @@ package struct HeldWrites {
   /// Decides what a dry run does with a command.
   ///
   /// - Parameter isKept: true if `let` keeps the output.
-  /// - Returns: true if it is left out, which is reported.
-  /// - Throws: if it would read a file that an earlier step should have written.
+  /// - Returns: true if the command is skipped, after telling the user.
+  /// - Throws: if the command would read a file that a skipped step should have written.
   func skips(_ parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) -> Bool {
     let effects = parsed.effects
     if parsed.command.runsSystemLine {
@@ -31,7 +31,7 @@ package struct HeldWrites {
       return true
     }
     for file in parsed.filesToRead {
-      if script.leftOut.writes(file.text) { throw unwritten(file.shown, at: file) }
+      if script.leftOut.writes(file.text) { throw skippedFileError(file.shown, at: file) }
       guard script.leftOut.hasPrograms else { continue }
       let message =
         "\(file.shown) may be out of date, because the dry run skipped a program that might change the file"
@@ -40,11 +40,11 @@ package struct HeldWrites {
     return false
   }
 
-  /// True if this is a dry run, and it leaves the line of the system shell out. Says so.
+  /// Returns true, after telling the user, if this is a dry run that skips the system shell line.
   func skips(_ line: SystemLine, named name: String, isKept: Bool) throws(ShellError) -> Bool {
     guard settings.writes.isDryRun else { return false }
     if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {
-      if let file = script.leftOut.file(namedIn: line) { throw unwritten(file, at: nil) }
+      if let file = script.leftOut.file(namedIn: line) { throw skippedFileError(file, at: nil) }
       return false
     }
     script.leftOut.add(line, session.variables)
@@ -52,7 +52,7 @@ package struct HeldWrites {
     return true
   }
 
-  private func unwritten(_ file: String, at word: Word?) -> ShellError {
+  private func skippedFileError(_ file: String, at word: Word?) -> ShellError {
     ShellError(
       "a dry run cannot read \(file)", cause: "the dry run skipped the step that writes this file",
       remedy:
@@ -63,7 +63,7 @@ package struct HeldWrites {
       status: ExitStatus.unsupported, at: word)
   }
 
-  /// Gives a program that reads JSON the outcome as a last line.
+  /// Prints the outcome as a final line of JSON, if the output format is JSON.
   private func report(_ fields: Record) {
     if settings.format == .ndjson || settings.format == .json { console.write(fields.jsonLine) }
   }
@@ -73,7 +73,7 @@ package struct HeldWrites {
     console.writeErrorLine("\(place)the dry run skips \(step)")
   }
 
-  /// An overlay belongs to one connection.
+  /// Throws if the overlay is in use, because its contents can't move to another connection.
   func checkOverlayIsUnused() async throws(ShellError) {
     guard let overlay = session.overlay else { return }
     let isGuarded = settings.writes.isAtomic ? await overlay.hasRead : false
@@ -92,7 +92,7 @@ package struct HeldWrites {
 
   /// Shows or commits the writes that were held back.
   ///
-  /// - Parameter status: that of the script so far.
+  /// - Parameter status: the script's exit status so far.
   func settle(after status: Int32, _ show: ShowDifferences) async -> Int32 {
     guard let overlay = session.overlay else { return status }
     let isFailed = status != ExitStatus.success
@@ -121,17 +121,19 @@ package struct HeldWrites {
   private func showDifferences(in overlay: OverlayEtcd, isFailed: Bool, _ show: ShowDifferences) async throws {
     let (changes, rewrittenCount, revisions) = try await overlay.differences()
     show(changes, revisions)
-    let counts = KeyChange.Kind.allCases.map { kind in changes.count { $0.kind == kind } }
+    let created = changes.count { $0.kind == .create }
+    let overwritten = changes.count { $0.kind == .overwrite }
+    let deleted = changes.count { $0.kind == .delete }
     let summary =
       changes.isEmpty
-      ? "not change any keys" : "create \(keyCount(counts[0])), overwrite \(counts[1]), delete \(counts[2])"
+      ? "not change any keys" : "create \(keyCount(created)), overwrite \(overwritten), delete \(deleted)"
     let skippedCount = script.leftOut.count
     let rewrites = rewrittenCount == 0 ? "" : "; \(keyCount(rewrittenCount)) would be rewritten unchanged"
-    let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(skippedCount == 1 ? "step was" : "steps were") skipped"
+    let stepsWere = skippedCount == 1 ? "step was" : "steps were"
+    let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(stepsWere) skipped"
     report([
-      "dry run": .flag(true), "created": .count(counts[0]), "overwritten": .count(counts[1]),
-      "deleted": .count(counts[2]),
-      "rewritten": .count(rewrittenCount), "left out": .count(skippedCount),
+      "dry run": .flag(true), "created": .count(created), "overwritten": .count(overwritten),
+      "deleted": .count(deleted), "rewritten": .count(rewrittenCount), "left out": .count(skippedCount),
     ])
     console.writeErrorLine(
       "dry run: this would \(summary)\(isFailed ? ", and the script would fail" : "")\(rewrites)\(rest)")
@@ -149,7 +151,7 @@ package struct HeldWrites {
       throw ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     }
     guard let writes else { return }
-    // Output that can't be written ends the process, which must not happen after the commit.
+    // Flush first: a failure to write the output ends the process, which must not happen after the commit.
     console.flush()
     do {
       let revision = try await writes.commit(on: overlay.writable)

@@ -4,7 +4,7 @@ import LineEditing
 import ShellInput
 import ShellLanguage
 
-/// Runs files in order as one script, and waits for what it has started.
+/// Runs files in order as one script, and then waits for its background jobs.
 package struct Script: Sendable {
   /// Uses the node after the script, and returns the exit status.
   package typealias FollowUp = @Sendable () async throws -> Int32
@@ -43,8 +43,9 @@ package struct Script: Sendable {
       return await finish(after: run(followUp), waitsForPrograms: false, toleratesOutage: true)
     }
     let task = session.script.canceller.start {
-      // Even a preference of nil would make each `await` take a lock.
-      session.node.executor.map { Task(executorPreference: $0, operation: body) } ?? Task(operation: body)
+      // Passing `executorPreference: nil` would still make each `await` take a lock.
+      guard let executor = session.node.executor else { return Task(operation: body) }
+      return Task(executorPreference: executor, operation: body)
     }
     return await withTaskCancellationHandler {
       await task.value
@@ -82,8 +83,8 @@ package struct Script: Sendable {
     var status = await session.script.reviewer?.preflight(readers, in: session) ?? ExitStatus.success
     for reader in readers where status == ExitStatus.success || session.continuesAfterError {
       do throws(ExitRequest) {
-        let own = try await ScriptRunner(session: session, reader: reader).run()
-        if status == ExitStatus.success { status = own }
+        let fileStatus = try await ScriptRunner(session: session, reader: reader).run()
+        if status == ExitStatus.success { status = fileStatus }
       } catch {
         // A plain `exit` keeps the status of an earlier failure.
         guard error.isGiven || status == ExitStatus.success else { return status }
@@ -93,29 +94,31 @@ package struct Script: Sendable {
     return status
   }
 
+  /// Lets background jobs catch up, checks them for failures, and returns the resulting exit status.
+  ///
   /// - Parameters:
-  ///   - status: that of the script's lines.
+  ///   - status: the exit status so far.
   ///   - toleratesOutage: true after a program, since a passing test may leave the cluster without a quorum.
   private func finish(after status: Int32, waitsForPrograms: Bool, toleratesOutage: Bool = false) async -> Int32 {
-    let isDone = status == ExitStatus.success
+    let hasSucceeded = status == ExitStatus.success
     let jobs = session.jobs
     let script = session.script
     do {
-      if isDone, waitsForPrograms { await jobs.waitForPrograms() }
+      if hasSucceeded, waitsForPrograms { await jobs.waitForPrograms() }
       do throws(ShellError) {
         if script.haltReason == nil { try await jobs.catchUp(with: session.etcd) }
       } catch {
         guard toleratesOutage else { throw error }
         session.warnAfterwards(Warning(error.plainMessage ?? error.message, cause: error.cause))
       }
-      guard isDone else { return status }
+      guard hasSucceeded else { return status }
       try await jobs.checkLocks(on: session.etcd)
       try jobs.check()
       return status
     } catch {
       let error = script.haltReason ?? ShellError(any: error)
-      if isDone { session.console.writeErrorLine("Error: \(session.describe(error))") }
-      return isDone ? error.status : status
+      if hasSucceeded { session.console.writeErrorLine("Error: \(session.describe(error))") }
+      return hasSucceeded ? error.status : status
     }
   }
 }
@@ -130,11 +133,12 @@ extension Session {
 
   /// Records that keys, users or roles have changed.
   func recordWrite() {
-    guard script.recordWrite(), node.kind == .temporaryCopy, mode == .prompt else { return }
+    let isFirstWrite = script.recordWrite()
+    guard isFirstWrite, node.kind == .temporaryCopy, mode == .prompt else { return }
     console.writeErrorLine("note: only this temporary copy was changed; to keep the result, use `export`")
   }
 
-  /// Keeps the remaining lines of a seed from changing a real cluster.
+  /// Throws if the script sets up the embedded node, so that its remaining lines can't change a real cluster.
   func checkScriptMayLeaveNode() throws(ShellError) {
     guard script[\.isSeed] else { return }
     throw .badArguments(

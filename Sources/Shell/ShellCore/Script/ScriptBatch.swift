@@ -23,11 +23,12 @@ struct ScriptBatch {
   /// The first line that hasn't been sent.
   var next: Statement? { lines.first?.line.statement }
 
-  /// Nil if the line has to run on its own, also if it has an error or gets a warning.
+  /// Prepares a line for batching. Returns nil if it must run on its own, which includes any error or warning.
   func write(of line: Line, on output: Console?) async -> Write? {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
+    // A key with an empty variable or a wildcard needs checks that only an unbatched run makes.
     let examinesWildcards = settings.expandsPatterns || settings.warningsAsErrors == .all
     guard !settings.showsTiming, line.warnings.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
@@ -52,14 +53,14 @@ struct ScriptBatch {
   func hasRoom(for write: Write) -> Bool { queue.hasRoom(for: write.operation) }
 
   mutating func add(_ write: Write) {
-    if lines.isEmpty { lines = [] }
+    if lines.isEmpty { lines = [] }  // Releases the sent lines, which an empty slice still retains.
     lines.append(write)
     queue.add(write.operation)
   }
 
-  /// Sends the first lines.
+  /// Sends the next group of queued lines in one request.
   ///
-  /// - Parameter end: called for each of them in order, with a function that prints its result or throws its error.
+  /// - Parameter end: called for each sent line in order, with a function that prints its result or throws its error.
   mutating func sendNext(_ end: (Line, _ conclude: () async throws -> Void) async -> Void) async {
     let etcd = session.jobs.fence(session.etcd) ?? session.etcd
     let (count, result) = await CommandTimeout.$current.withValue(session.node.commandTimeout) {
@@ -82,12 +83,12 @@ struct ScriptBatch {
       if !failure.isRefusal { record(first, nil) }
       var error = ShellError(await first.invocation.explained(failure))
       if count > 1 {
-        let doubt =
+        let batchCause =
           """
           lines \(first.line.statement.line) to \(last.line.statement.line) were sent as one batch, so either all or \
           none of them were applied
           """
-        error.cause = error.cause.map { "\($0); \(doubt)" } ?? doubt
+        error.cause = error.cause.map { "\($0); \(batchCause)" } ?? batchCause
       }
       await end(first.line) { throw error }
     }

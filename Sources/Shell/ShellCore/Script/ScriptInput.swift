@@ -22,17 +22,17 @@ struct ScriptInput: LineInput {
     try await piped?.nextLine(prompt: prompt).map { String(decoding: $0, as: UTF8.self) }
   }
 
-  /// A script may keep the data on its next lines. It doesn't if a command follows.
+  /// Chooses the source of a command's data: the script's next lines, or standard input if a command comes next.
   func data() async throws -> any LineInput {
     if isTyped { return self }
     let next = try await reader.peekWords { _ in true }
     if let piped {
-      let command = try await reader.peekWords { $0.first?.hasPrefix("#") == false }?.first
-      guard command.map(beginsCommand) ?? true else { return self }
+      let firstWordAfterComments = try await reader.peekWords { $0.first?.hasPrefix("#") == false }?.first
+      if let firstWordAfterComments, !beginsCommand(firstWordAfterComments) { return self }
       if try await piped.hasMore() { return piped }
     }
     // A single word may be a password, even if a command has that name.
-    if let next, next.count <= 1 || !beginsCommand(next[0]) && next[0] != "#" { return self }
+    if let next, next.count <= 1 || (!beginsCommand(next[0]) && next[0] != "#") { return self }
     if let piped { return piped }
     throw ShellError(
       "there is no input for this line", plainly: "this command needs input, but none was provided",

@@ -1,13 +1,13 @@
 import ShellInput
 import ShellLanguage
 
-/// The help for a script that needs the modules above this one.
+/// Script checks that a higher-level module implements, because they need code that ShellCore can't import.
 package protocol ScriptReviewer: Sendable {
-  /// Reports the first line for a system shell at which the files would stop, before any of their lines has run.
+  /// Checks files that contain etcdctl lines before they run, and reports the first line that would be refused.
   ///
   /// - Returns: the exit status.
   func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32
 
-  /// The error with the line that works in a script, if the statement works only at the prompt.
+  /// If the statement uses syntax that works only at the prompt, adds its script equivalent to the error.
   func advising(_ error: ShellError, about statement: Statement, in session: Session) -> ShellError
 }

@@ -21,7 +21,7 @@ package struct ScriptRunner {
   var isSourced = false
   /// Runs the statements of a prompt without a line editor, which accepts more spellings than a script.
   package var interpreter: (@Sendable (Statement) async throws -> Void)?
-  /// Lets such a prompt read on after a final operator.
+  /// Lets a prompt without a line editor continue a line that ends in `&&`, `||` or `|`.
   package var continuation: Tokenizer.Continuation?
   private let echoes: Bool
   private let isBatched: Bool
@@ -54,7 +54,7 @@ package struct ScriptRunner {
     var outcome = Outcome()
     var batch = ScriptBatch(in: session)
     var runbook = Runbook(in: session)
-    var isWarned = false
+    var hasWarnedOfEncoding = false
     reader.use(session.systemLineRule, continuation: continuation)
     session.push(session.input(of: reader))
     defer { session.pop() }
@@ -64,8 +64,8 @@ package struct ScriptRunner {
         return outcome.status == ExitStatus.success ? ExitStatus.interrupted : outcome.status
       }
       guard let statement = await nextStatement(&batch, &outcome) else { continue }
-      if !isWarned, let number = reader.firstNonUTF8Line, number < reader.nextLineNumber || !reader.hasMore {
-        isWarned = true
+      if !hasWarnedOfEncoding, let number = reader.firstNonUTF8Line, number < reader.nextLineNumber || !reader.hasMore {
+        hasWarnedOfEncoding = true
         await send(&batch, &outcome)
         warnOfEncoding(onLine: number, in: statement, &outcome)
         if outcome.isOver { continue }
@@ -87,7 +87,7 @@ package struct ScriptRunner {
   private func classifyAndRun(
     _ statement: Statement, _ runbook: inout Runbook, _ batch: inout ScriptBatch, _ outcome: inout Outcome
   ) async throws(ExitRequest) {
-    // A prompt classifies each command of a list itself.
+    // The prompt's interpreter splits `a && b` into commands, and classifies each of them itself.
     let (line, kind) = interpreter == nil ? runbook.read(statement) : (session.line(statement), .own)
     if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { return }
     if !batch.isEmpty { await send(&batch, &outcome) }
@@ -104,7 +104,7 @@ package struct ScriptRunner {
     try await run(line, pasted: kind.pasted, &outcome)
   }
 
-  /// In a system shell, this statement would depend on the one that was refused.
+  /// Skips a statement that continues a refused line, as after a trailing `&&`.
   private func skip(continuation statement: Statement, _ runbook: inout Runbook, _ outcome: inout Outcome) {
     outcome.skipsNextLine = statement.trailingOperator != nil
     guard begin(statement, &outcome) else { return }
@@ -119,7 +119,7 @@ package struct ScriptRunner {
     if endsScript { outcome.isOver = true }
   }
 
-  /// Returns false, after sending the batch, if the line has to run on its own.
+  /// Adds the line to the batch. If the line has to run on its own, sends the batch instead and returns false.
   private func add(_ line: Line, to batch: inout ScriptBatch, _ outcome: inout Outcome) async -> Bool {
     guard let write = await batch.write(of: line, on: output) else {
       await send(&batch, &outcome)
@@ -130,7 +130,7 @@ package struct ScriptRunner {
     return true
   }
 
-  /// As an error, this ends even a script that keeps going, because only the first such line is known.
+  /// Warns about invalid UTF-8. If that is an error, even `--keep-going` stops, since later lines aren't checked.
   private func warnOfEncoding(onLine number: Int, in statement: Statement, _ outcome: inout Outcome) {
     do {
       try session.warn(
@@ -145,7 +145,7 @@ package struct ScriptRunner {
     }
   }
 
-  /// Nil at the end, and for a line that can't be read. A batch doesn't wait for input that may be long in coming.
+  /// Reads the next statement; nil at the end or after an error. Sends the batch before waiting for more input.
   private func nextStatement(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async -> Statement? {
     do {
       if let statement = try reader.bufferedStatement() { return statement }
@@ -237,7 +237,7 @@ package struct ScriptRunner {
     }
   }
 
-  /// A line that was cut off fails for that reason, whatever its own error says.
+  /// If the script was halted by a signal or a lost lock, returns that reason instead of the line's own error.
   private func explained(_ error: any Error) -> any Error {
     guard var reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
     let own = ShellError(any: error)
@@ -321,33 +321,6 @@ package struct ScriptRunner {
     let column = error.column ?? statement.words.first?.column ?? 1
     return "\(reader.name):\(line):\(column): "
   }
-}
-
-/// Thrown by `exit` to end the session.
-package struct ExitRequest: Error {
-  /// Nil to use the session's current status.
-  package var status: Int32?
-  /// True if the line has named the status.
-  package var isGiven: Bool
-
-  package init(status: Int32? = nil, isGiven: Bool? = nil) {
-    self.status = status
-    self.isGiven = isGiven ?? (status != nil)
-  }
-}
-
-/// Thrown by a command that has already reported its failure.
-package struct ExitAfterReport: Error {
-  package var status: Int32
-  /// The report in short, for a program.
-  package var summary: ShellError
-
-  package init(status: Int32, summary: ShellError? = nil) {
-    self.status = status
-    self.summary = summary ?? ShellError("exit status \(status)")
-  }
-
-  package init(status: Int32, message: String) { self.init(status: status, summary: ShellError(message)) }
 }
 
 extension ShellError {

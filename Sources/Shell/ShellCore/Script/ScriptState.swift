@@ -4,23 +4,23 @@ import ShellLanguage
 import ShellOutput
 import Synchronization
 
-/// The state that the files of one script share, and the way to stop it from outside its lines.
+/// The state that all files of a script share. Signal handlers and background jobs also use it to halt the script.
 package final class ScriptState: Sendable {
   struct State {
     /// The data that is piped to the program; nil if standard input is a terminal, or the script itself.
     var piped: OneShotInput?
     var reviewer: (any ScriptReviewer)?
     var exported: [String: Word] = [:]
-    /// The file and line that run.
+    /// The file and line that are currently running.
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
     var warningCount = 0
     fileprivate var shownWarnings: Set<String> = []
-    /// A warning that came after its action, and has yet to fail a command or the session.
+    /// Under `--warnings-as-errors`, a warning that came too late to stop its action. It fails the next check.
     var lateWarning: ShellError?
     var leftOut = SkippedSteps()
     var nodeWarning: Warning?
-    /// The clusters of the read-only contexts in the startup file, by their names. Empty at a prompt, which guards them.
+    /// The clusters of the read-only contexts in ~/.etchrc, by context name. Not used at the prompt.
     var readOnlyClusters: [String: ClusterIdentity] = [:]
     /// The endpoints that are known to belong to a single cluster.
     var checkedEndpoints: [String] = []

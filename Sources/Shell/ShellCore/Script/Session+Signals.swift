@@ -17,8 +17,8 @@ extension ShellError {
 }
 
 extension Session {
-  /// Enough to release a lock within the default time limit.
-  private static let timeToEnd = Duration.seconds(10)
+  /// How long cleanup may take after a signal. It is enough to release a lock within the default command timeout.
+  private static let gracePeriod = Duration.seconds(10)
 
   /// Runs a script so that a signal halts it, and ends the process only after `body` has cleaned up.
   package func haltingAtSignals(_ body: () async -> Int32) async -> Int32 {
@@ -31,11 +31,12 @@ extension Session {
   ) async throws(Failure) -> Value {
     let received = Mutex<Int32?>(nil)
     let halt: @Sendable (Int32) -> Void = { [self] number in
-      if received.withLock({ exchange(&$0, with: number) }) == nil {
+      let previousSignal = received.withLock { exchange(&$0, with: number) }
+      if previousSignal == nil {
         stop(number)
-        giveUpLater(by: number)
+        startWatchdog(forSignal: number)
       } else if number == SIGINT {
-        // A second Ctrl-C doesn't wait. The other signals may come twice by themselves, as from `timeout`.
+        // A second Ctrl-C exits at once. Other signals don't, because programs such as `timeout` may send them twice.
         Termination.endProcess(by: number)
       }
     }
@@ -48,14 +49,15 @@ extension Session {
     return try await Termination.handling(halt, during: body)
   }
 
-  /// A request may hang, and the output may be a full pipe. Stopping a program has its own deadline, and doesn't count.
-  private func giveUpLater(by number: Int32) {
+  /// Ends the process if cleanup hangs, as on a full pipe. The deadline restarts while a child is being stopped.
+  private func startWatchdog(forSignal number: Int32) {
     startThread { [self] in
-      var deadline = ContinuousClock.now + Self.timeToEnd
+      var deadline = ContinuousClock.now + Self.gracePeriod
       while .now < deadline {
         usleep(100_000)
-        if ChildProcess.isStoppingAny { deadline = .now + Self.timeToEnd }
+        if ChildProcess.isStoppingAny { deadline = .now + Self.gracePeriod }
       }
+      // Schedule the exit first, because printing the message may block too.
       DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(1)) { Termination.endProcess(by: number) }
       console.takeTerminalBack()
       let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""

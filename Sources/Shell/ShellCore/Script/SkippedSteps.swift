@@ -4,34 +4,34 @@ import ShellLanguage
 /// The steps that a dry run or `--check` has skipped. The files that they would have written are not to be trusted.
 package struct SkippedSteps: Sendable {
   package private(set) var count = 0
-  /// True if one was a program, which may write any file.
+  /// True if a skipped step was an external program, which may write any file.
   package private(set) var hasPrograms = false
   private var paths: Set<String> = []
 
   /// Adds a command with its pipe or file.
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
     if parsed.command.runsSystemLine { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
-    if let line = parsed.redirection?.output?.line { note(line, variables) }
+    if let line = parsed.redirection?.output?.line { recordEffects(of: line, variables) }
     if parsed.effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { resolvedPath($0.text) }) }
     hasPrograms = hasPrograms || parsed.effects.contains(.runsPrograms)
   }
 
   mutating func add(_ line: SystemLine, _ variables: Variables) {
     count += 1
-    note(line, variables)
+    recordEffects(of: line, variables)
   }
 
-  private mutating func note(_ line: SystemLine, _ variables: Variables) {
+  private mutating func recordEffects(of line: SystemLine, _ variables: Variables) {
     paths.formUnion(line.files(with: variables).map(resolvedPath))
     hasPrograms = hasPrograms || !line.isOnlyFile
   }
 
   package func writes(_ file: String) -> Bool { paths.contains(resolvedPath(file)) }
 
-  /// A file that a step would have written, and that the line has the name of.
+  /// The name of a file that `line` mentions and that a skipped step would have written.
   func file(namedIn line: SystemLine) -> String? {
-    paths.compactMap { $0.split(separator: "/").last.map(String.init) }.sorted().first {
-      line.text.split { " \t'\"/<=;|()".contains($0) }.contains($0[...])
+    paths.compactMap { $0.split(separator: "/").last.map(String.init) }.sorted().first { name in
+      line.text.split { " \t'\"/<=;|()".contains($0) }.contains(name[...])
     }
   }
 }
@@ -39,7 +39,7 @@ package struct SkippedSteps: Sendable {
 extension CommandTable.Parsed {
   /// The files that the command names, as words and in flags.
   var files: [Word] {
-    let given = zip(command.parameters, words).filter { $0.0.kind == .file }.map(\.1)
+    let given = zip(command.parameters, words).compactMap { parameter, word in parameter.kind == .file ? word : nil }
     return (given + filesInFlags).filter { $0.text != "-" }
   }
 
@@ -62,7 +62,9 @@ extension CommandTable.Parsed {
   }
 
   package var filesToRead: [Word] {
-    let own = effects.contains(.readsFiles) && !effects.contains(.writesFiles) ? files : []
-    return own + (redirection?.input.map { [$0] } ?? [])
+    let onlyReads = effects.contains(.readsFiles) && !effects.contains(.writesFiles)
+    var inputs = onlyReads ? files : []
+    if let redirected = redirection?.input { inputs.append(redirected) }
+    return inputs
   }
 }

@@ -3,17 +3,18 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-// Records the values that a command carries to keys, so that hidden ones stay hidden.
+// Tracks where values are copied, so that a secret stays hidden under its new key. A "mark" flags a key as secret. A
+// "link" points from a key to the keys that its value came from, which may turn out to be secret later.
 extension Invocation {
-  /// A script may copy millions of ordinary values, and only a dry run shows them all afterwards.
+  /// The most keys to link for values that aren't known to be secret, of which a script may copy millions.
   private static let ordinaryLinksMax = 10_000
-  /// Each read of a key follows all of its links.
+  /// The most sources to link to one such key, because showing the key follows all of its links.
   private static let ordinarySourcesMax = 100
 
-  /// - Parameter variables: those that the value was built from.
+  /// Records that `value`, which was built from `variables`, is written to `key`.
   package func traceWrite(of value: Data, to key: Data, from variables: [TracedValue]) {
     traceComparison(of: key, with: value, from: variables)
-    // The sources could add nothing to the strongest evidence.
+    // Variables that already have strong evidence need no links to their sources.
     let sources = Set(variables.filter { $0.evidence < .name }.flatMap(\.sourceKeys))
     guard !sources.isEmpty else { return }
     let secrets = variables.filter(\.isSecret)
@@ -21,9 +22,9 @@ extension Invocation {
     link(key, to: sources, copying: isCopy ? value : nil, isSecret: !secrets.isEmpty)
   }
 
-  /// A key that is compared with a secret probably holds one.
+  /// Marks the key if `variables` contain a secret, because a key that is compared with a secret probably holds one.
   package func traceComparison(of key: Data, with value: Data, from variables: [TracedValue]) {
-    // A mark would keep the key's later changes from listing their fields.
+    // Avoid a mark if the value is detected as secret anyway, since previews don't list a marked key's changed fields.
     func isRecognisedAnyway(_ variable: TracedValue) -> Bool {
       value.elementsEqual(variable.bytes) && Secrets.evidence(for: value, named: key) >= variable.evidence
         && !variable.sourceKeys.isEmpty && variable.sourceKeys.allSatisfy { Secrets.areJudgedAlike($0, key) }
@@ -47,9 +48,9 @@ extension Invocation {
   }
 }
 
-/// Records the values that one command carries from a key or prefix to another.
+/// Records the values that one command copies or moves from one key or prefix to another.
 package struct RenamingTrace {
-  /// Further keys are recorded by their prefix, so that memory and time don't grow with their number.
+  /// The most keys to link individually. Beyond that, only the prefixes are linked, to bound memory and time.
   private static let keysMax = 1000
 
   private let invocation: Invocation
@@ -58,7 +59,7 @@ package struct RenamingTrace {
   private let isCopy: Bool
   private var count = 0
 
-  /// - Parameter isCopy: false for an import, whose documents are new to the cluster and so list their fields.
+  /// - Parameter isCopy: false for an import, so that previews still list the fields of its documents.
   package init(from source: Data, to target: Data, isCopy: Bool, by invocation: Invocation) {
     self.invocation = invocation
     self.source = source
@@ -67,7 +68,7 @@ package struct RenamingTrace {
   }
 
   package mutating func add(_ value: Data, at key: Data) {
-    // Such a dry run prints no values, and leaves none in the keys.
+    // A command's own --dry-run neither prints nor stores values, so there is nothing to record.
     if invocation.flags[DryRun.flag] { return }
     let script = invocation.session.script
     let oldName = source + key.dropFirst(target.count)

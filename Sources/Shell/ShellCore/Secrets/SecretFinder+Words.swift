@@ -2,7 +2,7 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-// The secrets among the words of one command.
+// Finds the secrets among the words of one command. Each function's comment shows the forms that it recognises.
 extension SecretFinder {
   // MARK: Flags, environment variables and addresses
 
@@ -25,23 +25,24 @@ extension SecretFinder {
       name = String(name.prefix(1))
       start = 2
     }
-    guard let holder = start == nil ? next : item else { return [] }
-    // `date -u +%H:%M`
-    if name == "u", holder.text.hasPrefix("+") { return [] }
+    let valueItem = start == nil ? next : item
+    guard let valueItem else { return [] }
+    // The argument in `date -u +%H:%M` is not an account.
+    if name == "u", valueItem.text.hasPrefix("+") { return [] }
     let offset = start ?? 0
     let noun = String(name.split(separator: "-").last ?? "")
     if name == "u" || noun == "username" || Self.isNear(noun, "user") {
-      return password(inAccount: holder, from: offset)
+      return password(inAccount: valueItem, from: offset)
     }
-    if name == "v" || name == GlobalFlags.variable.flag.name { return secrets(inVariable: holder, from: offset) }
+    if name == "v" || name == GlobalFlags.variable.flag.name { return secrets(inVariable: valueItem, from: offset) }
     if name == "c" || name == GlobalFlags.line.flag.name {
-      let line = String(decoding: holder.word.bytes[offset...], as: UTF8.self)
-      return nested.holdsSecret(line) ? holder.secret(from: offset) : []
+      let line = String(decoding: valueItem.word.bytes[offset...], as: UTF8.self)
+      return nested.holdsSecret(line) ? valueItem.secret(from: offset) : []
     }
-    // `--key` takes a file, and `--initial-cluster-token` a name.
+    // Some flags only sound secret: `--key` takes a file, and `--initial-cluster-token` a name.
     let takesPassword = Self.isNear(noun, "password") || (Secrets.isSecretName(name.utf8) && noun != "auth")
     let isExempt = name.hasPrefix("no-") || name.hasSuffix("cluster-token") || name == GlobalFlags.showSecrets.flag.name
-    return takesPassword && !isExempt ? holder.secret(from: offset) : []
+    return takesPassword && !isExempt ? valueItem.secret(from: offset) : []
   }
 
   /// `ETCDCTL_USER=joe:x`, `DB_PASS=x`
@@ -67,7 +68,7 @@ extension SecretFinder {
 
   // MARK: Accounts
 
-  /// `joe:x`, and `joe x`, which is invalid.
+  /// `joe:x`, and also `joe x`, which the command rejects but which still contains the password.
   func secrets(inAccount names: ArraySlice<Item>) -> [Secret] {
     names.prefix(1).flatMap { password(inAccount: $0) } + names.dropFirst().flatMap { $0.secret() }
   }
@@ -75,7 +76,7 @@ extension SecretFinder {
   /// `logn joe x`, `user ad joe x`, `useradd joe:x`, and redis-cli's `auth joe x`.
   func secrets(inUnknownCommand names: [Item]) -> [Secret] {
     let name = names[0].text.lowercased()
-    // A single word may be a mistyped subcommand.
+    // The word after `auth` is no password if it resembles a subcommand.
     if name == "auth" {
       let meant = NearMiss.best(for: names.last?.text ?? "", among: ["enable", "disable", "status"])
       return meant == nil ? names.dropFirst().flatMap { $0.secret() } : []
@@ -106,7 +107,7 @@ extension SecretFinder {
   func values(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
     let documents = items.filter { $0.word.origin == .hereDocument }.flatMap(assignment(in:))
     let takesValue = command.parameters.last?.kind == .value
-    // After a mistake such as `put --tll 60 KEY VALUE`, the positions say nothing.
+    // After a mistyped flag, as in `put --tll 60 KEY VALUE`, any argument may be the value.
     let misplaced = takesValue && names.count != 2 ? values(among: items.filter { !$0.text.hasPrefix("--") }) : []
     guard let key = names.first, command.parameters.first?.isKey == true else { return documents + misplaced }
     var candidates = takesValue ? Array(names.dropFirst()) : []
@@ -122,7 +123,7 @@ extension SecretFinder {
       + items.filter { $0.text.hasPrefix("--\(flag.name)=") }
   }
 
-  /// In a transaction or a mistyped line, any word may be a key, and the next one its value.
+  /// Finds secret values where any word may be a key followed by its value, as in a transaction or a mistyped line.
   func values(among items: [Item]) -> [Secret] {
     var key: Item?
     return items.filter { !["=", "!=", "==", "<", ">"].contains($0.text) }.flatMap { item -> [Secret] in
@@ -152,10 +153,10 @@ extension SecretFinder {
       let mayBeKey = parameter.kind == .revision && item.word.bytes.contains(UInt8(ascii: "/"))
       let isName = parameter.isKey || parameter.kind == .directory || parameter.kind == .file || mayBeKey
       return isName && item.word.origin != .hereDocument
-    }.map(\.0)
+    }.map { item, _ in item }
     for flag in command.flags where flag.kind == .key { keys += arguments(of: flag, in: items) }
     if command.syntax == .requests || command.syntax == .comparisons {
-      keys = zip(names, names.dropFirst()).filter { table.beginsCommand($0.0.text) }.map(\.1)
+      keys = zip(names, names.dropFirst()).compactMap { word, next in table.beginsCommand(word.text) ? next : nil }
       keys += names.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }
     }
     return built.filter { item in !keys.contains { $0.index == item.index } }.flatMap { $0.secret() }

@@ -41,7 +41,7 @@ package struct SecretFinder {
   let variables: Variables
   /// The directory of relative keys.
   package var directory: [UInt8]
-  /// False if an unknown command is known to be no mistyped `login` or `put`.
+  /// Whether to treat an unknown command as a possibly mistyped `login` or `put`.
   package var suspectsTypos = true
   /// True to find only the passwords of logins.
   package var showsValues = false
@@ -60,20 +60,19 @@ package struct SecretFinder {
   }
 
   package func holdsSecret(_ text: String) -> Bool {
-    // The password is on the next line.
+    // With this flag, the text's next line is a password.
     if text.contains("--interactive=false") { return true }
     let statements = try? Tokenizer.statements(in: text, rule: table.systemLineRule(settings))
-    return (statements?.map(\.words) ?? text.split(separator: "\n").map(Self.roughWords)).contains {
-      !secrets(in: $0).isEmpty
-    }
+    let lines = statements?.map(\.words) ?? text.split(separator: "\n").map(Self.roughWords)
+    return lines.contains { !secrets(in: $0).isEmpty }
   }
 
   package func secrets(in words: [Word]) -> [Secret] {
-    let items = words.enumerated().map { Item($1, at: $0) }
+    let items = words.enumerated().map { index, word in Item(word, at: index) }
     var finder = self
     var found: [Secret] = []
     var start = 0
-    // A transaction has operators of its own.
+    // Split the line into commands at its operators, except in a transaction, where `>` and `;` mean something else.
     let isOneCommand = items.contains { [.requests, .comparisons].contains(table[$0.text]?.syntax) }
     for (index, word) in words.enumerated() where !isOneCommand {
       let isOperator = word.sign != nil || word.isKeyword("&&") || word.isKeyword("||")
@@ -84,7 +83,7 @@ package struct SecretFinder {
       if word.sign == nil, takesValue, let next, !table.beginsCommand(next.text), !next.namesClient { continue }
       found += finder.secrets(inCommand: items[start..<(isOperator ? index : index + 1)], before: items[index...])
       start = index + 1
-      // Files and the system's programs follow.
+      // A pipe or redirection is followed by a program or file, and not by a mistyped etch command.
       if word.sign != nil { finder.suspectsTypos = false }
     }
     return found + finder.secrets(inCommand: items[start...], before: [])
@@ -146,14 +145,15 @@ package struct SecretFinder {
     if command.syntax == .literal {
       // `echo x > /db/password`, `echo x | etcdctl user add joe --interactive=false`
       let isPassword = rest.contains {
-        !showsValues && Secrets.isSecretName($0.word.bytes) || $0.text == "--interactive=false"
+        (!showsValues && Secrets.isSecretName($0.word.bytes)) || $0.text == "--interactive=false"
       }
       return isPassword ? items.flatMap { $0.secret() } : values(among: Array(items)) + secrets(inProgram: items)
     }
     if command.syntax == .assignment, let name = items.first {
       let inner = items.dropFirst().drop { $0.text == "=" }
       let source = inner.first.flatMap { table[$0.text] }
-      let literals = source.map { $0.syntax == .literal ? inner.dropFirst() : [] } ?? inner
+      var literals = inner
+      if let source { literals = source.syntax == .literal ? inner.dropFirst() : [] }
       return secrets(inSettings: [name]) + literals.flatMap { value($0, named: name.word.bytes) }
         + nested.secrets(inCommand: inner, before: rest)
     }
@@ -173,7 +173,7 @@ package struct SecretFinder {
     if command.effects.contains(.runsPrograms) { return fromVariables + secrets(inProgram: items) }
     // The arguments of a read are names and patterns, and so is anything after `--`.
     let flags = items.prefix { $0.text != "--" }
-    let onlyFlags = command.effects == .readsKeys || showsValues && command.effects.contains(.writesKeys)
+    let onlyFlags = command.effects == .readsKeys || (showsValues && command.effects.contains(.writesKeys))
     let found = fromVariables + secrets(inSettings: flags, onlyFlags: onlyFlags)
     // `user delete joe:x` is an easy mistake after `user add joe:x`.
     let namesUser = command.name.hasPrefix("user ") && command.parameters.count == 1
@@ -186,7 +186,7 @@ package struct SecretFinder {
     return found + values(in: items, names: names, of: command)
   }
 
-  /// Another program has flags of its own, and may run etcdctl: `sudo -u etcd etcdctl user add joe x`.
+  /// Searches an external program's command line, which may itself run etcdctl: `sudo etcdctl user add joe x`.
   private func secrets(inProgram items: ArraySlice<Item>) -> [Secret] {
     guard let client = items.firstIndex(where: \.namesClient) else { return secrets(inSettings: items) }
     var finder = nested

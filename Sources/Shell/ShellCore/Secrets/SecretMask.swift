@@ -2,11 +2,11 @@ import EtcdAPI
 import ShellLanguage
 import ShellOutput
 
-/// Hides the secrets of a line in the messages that quote it. Those of a script often end up in a log.
+/// Hides a command line's secrets in the messages that quote the line, because messages often end up in a log.
 ///
 ///     unknown command "user joe:***"     login does not take "***"     'http://joe:***@host' is not a valid endpoint
 package struct SecretMask {
-  /// No error quotes a large value in full, and searching for all of it would be slow.
+  /// The number of leading bytes of a secret to search for. No error quotes a large value in full.
   private static let searchedLength = 4096
 
   private var replacements: [(secret: String, shown: String)] = []
@@ -30,11 +30,13 @@ package struct SecretMask {
       if word.looksLikeFlag, bytes == word.bytes {
         replace(Array(bytes.prefix { $0 != UInt8(ascii: "=") }), with: Secrets.mask)
       }
-      // An ordinary word may also be one of the error's own, and hiding it there would give it away.
+      // A short or plain secret may also occur in the message's own wording, where masking would reveal it. So mask it
+      // only between the delimiters with which messages quote arguments.
       let isOrdinary = text.count < 4 || text.allSatisfy { $0.isLetter || $0.isNumber }
       let contexts = [("\"", "\""), (" ", "\""), ("=", ""), ("= ", ""), (":", "@"), ("echo ", ""), ("-password ", "")]
       let isInKeyName = word.hasSecretVariable && otherWords.contains { $0.bytes.contains(bytes) }
-      for (before, after) in isOrdinary || isInKeyName ? contexts : [("", "")] {
+      let delimiters = (isOrdinary || isInKeyName) ? contexts : [("", "")]
+      for (before, after) in delimiters {
         replace(bytes, with: Secrets.mask, between: before, after)
       }
       guard word.hasSecretVariable, text.count >= 4 else { continue }
@@ -71,14 +73,14 @@ package struct SecretMask {
     return arguments.contains { $0.bytes.count < word.bytes.count && revealsPassword($0) }
   }
 
-  /// Returns the error itself if it has no password.
+  /// Masks the secrets in an error. Returns the error unchanged if it contains none.
   package func applied(to error: any Error) -> any Error {
     let original = ShellError(any: error)
     var masked = original.rewording(applied)
     for part in [\ShellError.cause, \.remedy] {
       masked[keyPath: part] = original[keyPath: part].map(applied)
     }
-    // A command with a masked password would set or send the mask.
+    // Drop suggestions that contain a password: if they were masked, running them would use `***` as the password.
     masked.commands.removeAll { revealsPassword(Word($0.text)) }
     if masked == original { return error }
     masked.otherWordings += original.wordings

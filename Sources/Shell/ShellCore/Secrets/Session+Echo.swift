@@ -17,8 +17,10 @@ extension Session {
       if word.origin == .hereDocument { return "<<… (\(word.bytes.count) bytes)" }
       return word.template == nil ? Quoting.quoted(word) : word.text
     }
-    if let line = words.last, words.dropLast().last?.isKeyword("!") == true {
-      shown = shown.dropLast(2) + ["!" + (secrets[words.count - 1] == nil ? line.text : Secrets.mask)]
+    // Show a system shell line as `!LINE`, without quotes.
+    if let line = words.last, let marker = words.dropLast().last, marker.isKeyword("!") {
+      let hasSecret = secrets[words.count - 1] != nil
+      shown = shown.dropLast(2) + ["!" + (hasSecret ? Secrets.mask : line.text)]
     }
     return shown.joined(separator: " ") + (statement.isBackground ? " &" : "")
   }

@@ -8,7 +8,7 @@ extension Session {
     SecretPolicy(showsSecrets: settings.showsSecrets, marks: script[\.secretMarks])
   }
 
-  /// Called after the output of a command or a dry run.
+  /// Tells the user about `--show-secrets` if a value was hidden. Called after the output of a command or dry run.
   package func noteHiddenValues() {
     guard console.isTerminal, script[\.hasHiddenValue], program == .etch else { return }
     note(Warning("to see the hidden values, add --\(GlobalFlags.showSecrets.flag.name)", repetition: .once))

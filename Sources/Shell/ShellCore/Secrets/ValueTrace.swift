@@ -7,10 +7,10 @@ import ShellTerminal
 import StoredValues
 import Synchronization
 
-/// Collects the keys and variables that a command prints, for the `let` or `put` that receives its output.
+/// Tracks the keys and variables that a command prints, so that `let` or `put` knows whether that output is secret.
 package final class ValueTrace: Sendable {
   private struct State {
-    /// The evidence within the fields of documents, which a program such as jq may leave in their places.
+    /// The evidence from fields of structured values. It is kept apart, because jq may extract a harmless field.
     var inDocuments = SecretEvidence.none
     var inOtherValues = SecretEvidence.none
     var inEmptyValues = SecretEvidence.none
@@ -23,7 +23,7 @@ package final class ValueTrace: Sendable {
 
   @TaskLocal fileprivate static var current: ValueTrace?
 
-  /// Examining more would slow down `get --prefix`, so only the names and marks of further keys count.
+  /// Limits on the values to examine, to keep `get --prefix` fast. Later keys are judged by name and marks only.
   private static let examinedCountMax = 1000
   private static let examinedBytesMax = 4 << 20
 
@@ -34,14 +34,15 @@ package final class ValueTrace: Sendable {
     passesThroughProgram = invocation.inner?.allEffects.contains(.runsPrograms) == true
   }
 
-  /// What is known about the output after the command has run.
+  /// Returns the command's output together with the evidence that it is secret.
   package func result(_ output: [UInt8]) -> TracedValue {
     let state = state.withLock { $0 }
-    // An edited document that is still recognised by its own fields can list its changes.
+    // If a program's output is still a document with recognisably secret fields, it needn't be hidden as a whole.
     let isEdited = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
     let isVisibleField = state.visibleFields.contains(
       output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
-    let evidence = max(state.inOtherValues, isEdited || isVisibleField ? .none : state.inDocuments)
+    let documentEvidence = (isEdited || isVisibleField) ? SecretEvidence.none : state.inDocuments
+    let evidence = max(state.inOtherValues, documentEvidence)
     if evidence == .none, state.inEmptyValues != .none {
       return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)
     }
@@ -111,7 +112,7 @@ extension Invocation {
     let policy = secretPolicy
     for kv in kvs() where !kv.key.isEmpty && !kv.value.isEmpty {
       var marked = policy.markedEvidence(for: kv.value, named: kv.key)
-      // `set` prints a mask for the strongest evidence, which must not happen for a key that was only passed over.
+      // `.variable` evidence makes `set` mask its output, so weaken it for keys that the command didn't name.
       if marked == .variable, !names(kv.key) { marked = .name }
       trace.add(kv, marked: marked, under: policy)
     }

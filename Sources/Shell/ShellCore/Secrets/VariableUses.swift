@@ -11,13 +11,13 @@ package struct VariableUses {
     var count = 1
   }
 
-  /// Comparing each value with more lines would take quadratic time.
+  /// The most lines with an empty variable to keep. Each value is compared with all of them.
   private static let linesMax = 100
-  /// A shorter text could be part of another word or number by chance.
+  /// A variable's value that is shorter than this must match a whole word, since it could occur in one by chance.
   private static let shortestInWord = 4
 
   private var uses: [Use] = []
-  /// An empty variable leaves no text, so only its line can tell. Nil if there are too many such lines.
+  /// The lines with an empty variable, which can't be found by its text. Nil if there are more than ``linesMax``.
   private let linesWithEmptyVariable: [Data]?
 
   package init(in word: Word) {
@@ -33,7 +33,7 @@ package struct VariableUses {
     linesWithEmptyVariable = positions.count > Self.linesMax ? nil : positions.map(word.line(around:))
   }
 
-  /// A variable appears once for each of its uses in the word, up to more than the value has room for.
+  /// The variables that `value` contains. Each is repeated once per use in the word, at most `value.count + 1` times.
   package func variables(in value: Data) -> [TracedValue] {
     uses.filter { $0.suppliesKeys || occurs($0.variable, in: value) }
       .flatMap { repeatElement($0.variable, count: min($0.count, value.count + 1)) }
@@ -45,7 +45,7 @@ package struct VariableUses {
       guard let lines = linesWithEmptyVariable, !value.isEmpty else { return true }
       return lines.contains { $0.contains(text: value) || value.contains(text: $0) }
     }
-    // YAML may have cut the text short.
+    // A YAML parser may have ended the value at a space or comma inside the variable's text.
     if text.starts(with: value), " \t\r\n,".utf8.contains(text.dropFirst(value.count).first ?? 0) { return true }
     guard value.contains(text: Data(text)) else { return false }
     let mayBeChance = text.count < Self.shortestInWord && variable.evidence < .variable

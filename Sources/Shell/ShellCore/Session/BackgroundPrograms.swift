@@ -65,7 +65,7 @@ final class BackgroundPrograms: Sendable {
   private func check(isWaiting: Bool) throws(ShellError) {
     while let program = takeEnded() {
       program.check?.removeFiles()
-      // A script ends its own servers with `!kill`.
+      // SIGTERM is not a failure, because scripts stop their own servers with `!kill`.
       guard let status = program.process.status, status != ExitStatus.success, status != 128 + SIGTERM else { continue }
       let failure = ShellError("a background program exited with status \(status): \(program.name)", status: status)
       let wasCutOff = status == 128 + SIGKILL || status == Self.timeoutStatus

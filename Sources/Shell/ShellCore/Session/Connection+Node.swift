@@ -10,14 +10,14 @@ extension Connection {
   /// - Parameter console: receives the log of `--debug`.
   package func open(_ console: Console) throws -> Session.Node {
     let etcd = try makeClient(console)
-    let person = user.map { "\($0)@" } ?? ""
+    let userPrefix = user.map { "\($0)@" } ?? ""
     let adapted = KineAdapter(etcd) { request async throws(EtcdError) in try await etcd.watchWithoutID(request) }
     var node = Session.Node(
-      etcd: CheckedEtcd(adapted), name: person + endpoints.joined(separator: ",") + routeText,
-      shortName: person + promptLabel, kind: .remote, executor: etcd.preferredExecutor)
+      etcd: CheckedEtcd(adapted), name: userPrefix + endpoints.joined(separator: ",") + routeText,
+      shortName: userPrefix + promptLabel, kind: .remote, executor: etcd.preferredExecutor)
     node.user = user ?? (token == nil ? etcd.commonName : nil)
     node.style = color?.style ?? node.style
-    // A session opens several clients with the same files.
+    // Show each warning once, because a session opens several clients with the same TLS files.
     node.warnings = etcd.tlsWarnings.map { Warning($0, repetition: .once) }
     return node
   }

@@ -1,26 +1,28 @@
-/// The ways in which a session under etcd's names differs from etch's own, and a prompt from a script. Chosen at launch.
+/// The behaviours that depend on the program's name (etch, etcdctl or etcdutl) and on the session's mode.
 package struct Conventions: Sendable {
   package let program: ProgramName
   package let mode: Session.Mode
 
   // MARK: etch, or etcd's programs
 
-  /// etcdctl writes the same to a terminal as to a pipe: scripts run it by `ssh -t` and `kubectl exec -it`.
+  /// Whether output may differ on a terminal. etcdctl's must not, because scripts run it through `ssh -t`.
   package var adaptsToTerminal: Bool { program == .etch }
-  /// `get -w table`, `lease grant 1m`, `--rev -3`. etcdctl refuses these, or sends them as they are.
+  /// Whether to accept arguments that etcdctl doesn't support: `get -w table`, `lease grant 1m`, `--rev -3`.
   package var extendsArguments: Bool { program == .etch }
   package var failsOnMissingKey: Bool { program == .etch }
   package var readsInPages: Bool { program == .etch }
+  /// Whether `endpoint hashkv` warns if the members have hashed different ranges of revisions.
   package var warnsOfUnlikeHashes: Bool { program == .etch }
-  /// `member add` waits until the cluster takes the change, `move-leader` looks for the leader, and commands check the
-  /// state of the members that they act on.
+  /// Whether member commands do extra work: `member add` waits until the cluster accepts the change, `move-leader`
+  /// finds the leader, and commands check the state of the members that they act on.
   package var helpsWithMembers: Bool { program == .etch }
+  /// Whether `del A B` deletes a range without `--range`.
   package var deletesBetweenTwoKeys: Bool { program == .etcdctl }
   package var needsDataDirectory: Bool { program == .etcdutl }
   /// How long to wait for a backend file that is in use; nil for the command's own rule.
   package var lockTimeout: Duration? { program == .etcdutl ? .seconds(10) : nil }
 
-  /// Scripts that start before the server depend on the commands for which etcdctl has no time limit.
+  /// True if the command has no timeout, as in etcdctl. Scripts that start before the server rely on that.
   func isUnlimited(_ command: Command) -> Bool {
     guard program == .etcdctl else { return false }
     return switch command.name.prefix(while: { $0 != " " }) {
@@ -33,23 +35,23 @@ package struct Conventions: Sendable {
   // MARK: A prompt, a script, or a single command
 
   var asksQuestions: Bool { mode == .prompt }
-  /// Of single commands, only `etch help` is sure to have a person for its reader.
+  /// Whether long output goes to a pager. Outside the prompt, only that of `etch help` does.
   func pagesOutput(of command: Command) -> Bool {
-    mode == .prompt || mode == .oneShot && program == .etch && command.name == "help"
+    mode == .prompt || (mode == .oneShot && program == .etch && command.name == "help")
   }
-  /// Advice names the line to type next, and may cost further requests.
+  /// Whether to suggest what to type next, which may cost further requests.
   package var givesAdvice: Bool { mode == .prompt }
-  /// Ctrl-C ends a command, and not the process.
+  /// Whether Ctrl-C ends only the current command, instead of the process.
   var survivesInterrupts: Bool { mode == .prompt }
-  /// Output of background programs goes above the line being typed.
+  /// Whether the output of background programs is printed above the line being typed.
   package var collectsJobOutput: Bool { mode == .prompt }
-  /// A script depends only on the contexts that it uses.
+  /// Whether a read-only context protects its cluster even if the session has never used that context.
   var guardsUnusedContexts: Bool { mode == .prompt }
-  /// Nobody is there to see that a job has failed, or that a lock is lost.
+  /// Whether a failed job or a lost lock stops the session, because nobody is watching.
   package var stopsWithJobs: Bool { mode == .script }
-  /// A script stays with the endpoints that its author has named.
+  /// Whether the session may fail over to members other than the given endpoints.
   var followsMembers: Bool { mode == .prompt }
   var keepsJournal: Bool { mode != .oneShot }
-  /// etcdctl refuses to save a snapshot if it is given several endpoints.
+  /// Whether `snapshot save` picks one of several endpoints, instead of failing as etcdctl does.
   package var choosesEndpoint: Bool { program == .etch || mode != .oneShot }
 }

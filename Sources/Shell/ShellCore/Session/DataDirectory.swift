@@ -1,7 +1,7 @@
 import DiskIO
 import Essentials
 
-/// The directory of `--data-dir`. A mistyped path gives an empty node, which must not pass for the intended one.
+/// The directory of `--data-dir`. Tracks whether it is new, since a mistyped path silently gives an empty node.
 package struct DataDirectory: Sendable {
   package let path: String
   /// True if the directory held no node when the session began.
@@ -17,10 +17,10 @@ package struct DataDirectory: Sendable {
     }
   }
 
-  /// What a single node and a cluster create at their first start.
+  /// The subdirectories that a single node (`member`) and an embedded cluster (`nodes`) create at their first start.
   private static let firstEntries = ["member", "nodes"]
 
-  /// True if a file was last written before this directory got its node, so that it can't be a backup of that node.
+  /// True if the node was created after `file` was last modified, so that the file can't be a backup of this node.
   func isNewer(than file: String) -> Bool {
     func modified(_ path: String) -> Date? {
       let target = URL(filePath: path).resolvingSymlinksInPath().path

@@ -1,16 +1,17 @@
 import Keyspace
 import ShellLanguage
 
-// A missing flag or a mistyped path gives a new embedded node, which must not pass for the user's cluster.
+// A missing flag or a mistyped path starts an empty embedded node. These checks keep the user from mistaking that node
+// for the real cluster.
 extension Guards {
-  /// Issues the pending warning about the node. As an error, it stops every command until the session connects.
+  /// Issues the pending warning about the node. If that throws, the warning stays pending for the next command.
   func warnOfNode() throws(ShellError) {
     guard let warning = session.script.nodeWarning else { return }
     try session.warn(warning)
     session.script.nodeWarning = nil
   }
 
-  /// Checks a backup, a health check or maintenance.
+  /// Warns or throws if a backup, health check or maintenance command is about to run on a new, empty node.
   func checkNodeHasData(for parsed: CommandTable.Parsed) async throws(ShellError) {
     let node = session.node
     // A person sees in the prompt which node is being checked.
@@ -20,25 +21,25 @@ extension Guards {
     } else if let directory = node.dataDirectory, !isCheckedByPerson {
       try await check(directory, for: parsed)
     } else if node.kind == .memoryByDefault, !session.script.hasWritten, !isCheckedByPerson {
-      try checkUnaskedNode(for: parsed)
+      try checkDefaultNode(for: parsed)
     }
   }
 
-  private func checkUnaskedNode(for parsed: CommandTable.Parsed) throws(ShellError) {
+  private func checkDefaultNode(for parsed: CommandTable.Parsed) throws(ShellError) {
     let name = parsed.command.name
     let effects = parsed.effects
-    let fact = "no cluster was specified, so etch started a new, empty in-memory node"
+    let cause = "no cluster was specified, so etch started a new, empty in-memory node"
     if session.mode == .prompt {
       if effects.isDisjoint(with: .needsExistingData) { return }
       return try session.warn(
-        Warning("\(name) has no keys to work on", cause: fact, remedy: "use `connect ENDPOINTS` or `connect --local`"))
+        Warning("\(name) has no keys to work on", cause: cause, remedy: "use `connect ENDPOINTS` or `connect --local`"))
     }
     // `get --prefix / > FILE` is a backup too.
     guard effects.contains(.backsUp) || parsed.replacedFiles(session.variables).contains(where: hasContent) else {
       return
     }
     throw ShellError.badArguments(
-      "\(name) would save nothing", plainly: "\(name) has no keys to save", cause: fact,
+      "\(name) would save nothing", plainly: "\(name) has no keys to save", cause: cause,
       remedy: "pass --endpoints or --context to select a cluster; to back up an empty in-memory node, pass `--nodes 1`")
   }
 
@@ -50,7 +51,7 @@ extension Guards {
     if directory.isNew, session.node.lab != nil, parsed.effects.contains(.judgesHealth) { return }
     let remedy = "check the path after --data-dir"
     guard await hasNeverHeldKey else {
-      // A backup script may have written a mark of its own first.
+      // The directory may still be the wrong one, if a backup script wrote a key such as a timestamp before saving.
       guard directory.isNew, session.mode != .prompt, parsed.effects.contains(.backsUp), !replaced.isEmpty else {
         return
       }

@@ -19,7 +19,7 @@ package struct Guards {
 
   /// Runs the checks that need no node. `--check` stops here.
   ///
-  /// - Parameter isKept: true if `let` keeps the output. Such a program is run for its result, and not for an effect.
+  /// - Parameter isKept: true if `let` stores the output. An atomic script may run a program only in that case.
   package func checkForm(of parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) {
     try checkForm(of: parsed, parsed.effects, isKept: isKept)
   }
@@ -83,7 +83,7 @@ package struct Guards {
       remedy: "run the command before or after the script", status: ExitStatus.unsupported)
   }
 
-  /// The parser accepts the prompt's flags and several names, because it doesn't know whether a line was typed.
+  /// Rejects prompt-only flags and extra names outside the prompt. The parser accepts them everywhere.
   private func checkArgumentCount(of parsed: CommandTable.Parsed) throws(ShellError) {
     if parsed.command.takesSeveralNames || !parsed.command.promptFlags.isEmpty, !session.isAttended {
       if parsed.words.count > parsed.command.maximumWords { throw parsed.tooManyArguments() }
@@ -132,7 +132,7 @@ package struct Guards {
     }
   }
 
-  /// Checks what variables have made of a command's keys.
+  /// Warns or throws if a variable, usually an empty one, makes the command use other keys than intended.
   package func checkKeys(of parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
     // All of these mistakes come from variables, which most lines of a long script don't have.
     let hasVariables = parsed.words.indices.contains {
@@ -150,12 +150,15 @@ package struct Guards {
       let warning = Warning.emptyVariable(in: word, of: command)
       // In `$root/config`, the root may well be optional, and a read does no harm.
       let isOnlyRoot = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
-      if isOnlyRoot { session.note(warning) } else { try session.warn(mayWrite ? warning : warning.asPossibleMistake) }
+      if isOnlyRoot {
+        session.note(warning)
+      } else {
+        try session.warn(mayWrite ? warning : warning.asPossibleMistake)
+      }
     }
   }
 
-  /// Warns about or rejects a write that a variable has made wider than its author meant: `del --prefix
-  /// /tenants/$name`.
+  /// Warns or throws if a variable widens a write, as an empty `$name` does in `del --prefix /tenants/$name`.
   ///
   /// - Returns: the words that got a warning.
   private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) -> [Word] {
@@ -190,9 +193,8 @@ package struct Guards {
         }
       guard let reason else { continue }
       reported.append(word)
-      let key =
-        word.bytes.starts(with: "--".utf8)
-        ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
+      let isInFlag = word.bytes.starts(with: "--".utf8)
+      let key = isInFlag ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
       try session.warn(
         Warning(
           "\(reason), so \(command.name) applies to all of \(Quoting.quoted(viewpoint.key(Array(key))))",
@@ -211,7 +213,7 @@ package struct Guards {
     for word in parsed.files where word.hasEmptyVariableAsSegment {
       try session.warn(.emptyVariable(in: word, of: parsed.command))
     }
-    // A session may well check the snapshot that it has saved. A single command is warned about at launch.
+    // Over SSH, warn only for commands that take --data-dir. Others may be reading a snapshot that was saved locally.
     if let host = session.connection.sshHost, parsed.isOffline,
       parsed.command.flags.contains(where: { $0.name == GlobalFlags.dataDirectory.flag.name })
     {
@@ -237,8 +239,7 @@ extension Warning {
 extension Word {
   /// True for `/tenants/$name` and `$root/` if the variable is empty, but not for `/app$suffix/`.
   ///
-  /// - Parameter asPrefix: false for a directory, where `/app$suffix` names a sibling of `/app-test` and not its
-  ///   parent.
+  /// - Parameter asPrefix: false for a directory, where an empty variable in `/app$suffix` selects no extra keys.
   package func endsInEmptyVariable(asPrefix: Bool) -> Bool {
     let key = withoutRevision
     let isRoot = key.allSatisfy { $0 == DirectoryPath.separator }
@@ -246,7 +247,7 @@ extension Word {
       guard part.isEmpty, part.upperBound <= key.count else { return false }
       let rest = key[part.upperBound...]
       let widens = asPrefix || !rest.isEmpty || key[..<part.lowerBound].last == DirectoryPath.separator
-      return isRoot || widens && rest.allSatisfy { $0 == UInt8(ascii: "*") }
+      return isRoot || (widens && rest.allSatisfy { $0 == UInt8(ascii: "*") })
     }
   }
 
@@ -272,6 +273,8 @@ extension Word {
 extension ArraySlice<UInt8> {
   /// True if a segment of the path is `.` or `..`.
   fileprivate var hasDotSegment: Bool {
-    split(separator: DirectoryPath.separator).contains { $0.count <= 2 && $0.allSatisfy { $0 == UInt8(ascii: ".") } }
+    split(separator: DirectoryPath.separator).contains { segment in
+      segment.count <= 2 && segment.allSatisfy { $0 == UInt8(ascii: ".") }
+    }
   }
 }

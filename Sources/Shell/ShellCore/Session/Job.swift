@@ -5,9 +5,9 @@ import Synchronization
 
 /// A command that runs in the background: a watch, or a lock or lease that is held.
 package final class Job: Sendable {
-  /// The part that a job plays for a script.
+  /// The kind of job, which determines how a script waits for it and depends on it.
   package enum Role: Sendable {
-    /// Prints the events from this revision on.
+    /// Prints the events from revision `start` on.
     case watch(WatchStream, KeyRange, KeyFilter, start: Int64)
     /// Holds a lock or leads an election for the lines that follow.
     case holder(Fence)
@@ -38,7 +38,7 @@ package final class Job: Sendable {
 
   var fence: Fence? { if case .holder(let fence) = role { fence } else { nil } }
 
-  /// The error of a script whose lock is gone.
+  /// The error that halts a script when this job loses its lock.
   var loss: ShellError { ShellError("job \(number) is no longer \(title)") }
 
   func run(_ body: @escaping @Sendable () async -> Void) {
@@ -64,21 +64,21 @@ package final class Job: Sendable {
   /// Waits until all events up to a revision have been printed, or the job has ended.
   func catchUp(with revision: Int64, on etcd: any Etcd) async throws {
     guard case .watch(let stream, let range, let filter, let start) = role else { return }
-    // The history may have gone back a moment ago.
+    // A revision lower than one already seen means that the cluster was just restored, so let the watch notice that.
     if revision < max(start - 1, state.withLock { $0.lastEvent }) { try await stream.remote?.catchUp() }
     let shown = state.withLock { $0.lastEvent }
     if shown >= revision { return }
-    // A search that finds an event ends sooner on old releases, so it begins with the one that is known.
+    // Include the last printed event in the search, because on old etcd releases a search without events is slower.
     let last = try await etcd.lastChange(in: range, filter, from: shown > 0 ? shown : start, through: revision)
     while try await !wait(for: .seconds(5), until: { $0.lastEvent >= last.revision }) {
-      // A watch would wait for ever for a cluster that has gone.
+      // This request throws if the cluster is unreachable, whereas the watch would wait forever.
       _ = try await etcd.currentRevision()
     }
-    // Only the job's own watch can still have the compacted events.
+    // The search skipped compacted revisions, whose events the job's watch may still deliver.
     if last.isPartial { try await awaitProgress(of: stream) }
   }
 
-  /// Waits for the events that are under way. A proxy never answers this request.
+  /// Waits for a progress notification, which follows all pending events. Times out, since a proxy never sends one.
   func awaitProgress(of stream: WatchStream) async throws {
     state.withLock { $0.progress = 0 }
     try? await stream.requestProgress()

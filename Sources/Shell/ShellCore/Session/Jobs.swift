@@ -74,10 +74,11 @@ package final class Jobs: Sendable {
     guard all.contains(where: { $0 === job }) else { return }
     let reason = failure.map { ": \($0.text(forPerson: false))" } ?? ""
     console.writeErrorLine("[\(job.number)] ended: \(job.title)\(reason)")
-    // Before the job is removed, so that no line runs without its fence.
+    // Halt the script before removing the job, so that no line can run without the lock's protection.
     if job.fence != nil { script?.halt(because: job.loss) }
     state.withLock { state in
-      guard remove(job, &state), script != nil, let failure else { return }
+      let wasRemoved = remove(job, &state)
+      guard wasRemoved, script != nil, let failure else { return }
       state.failures.append(ShellError("job \(job.number) has failed: \(failure.message)", status: failure.status))
     }
   }
@@ -176,7 +177,7 @@ package final class Jobs: Sendable {
     }
   }
 
-  /// A node that takes writes only while the script holds its locks; nil if it has none.
+  /// Wraps `etcd` so that writes succeed only while the script holds its locks. Nil if the script has no locks.
   func fence(_ etcd: any Etcd) -> FencedEtcd? {
     let holders = holders
     if holders.isEmpty { return nil }

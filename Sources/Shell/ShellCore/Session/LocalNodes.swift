@@ -2,18 +2,18 @@ import EtcdAPI
 import ShellFlags
 import ShellLanguage
 
-/// Starts embedded nodes, and works with the files of nodes that don't run. The program provides it, because the shell
-/// itself only knows how to talk to nodes.
+/// Starts embedded nodes, and works with the files of stopped nodes. The executable injects these closures, because the
+/// shell's modules don't depend on the server's.
 public struct LocalNodes: Sendable {
   /// The initial data of an embedded node.
   public enum Start: Sendable {
     /// No data; kept in memory.
     case empty
-    /// The same, but the node can become a cluster later, unless it listens for other clients.
+    /// Like `empty`, but the node can become a cluster later, unless it listens for other clients.
     case growing
     /// The data in this directory, which is created if necessary.
     case directory(String)
-    /// A copy of a backup, kept in memory or in a new directory. With a count, a cluster holds it.
+    /// A copy of a backup, kept in memory or in a new directory. If `nodeCount` is set, it starts a cluster.
     case copy(of: BackupSource, directory: String?, nodeCount: Int? = nil)
     /// A cluster with this many nodes, and the data in the directory. Kept in memory if there is no directory.
     case cluster(nodeCount: Int, directory: String?)
@@ -41,7 +41,7 @@ public struct LocalNodes: Sendable {
     package var etcd: any Etcd
     /// Controls an embedded cluster.
     public var lab: (any Lab)?
-    /// Moves the node's data into a cluster of one, which ``etcd`` then calls. Nil if the node can't grow.
+    /// Converts the node into a one-member cluster, to which ``etcd`` is then redirected. Nil if that is unsupported.
     package var growIntoCluster: (@Sendable () async throws -> any Lab)?
     /// Reports the calls of other clients; nil if the node accepts none.
     public var monitor: CallMonitor?
@@ -55,6 +55,7 @@ public struct LocalNodes: Sendable {
     package var hasFileWithClientURLs = false
     /// The TLS files that other clients need, by the name of etcdctl's flag.
     package var clientFiles: [String: String] = [:]
+    /// Called after the setup script has succeeded, so that the node can report that it is ready.
     package var seedDidRun: @Sendable () -> Void = {}
     /// The addresses for other clients, if any.
     package var urls: [String]
@@ -71,7 +72,7 @@ public struct LocalNodes: Sendable {
   /// The IDs after a restore.
   public typealias RestoredIdentity = (memberID: UInt64, clusterID: UInt64)
 
-  /// The members in a snapshot. If the list is outdated, those without a name may have started.
+  /// The members in a snapshot. If `isOutdated`, a member that is listed as unstarted may have started since.
   public typealias MemberList = (members: [Member], isOutdated: Bool)
 
   /// Returns the flags of `etch serve`.

@@ -13,14 +13,14 @@ extension Session {
     if wanted.isSubset(of: current) { return true }
     guard let list = try? await etcd.memberList(MemberListRequest()) else { return false }
     var advertised = Self.addresses(list.members.flatMap(\.clientUrls))
-    // Behind a proxy or a forwarded port, the members' addresses may lead to another cluster from here.
+    // If the session reaches the cluster through a proxy or tunnel, the advertised addresses may mean other servers.
     guard !advertised.isDisjoint(with: current) else { return false }
     if !current.allSatisfy(ClusterIdentity.isLocal) { advertised = advertised.filter { !ClusterIdentity.isLocal($0) } }
     return wanted.isSubset(of: current.union(advertised))
   }
 
-  /// Requests go to any of the endpoints, so a list with a typo or a leftover address can lead to another cluster. This
-  /// waits for endpoints that are down, so only `--warnings-as-errors` asks for it.
+  /// Warns if the endpoints belong to different clusters. The check waits for endpoints that are down, so it only runs
+  /// with `--warnings-as-errors`.
   func warnOfMixedEndpoints() async throws(ShellError) {
     let endpoints = etcd.endpoints
     guard !node.isEmbedded, endpoints.count > 1, endpoints != script[\.checkedEndpoints] else { return }

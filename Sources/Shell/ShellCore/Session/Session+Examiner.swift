@@ -2,7 +2,7 @@ import Diagnosis
 import EtcdAPI
 
 extension Session {
-  /// Looks at this session's cluster through a client.
+  /// Creates the ``Examiner`` that diagnoses this session's cluster, using `etcd` as its client.
   package func examiner(through etcd: any Etcd, metricsURLs: [String] = []) -> Examiner {
     let urls = metricsURLs.isEmpty ? connection.metricsURLs : metricsURLs
     var examiner = Examiner(etcd, lab: node.lab, logsIn: !node.isEmbedded && connection.user != nil, metricsURLs: urls)

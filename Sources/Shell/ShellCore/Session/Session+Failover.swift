@@ -8,24 +8,26 @@ import Keyspace
 extension Session {
   private var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
 
-  /// Nil while a given endpoint is in use.
+  /// The member that the session has failed over to; nil while it uses an endpoint that the user gave.
   package var failover: (name: String, url: String)? {
     guard let remote, let url = remote.failover else { return nil }
-    return (remote.roster?.cluster?.members.first { $0.clientUrls.contains(url) }?.title ?? url, url)
+    let member = remote.roster?.cluster?.members.first { $0.clientUrls.contains(url) }
+    return (member?.title ?? url, url)
   }
 
-  /// Moves to a member that works before a command has to find one, and back to a given endpoint when that works again.
-  package func follow(_ seen: Observation, of connection: Connection) async {
+  /// Switches to a working member after a health observation, or back to the user's endpoint once that has recovered.
+  package func follow(_ observation: Observation, of connection: Connection) async {
     guard let remote, let roster = connection.roster, remote.roster == roster, let cluster = roster.cluster else {
       return
     }
-    roster.strangers = seen.endpointsOutside(of: cluster)
-    // The given endpoints may belong to several clusters.
-    guard seen.clusterID == cluster.id else { return }
-    await remote.use(oneOf: seen.bestEndpoints(without: roster.strangers))
+    // Exclude the endpoints at which another cluster now answers.
+    roster.strangers = observation.endpointsOutside(of: cluster)
+    // Ignore an observation of another cluster, which one of the user's endpoints may belong to.
+    guard observation.clusterID == cluster.id else { return }
+    await remote.use(oneOf: observation.bestEndpoints(without: roster.strangers))
   }
 
-  /// Keeps the roster of a client from ``open(_:)`` up to date, until the task is cancelled.
+  /// Periodically refreshes the member list of a client from ``open(_:)``, until the task is cancelled.
   package func learnMembers(through etcd: any Etcd, every pause: Duration) async {
     guard let remote = etcd.unwrapped as? RemoteEtcd, remote.roster != nil else { return }
     repeat { await remote.learnMembers() } while (try? await Task.sleep(for: pause)) != nil

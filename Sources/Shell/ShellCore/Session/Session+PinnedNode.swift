@@ -5,7 +5,7 @@ extension Session.Node {
   /// The node of an embedded cluster that `connect` has selected; nil if the session uses the whole cluster.
   package var pinnedNode: String? {
     get { (etcd as? PinnedEtcd)?.node }
-    set { etcd = newValue.map { PinnedEtcd(base: wholeCluster, node: $0) } ?? wholeCluster }
+    set { etcd = if let newValue { PinnedEtcd(base: wholeCluster, node: newValue) } else { wholeCluster } }
   }
 
   var wholeCluster: any Etcd { (etcd as? PinnedEtcd)?.base ?? etcd }

@@ -21,7 +21,7 @@ extension Session {
     }
   }
 
-  /// The same for the cluster that a prompt was started on, once its startup file has defined the contexts.
+  /// Applies read-only contexts to the prompt's initial cluster. Call this after ~/.etchrc has defined the contexts.
   package func updateReadOnlyModeAtStart() async {
     if node.isEmbedded || connection.readOnlyContext != nil || guardedClusters.isEmpty { return }
     updateReadOnlyMode(for: await identifyCluster())
@@ -48,12 +48,12 @@ extension Session {
 
 // MARK: Scripts and single commands
 
-// These depend only on the contexts that they use. If they reach a read-only cluster in another way, they bypass its
-// context, and their first write gets a warning.
+// A script or single command is read-only only if it uses a read-only context. If it reaches that context's cluster by
+// address instead, it "bypasses" the context, and its first write gets a warning.
 extension Session {
   package func recordReadOnlyContexts(among contexts: @autoclosure () -> [String: Connection]) {
     guard program == .etch else { return }
-    script[\.readOnlyClusters] = contexts().filter { $1.readOnlyContext != nil }.mapValues(\.clusterIdentity)
+    script[\.readOnlyClusters] = contexts().filter { $0.value.readOnlyContext != nil }.mapValues(\.clusterIdentity)
     scheduleBypassCheck()
   }
 
@@ -70,5 +70,4 @@ extension Session {
     }
     script[\.mayBypassReadOnlyContext] = false
   }
-
 }

@@ -12,7 +12,7 @@ extension Session {
   package func line(_ statement: Statement) -> Line {
     if let line = plainLine(statement) { return line }
     var variables = variables
-    // A person who types a `$` means a variable.
+    // At the prompt, `$NAME` is always expanded, even before the first `let`.
     if conventions.asksQuestions, isAttended { variables.areInUse = true }
     return Line(statement, table, settings, variables)
   }
@@ -66,7 +66,7 @@ extension Session {
     try guards.admit(parsed, effects, isKept: isKept)
     if parsed.usesNode {
       try guards.warnOfNode()
-      if !effects.isDisjoint(with: .needsExistingData) || effects.contains(.readsKeys) && parsed.redirection != nil {
+      if !effects.isDisjoint(with: .needsExistingData) || (effects.contains(.readsKeys) && parsed.redirection != nil) {
         try await guards.checkNodeHasData(for: parsed)
       }
     }
@@ -87,7 +87,7 @@ extension Session {
     _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on other: Console?
   ) async throws {
     let settings = position.settings
-    // The requests of a transaction aren't known before it has read them.
+    // A command such as `txn` may turn out to write once it has read its requests.
     let mayRunWrites =
       effects.contains(.runsLines) && WriteBan(settings, position.viewpoint) == nil && !parsed.flags[DryRun.flag]
     let mayWrite = effects.writes || mayRunWrites
@@ -96,7 +96,7 @@ extension Session {
 
     let console = other ?? console
     let page = other == nil && isPaged(parsed, settings) ? Page(on: console) : nil
-    var etcd: any Etcd = mayWrite ? jobs.fence(position.etcd) ?? position.etcd : ReadOnlyEtcd(position.etcd)
+    var etcd: any Etcd = mayWrite ? (jobs.fence(position.etcd) ?? position.etcd) : ReadOnlyEtcd(position.etcd)
     var recorder: WriteRecorder?
     if mayWrite, conventions.keepsJournal, !effects.contains(.undoes) {
       recorder = WriteRecorder(
@@ -126,12 +126,12 @@ extension Session {
     let took = start?.duration(to: .now)
 
     if let write = recorder?.write { record(write, of: parsed.command, effects) }
-    // The user may stay in the pager until after the next compaction.
+    // Save the values for `undo` before waiting for the pager, which may stay open beyond the next compaction.
     let undoWarning = isAttended ? await savePreviousValues() : nil
     if let page { await page.end() }
     noteHiddenValues()
     if let undoWarning { console.writeErrorLine(undoWarning) }
-    // Ctrl-C is the usual end of a command that waits, such as for a lock.
+    // Report an interrupted write, except for commands such as `lock`, which normally end with Ctrl-C.
     if effects.isDisjoint(with: Self.openEndedEffects), recorder?.isInterrupted == true {
       console.writeErrorLine("\nthe write was already in progress and may have been applied")
     }
@@ -144,7 +144,7 @@ extension Session {
   func checkCluster(before parsed: CommandTable.Parsed, mayWrite: Bool, _ settings: Settings) async throws {
     guard parsed.usesNode else { return }
     if mayWrite, !settings.writes.isDryRun, script.mayBypassReadOnlyContext { try await warnOfBypass() }
-    // The health commands are the way to examine such endpoints.
+    // Health commands are exempt, because users need them to find the wrong endpoint.
     if settings.treatsWarningsAsErrors, parsed.command.group != .health { try await warnOfMixedEndpoints() }
   }
 
@@ -169,9 +169,9 @@ extension Session {
   }
 
   private func record(_ write: consuming RecordedWrite, of command: Command, _ effects: Effects) {
-    // The key of a lock ends with its lease, so `undo` can pass over the command.
+    // A lock's key is deleted with its lease, so `undo` can skip the command.
     if command.group == .locks { write.mayHaveChangedKeys = false }
-    // Locks, leases and upkeep leave nothing to back up.
+    // Locks, leases and maintenance don't count as writes here, because they leave no data to back up.
     let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
     record(write)
     if hasKeys || command.group == .auth { recordWrite() }
@@ -179,13 +179,13 @@ extension Session {
 }
 
 extension Invocation {
-  /// A command that writes has its own progress bar. One that waits may have the whole screen, or be in the background.
+  /// False for writes, which have their own progress bar, and for commands that wait, which may own the screen.
   fileprivate var showsScanProgress: Bool {
     audience != .etcdctl && (divertedOutput == nil || console.replacedFile != nil) && !command.effects.writes
       && command.effects.isDisjoint(with: Session.waitingEffects)
   }
 
-  /// Runs the command inside a wrapper. An alias gets the values of its variables each time.
+  /// Runs the command inside a wrapper. An alias is parsed again on each run, to get its variables' current values.
   ///
   /// - Parameter other: receives the output in place of the wrapper's pipe, file or console.
   package func runInner(on other: Console? = nil) async throws {

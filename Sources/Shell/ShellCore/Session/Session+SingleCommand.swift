@@ -26,8 +26,9 @@ extension Session {
 }
 
 extension CommandTable {
-  /// The exit status of a single command that has failed. For `health`, 1 and 2 are verdicts, and 3 means unknown.
+  /// The exit status of a failed single command. `health` reserves 1 and 2 for its verdicts, so its errors become 3.
   package func status(ofFailure status: Int32, in words: [Word]) -> Int32 {
-    words.first?.text == "health" && program == .etch && (1...2).contains(status) ? 3 : status
+    let looksLikeVerdict = words.first?.text == "health" && program == .etch && (1...2).contains(status)
+    return looksLikeVerdict ? 3 : status
   }
 }

@@ -12,8 +12,9 @@ extension Session {
 
   /// The labelled line that offers a command, written for the shell into which the user will paste it.
   package func formatted(_ command: SuggestedCommand) -> String {
-    // On an SSH host, the user may have logged in as anyone.
-    let command = isUnderSudo || connection.sshDestination != nil ? command.withSudo : command
+    // Also suggest sudo for an SSH host, where the user may not be root.
+    let needsSudo = isUnderSudo || connection.sshDestination != nil
+    let command = needsSudo ? command.withSudo : command
     let isForSystemShell = isForSystemShell(command)
     if command.needsSystemShell, !isForSystemShell { return command.promptLine }
     let label: SuggestedCommand.Label = mayLackRootRole && requiresRootRole(command) ? .runWithRootRole : .run
@@ -25,7 +26,7 @@ extension Session {
 
   private func requiresRootRole(_ command: SuggestedCommand) -> Bool {
     guard let definition = definition(of: command) else { return false }
-    // Mirroring, the only maintenance that keeps running, just reads keys from this cluster.
+    // `make-mirror` is the only maintenance command that keeps running, and it only reads keys from this cluster.
     if definition.effects.contains(.keepsRunning) { return false }
     return Self.administrativeGroups.contains(definition.group)
       && !definition.effects.isDisjoint(with: [.administers, .backsUp])

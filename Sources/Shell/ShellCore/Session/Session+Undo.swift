@@ -25,9 +25,10 @@ extension Session {
   /// What `undo` reverses: the last command in a script, and the last line at the prompt.
   package var lastWrite: RecordedWrite? { withWriteLog { $0.journal }.last(wholeLine: isAttended) }
 
-  /// The later commands that `undo` passes over, because they changed no keys.
+  /// The commands after the last write, which `undo` skips because they changed no keys.
   package var commandsAfterLastWrite: [String] {
-    isAttended && lastWrite?.mayHaveChangedKeys == true ? withWriteLog { $0.journal }.skippedCommands : []
+    guard isAttended, let lastWrite, lastWrite.mayHaveChangedKeys else { return [] }
+    return withWriteLog { $0.journal }.skippedCommands
   }
 
   package func forget(undone write: RecordedWrite) {
@@ -46,7 +47,7 @@ extension Session {
   /// Copies the values that the last command replaced into memory.
   /// The values of an interrupted command are saved after the next command.
   ///
-  /// - Returns: a warning if `undo` still depends on the history.
+  /// - Returns: a warning if some values weren't saved, so that a compaction would prevent `undo`.
   func savePreviousValues() async -> String? {
     if Task.isCancelled { return nil }
     let journal = withWriteLog { $0.journal }

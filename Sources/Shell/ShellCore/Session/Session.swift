@@ -18,14 +18,14 @@ package final class Session: Sendable {
 
   /// The node in use.
   package struct Node: Sendable {
-    /// All but the first are embedded.
+    /// Every kind except `remote` is an embedded node.
     package enum Kind: Sendable {
       case remote
       /// Keeps its data in a data directory.
       case durable
       /// Starts empty, and its data ends with it.
       case memory
-      /// The same, but only because the user has named no cluster.
+      /// Like `memory`, but started only because the user named no cluster.
       case memoryByDefault
       /// A snapshot or a replayed WAL that was loaded into memory.
       case temporaryCopy
@@ -40,7 +40,7 @@ package final class Session: Sendable {
     package let kind: Kind
     /// Controls an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
-    /// Moves a standalone node's data into a cluster of one, which ``etcd`` then calls. Nil if the node can't grow.
+    /// Converts the node into a one-member cluster, to which ``etcd`` is then redirected. Nil if that is unsupported.
     package var growIntoCluster: (@Sendable () async throws -> any Lab)?
     /// Reports the calls of an embedded node's other clients; nil if it accepts none.
     package var monitor: CallMonitor?
@@ -63,12 +63,12 @@ package final class Session: Sendable {
     package var isDefaultForPrograms = false
     /// The flags with which another process reaches this node; nil if the session's connection has them.
     package var launchArguments: [String]?
-    /// The problems with the connection's settings, for whoever has opened the node to issue.
+    /// Problems with the connection's settings. The caller that opens the node must report them.
     package var warnings: [Warning] = []
     package var closePorts: @Sendable () async -> Void = {}
-    /// The TLS files that those clients need, by the name of etcdctl's flag.
+    /// The TLS files that an embedded node's clients need, by the name of etcdctl's flag.
     package var clientFiles: [String: String] = [:]
-    /// Lets an embedded node report that it is ready.
+    /// Called after the setup script has succeeded, so that an embedded node can report that it is ready.
     package var seedDidRun: @Sendable () -> Void = {}
 
     package init(
@@ -166,7 +166,7 @@ package final class Session: Sendable {
   /// The connection to remote nodes, from the program's flags until `login` or `use` changes it.
   package var connection: Connection { state.withLock { $0.connection } }
 
-  /// All that a command starts from, read at once.
+  /// The session state that a command starts with, read under a single lock.
   struct Position {
     let etcd: any Etcd
     let commandTimeout: Duration?
@@ -181,7 +181,7 @@ package final class Session: Sendable {
     }
   }
 
-  // Each line asks for these, and a copy of all settings would cost more than the answer.
+  // Every line reads these settings, so they have accessors that avoid copying the whole struct.
   var format: OutputFormat { state.withLock { $0.settings.format } }
   var isHex: Bool { state.withLock { $0.settings.isHex } }
   var showsFrames: Bool { state.withLock { $0.settings.showsFrames } }
@@ -229,7 +229,7 @@ package final class Session: Sendable {
     set { state.withLock { $0.transactionPart = newValue } }
   }
 
-  /// The times of revisions, as far as a prompt has seen them pass.
+  /// The times at which the prompt has observed revisions.
   package var revisionTimes: RevisionTimes { state.withLock { $0.revisionTimes } }
   package func recordRevision(_ revision: Int64, at time: ClockTime = .now) {
     state.withLock { $0.revisionTimes.note(revision, at: time) }
@@ -240,7 +240,7 @@ package final class Session: Sendable {
     withWriteLog { $0.forgetWrites() }
     state.withLock { state in
       state.revisionTimes = RevisionTimes()
-      // Only the prompt shows that `at` has ended.
+      // Leave the revision of `at` only at the prompt, where the user can see that change.
       if mode == .prompt { state.viewpoint.revision = 0 }
     }
   }
@@ -265,7 +265,7 @@ package final class Session: Sendable {
 
   /// The names of members that this session has added. A member reports its name only once it has started.
   package var addedMembers: [UInt64: String] { state.withLock { $0.addedMembers } }
-  /// Nil if the member has not published its name yet, unless this session has added it.
+  /// The member's name, or the name that this session added it under. Nil for any other unstarted member.
   package func name(of member: Member) -> String? { member.name.isEmpty ? addedMembers[member.id] : member.name }
   package func nameMember(_ id: UInt64, _ name: String) { state.withLock { $0.addedMembers[id] = name } }
 
@@ -279,17 +279,17 @@ package final class Session: Sendable {
   /// True if a person has typed the line that runs.
   package var isAttended: Bool { conventions.asksQuestions && input.person != nil }
 
-  /// True if a time can be typed in the place of a revision. Only a prompt stays open long enough to note them, and in
-  /// a script, `5m` is a key.
+  /// True if a time can be typed in the place of a revision. Only the prompt records the times of revisions, and in a
+  /// script, `5m` is a key.
   package var takesTimes: Bool { isAttended }
 
-  /// True if the typed text decides whether a name is literal, a pattern or a directory.
+  /// True if unquoted wildcards in a key's name are expanded, and a trailing slash selects a directory.
   package var expandsPatterns: Bool {
     let isAttended = isAttended
     return state.withLock { (isAttended || $0.settings.expandsPatterns) && !$0.settings.isEtcdctlLine }
   }
 
-  /// A script's line for etcdctl keeps etcdctl's exit status.
+  /// True if reading a missing key is an error. It isn't for a script's `etcdctl …` lines, to match etcdctl.
   package var failsOnMissingKey: Bool { conventions.failsOnMissingKey && (isAttended || !settings.isEtcdctlLine) }
 
   package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }
@@ -311,7 +311,7 @@ package final class Session: Sendable {
   private func close(_ node: Node) async {
     await node.closePorts()
     if node.dataDirectory != nil {
-      // Only other clients may have noticed the failure so far.
+      // Report storage failures, which so far may have been visible only to other clients.
       for failure in node.etcd.embeddedStorageFailures where !failure.isSinceStart {
         warnAfterwards(Warning(failure.text))
       }
@@ -327,11 +327,11 @@ package final class Session: Sendable {
   package func guarded(_ other: any Etcd) -> any Etcd { settings.writes.isHeldBack ? ReadOnlyEtcd(other) : other }
 
   var overlay: OverlayEtcd? {
-    // The first cast that fails searches all protocol conformances, which is a large part of a short script's time.
+    // Compare types first: a failing `as?` scans all protocol conformances, which noticeably slows a short script.
     type(of: etcd) == OverlayEtcd.self ? etcd as? OverlayEtcd : nil
   }
 
-  /// Lays an overlay on the node in use, if writes are to be held back.
+  /// Wraps the client in an overlay that holds writes in memory, for `--dry-run` and `--atomic`.
   func holdWritesBack() {
     state.withLock { state in
       guard state.settings.writes.isHeldBack else { return }
@@ -424,9 +424,7 @@ package final class Session: Sendable {
   var guardedClusters: [String: ClusterIdentity] {
     state.withLock { state in
       let defined = state.settings.contexts.filter { conventions.guardsUnusedContexts && $1.readOnlyContext != nil }
-      return state.guardedClusters.merging(defined.mapValues(\.clusterIdentity)) { used, _ in
-        used
-      }
+      return state.guardedClusters.merging(defined.mapValues(\.clusterIdentity)) { used, _ in used }
     }
   }
 

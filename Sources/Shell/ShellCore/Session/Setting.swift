@@ -21,9 +21,9 @@ package struct Setting: Sendable {
     Setting(
       name: "readonly", values: ["on", "off"], summary: "reject every command that can modify the cluster",
       read: { $0.isReadOnly ? "on" : "off" },
-      write: {
-        $0.isReadOnly = $1 == "on"
-        $0.staysReadOnly = $1 == "on"
+      write: { settings, value in
+        settings.isReadOnly = value == "on"
+        settings.staysReadOnly = value == "on"
       }),
     onOff("keep-going", "continue scripts after an error", \.keepsGoing),
     onOff(

@@ -7,9 +7,9 @@ package enum WriteMode: Sendable, Equatable {
   case direct
   /// Consecutive writes are sent together.
   case batched
-  /// Held back, and committed in the end.
+  /// Writes are collected, and committed in one transaction at the end.
   case atomic
-  /// Held back, and shown in the end. `runsKeptPrograms`: the programs whose output `let` keeps aren't left out.
+  /// Writes are collected, and only shown at the end. With `runsKeptPrograms`, the programs in `let` lines still run.
   case dryRun(isAtomic: Bool = false, runsKeptPrograms: Bool = false)
 
   package var isHeldBack: Bool { self != .direct && self != .batched }
@@ -33,11 +33,11 @@ package struct Settings: Sendable {
   var showsTiming = false
   /// Refuses every command that may write.
   package var isReadOnly = false
-  /// True if the user has asked for that, so that it holds on every cluster.
+  /// True if the user, rather than a context, turned on read-only mode, so that it survives switching clusters.
   package var staysReadOnly = false
   /// Continues a script after an error.
   package var keepsGoing = false
-  /// Refuses shell syntax that means something else here, and replaces variables everywhere.
+  /// Rejects syntax that etch reads differently from a Unix shell, and expands variables in JSON and here-documents.
   package var isStrict = false
   package var warningsAsErrors = WarningsAsErrors.off
   /// Gives wildcards, quotes and a final slash in a script's key names the meaning that they have at the prompt.
@@ -59,7 +59,7 @@ package struct Settings: Sendable {
   package var decodesValues = true
   /// Shows output in a pager if it doesn't fit on the screen.
   var isPaging = true
-  /// True while the output of a pipeline is to become a value.
+  /// True while `put` reads its value from a pipeline.
   package internal(set) var isPipelineStored = false
   /// The names defined by `alias`. The first word of each value is a command.
   package var aliases: [String: [Word]] = [:]

@@ -2,8 +2,8 @@ import Synchronization
 
 /// Cancels a task, even one that has not started yet.
 ///
-/// Ctrl-C must find its handler before a command's first output, because a user may answer that at once. So the handler
-/// is installed before the task exists:
+/// This lets the caller install a Ctrl-C handler before the task exists. Otherwise a user who reacts to the task's
+/// first output could press Ctrl-C before there is a handler.
 ///
 ///     let canceller = TaskCanceller<Void, any Error>()
 ///     try await interrupts.handling(canceller.cancel) { try await canceller.start { Task { … } }.value }

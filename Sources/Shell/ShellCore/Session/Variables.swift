@@ -4,16 +4,16 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-/// The parameters of a script, and the results that `let` has kept.
+/// A session's variables, which are set with `-v` or `let`.
 package struct Variables: Sendable {
-  /// Linux refuses to start a program with a longer variable.
+  /// The size limit for a variable that is passed to a program. Linux can't start a program with a much longer one.
   private static let programLimit = 100_000
 
   package private(set) var values: [String: [UInt8]] = [:]
 
-  /// The names that the command line has given, and no `let` since.
+  /// The names that were set with `-v`, and have not been overwritten by `let`.
   package private(set) var parameters: Set<String> = []
-  /// The variables whose text ends in an empty one, as after `let prefix = echo /tenants/$name`.
+  /// The variables whose value ends in an empty variable, as in `let prefix = echo /tenants/$name` with no name.
   private var openEnded: Set<String> = []
   /// The variables that are credentials, or were computed from one or from keys.
   package private(set) var traced: [String: TracedValue] = [:]
@@ -22,11 +22,14 @@ package struct Variables: Sendable {
 
   package init() {}
 
+  /// Sets a variable from `-v`.
   package mutating func give(_ value: [UInt8], as name: String) {
     set(name, to: value)
     parameters.insert(name)
   }
 
+  /// Sets a variable to the result of a `let`.
+  ///
   /// - Parameters:
   ///   - revision: kept as `NAME_revision`; nil if the command had none.
   ///   - source: the last word of the command, which may be the value itself.
@@ -50,12 +53,15 @@ package struct Variables: Sendable {
     var trace = trace ?? TracedValue(value)
     let own = Secrets.evidence(forVariable: name, holding: Data(value))
     if own != .none { trace = TracedValue(value, evidence: max(own, trace.evidence), sourceKeys: trace.sourceKeys) }
-    traced[name] = trace.evidence == .none && trace.sourceKeys.isEmpty ? nil : trace
+    let needsTracing = trace.evidence != .none || !trace.sourceKeys.isEmpty
+    traced[name] = needsTracing ? trace : nil
   }
 
   /// Marks the names of the secret variables, for a preview of their values.
   package var secretMarks: SecretMarks {
-    traced.filter(\.value.isSecret).reduce(into: SecretMarks()) { $0.mark(Array($1.key.utf8), on: $1.value.evidence) }
+    traced.filter(\.value.isSecret).reduce(into: SecretMarks()) { marks, variable in
+      marks.mark(Array(variable.key.utf8), on: variable.value.evidence)
+    }
   }
 
   /// Those of the ``traced`` values that a line for the system shell uses.
@@ -72,13 +78,14 @@ package struct Variables: Sendable {
       if let value = values[name] { return value }
       throw unknown(name, in: word)
     }
+    // An empty range at the end lets later checks see the empty variable inside this one.
     if isOpenEnded, let end = word.valueParts.last?.upperBound { word.valueParts.append(end..<end) }
   }
 
   func advice(forUnknown name: String) -> String {
-    NearMiss.best(for: name, among: values.keys.sorted()).map { "did you mean $\($0)?" }
-      ?? (getenv(name) == nil
-        ? "use `let` to list the variables." : "start etch with `-v \(name)` to import the environment variable.")
+    if let similar = NearMiss.best(for: name, among: values.keys.sorted()) { return "did you mean $\(similar)?" }
+    if getenv(name) == nil { return "use `let` to list the variables." }
+    return "start etch with `-v \(name)` to import the environment variable."
   }
 
   private func unknown(_ name: String, in word: Word) -> ShellError {
@@ -87,8 +94,8 @@ package struct Variables: Sendable {
     return .badArguments("there is no variable \(name)", remedy: "\(known) For a literal $, write \(keep)", at: word)
   }
 
-  /// The variables for the programs that a line of the system shell starts. One that a program can't be given is left
-  /// out, and an error if the line needs it.
+  /// The variables as environment entries for a system shell line. Omits values that are binary or too long, and throws
+  /// if the line uses such a variable.
   func forPrograms(in line: String) throws(ShellError) -> [(String, String)] {
     var given: [(String, String)] = []
     for (name, value) in values {

@@ -4,17 +4,17 @@ import ShellLanguage
 /// The session's position: `cd` changes the directory, `at` the revision.
 ///
 ///     directory   typed       key
-///                 port        port            at the top a key is what is typed
+///     (none)      port        port
 ///     /app/       port        /app/port
 ///     /app/       /other      /other
-///     /app/       .           /app/       as a prefix is meant
+///     /app/       .           /app/
 ///     /app/       ../web      /web
 package struct Viewpoint: Sendable, Equatable {
-  /// The current directory with its slash; empty at the top level.
+  /// The current directory with its trailing slash. It is empty at the top level, which unlike `/` covers all keys.
   package var directory: [UInt8] = [] {
     didSet { if directory.count <= 1 { cameFromSlash = !directory.isEmpty } }
   }
-  /// True if the session has been in `/` since it left the top level.
+  /// True if the user reached the current directory through `/`. This decides whether `..` leads to `/` or the top.
   private(set) var cameFromSlash = false
   /// The revision to read; 0 for the newest.
   package var revision: Int64 = 0
@@ -36,7 +36,7 @@ package struct Viewpoint: Sendable, Equatable {
     let segments = typed.split(separator: Self.separator, omittingEmptySubsequences: false)
     guard !directory.isEmpty, let first = segments.first, Self.isDotSegment(first) else { return directory + typed }
     let path = Self.normalized(directory + typed)
-    // The top level isn't a directory with a slash: it also contains keys without a leading slash.
+    // A path that ends in `.` or `..` names a directory, so it gets a trailing slash, except for `/` and the top level.
     guard Self.isDotSegment(segments[segments.count - 1]), !path.isEmpty, path != [Self.separator] else { return path }
     return path + [Self.separator]
   }

@@ -3,7 +3,7 @@ import ShellFlags
 import ShellLanguage
 import ShellTerminal
 
-/// A sign that the user has probably made a mistake. Correct use gives none.
+/// A message that the user has probably made a mistake. Correct use of etch produces no warnings.
 ///
 /// Issue a warning before the action that it is about, so that `--warnings-as-errors` can prevent that action.
 package struct Warning: Sendable {
@@ -20,7 +20,7 @@ package struct Warning: Sendable {
 
   fileprivate enum Severity {
     case warning
-    /// A note about a mistake that looks exactly like a correct job. Only `--warnings-as-errors=all` stops there.
+    /// A note about something that may be either a mistake or intended. It fails only `--warnings-as-errors=all`.
     case possibleMistake
     /// A note that is never an error.
     case information
@@ -95,13 +95,13 @@ extension Session {
     show(warning)
   }
 
-  /// Prints a note about something that a correct job may also do, or throws it under `--warnings-as-errors=all`.
+  /// Prints a note about something that may be intended, or throws it under `--warnings-as-errors=all`.
   package func notePossibleMistake(_ note: Warning) throws(ShellError) { try warn(note.asPossibleMistake) }
 
   /// Prints a note that only informs. It never changes the exit status.
   package func note(_ note: Warning) { show(note.asNote) }
 
-  /// The same for a command of etcdctl. Under that name, scripts expect only etcdctl's own output.
+  /// Like ``warn(_:)``, but does nothing when running as etcdctl or etcdutl, whose exact output scripts expect.
   package func warnUnlessEtcdctl(_ warning: Warning) throws(ShellError) { if program == .etch { try warn(warning) } }
 
   /// Prints a warning about something that has already happened. With `--warnings-as-errors`, the running or the
@@ -112,7 +112,7 @@ extension Session {
     script[\.lateWarning] = warning.problem
   }
 
-  /// The same for a process that etch is stopping, which may still have the terminal.
+  /// Like ``warnAfterwards(_:)``, but prints immediately, even while a child process still has the terminal.
   func warnAtOnce(_ message: String) {
     if settings.treatsWarningsAsErrors { script[\.lateWarning] = Warning(message).problem }
     console.writeAtOnce(Warning.label + message + "\n")

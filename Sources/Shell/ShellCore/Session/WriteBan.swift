@@ -9,9 +9,10 @@ package enum WriteBan: Sendable {
   case past(revision: Int64)
   /// The command itself has `--rev`.
   case revisionFlag(revision: Int64)
+  /// An enclosing command such as `every` forbids writes, with this error.
   case imposed(ShellError)
 
-  /// The refusal for all writes in this task, however deep they lie in wrappers, aliases and files.
+  /// The error for any write in the current task, including writes in nested commands and sourced files.
   @TaskLocal private static var current: ShellError?
 
   /// Nil if commands may write.

@@ -8,14 +8,14 @@ package struct WriteLog: Sendable {
   /// The writes to the cluster in use.
   package internal(set) var journal = Journal()
   private var previousClusters: [(cluster: Cluster, journal: Journal)] = []
-  /// The line that runs, or that has started the script that runs; nil if none was typed.
+  /// The line that was last typed at the prompt; nil if there is none. A sourced script counts as part of it.
   var line: (number: Int, command: String, text: String)?
   /// The line that an `undo` is expected to revert: the previous line, or the line before the one just undone.
   package private(set) var expectedLine: Int?
   private var undoneLine: Int?
   /// True if the current line has warned that its previous values don't fit in memory.
   var isLimitAnnounced = false
-  /// True if the history of the cluster in use went back.
+  /// True if the journal was discarded because the cluster's revision went backwards, as after a restore.
   package private(set) var hasForgottenWrites = false
 
   /// The names of the other clusters that have writes to undo.
@@ -24,7 +24,8 @@ package struct WriteLog: Sendable {
   }
 
   mutating func beginLine(_ command: String, text: String) {
-    expectedLine = undoneLine.take().map { $0 - 1 } ?? line?.number
+    expectedLine = if let undoneLine { undoneLine - 1 } else { line?.number }
+    undoneLine = nil
     line = ((line?.number ?? 0) + 1, command, text)
     isLimitAnnounced = false
   }
@@ -36,15 +37,15 @@ package struct WriteLog: Sendable {
     hasForgottenWrites = true
   }
 
-  /// - Parameter old: nil for an embedded node, to which there is no way back.
+  /// Puts the current journal aside, and restores that of `new`. `old` is nil for an embedded node, which is gone.
   mutating func switchCluster(from old: Cluster?, to new: Cluster) {
     hasForgottenWrites = false
     if let old { previousClusters.append((old, journal)) }
-    // A cluster that didn't answer when it was left has shown no ID.
+    // Also match by name, because a cluster's ID is unknown if it was unreachable when the session left it.
     let known = previousClusters.lastIndex { cluster, _ in
-      new.identity.isCertainly(cluster.identity) || new.name == cluster.name && new.identity.mayBe(cluster.identity)
+      new.identity.isCertainly(cluster.identity) || (new.name == cluster.name && new.identity.mayBe(cluster.identity))
     }
-    journal = known.map { previousClusters.remove(at: $0).journal } ?? Journal()
+    journal = if let known { previousClusters.remove(at: known).journal } else { Journal() }
   }
 }
 

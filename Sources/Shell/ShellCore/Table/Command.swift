@@ -13,14 +13,15 @@ package final class Command: Sendable {
   package let summary: String
   package let parameters: [Parameter]
   package let flags: [Flag]
-  /// Flags that exist only so that the prompt can translate others to them. Help and scripts don't know them.
+  /// Internal flags into which the prompt translates other tools' flags. Help omits them, and scripts reject them.
   package let promptFlags: [Flag]
   /// The text that `help NAME` adds to the summary, in paragraphs.
   package let details: String
   /// Lines that can be typed as they are.
   package let examples: [String]
-  /// All that the command may do, and the part of it that a line doesn't.
+  /// Every effect that the command can have.
   package let effects: Effects
+  /// Returns the ``effects`` that don't apply to a particular command line.
   let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
   let flagsWithEffects: [Flag]
   let resolver: ArgumentResolver
@@ -38,7 +39,7 @@ package final class Command: Sendable {
   let optionsType: (any CommandOptions.Type)?
   package let run: @Sendable (Invocation) async throws -> Void
 
-  /// Names what a command takes away that `undo` can't bring back, as a question; nil if this line takes nothing.
+  /// Returns the confirmation question for a change that `undo` can't reverse; nil if this invocation needs none.
   package typealias Loss = @Sendable (Invocation) async throws -> String?
 
   package enum Group: String, Sendable, CaseIterable {
@@ -90,9 +91,9 @@ package final class Command: Sendable {
   /// Where a command can run.
   package enum Place: Sendable {
     case anywhere
-    /// Anywhere, and without a node: works on files, or on nothing.
+    /// Needs no node, for example because it works on local files.
     case offline
-    /// Anywhere, and without a node if the line names a file.
+    /// Needs a node, unless the line names a file.
     case nodeOrFile
     /// Only on remote nodes.
     case remote
@@ -160,13 +161,13 @@ package final class Command: Sendable {
   /// False for commands that work on files, or on the session itself.
   package var needsNode: Bool { group != .session && place != .offline }
 
-  /// True if the command runs the one in its last words.
+  /// True if the command runs another command, as `time` and `let` do.
   var wraps: Bool { syntax == .wrapper || syntax == .assignment }
 
   /// True for `log` and `diff`, which start at `--rev` and end at the revision of `at`.
   var readsHistory: Bool { effects.isEmpty && parameters.contains { $0.kind == .revision } }
 
-  /// True if the word is a flag of this command. `-3` isn't if the command takes a revision or a value.
+  /// True if the command parses the word as a flag. A negative number may be a revision or a value instead.
   package func takesAsFlag(_ word: Word) -> Bool {
     guard word.looksLikeFlag else { return false }
     if parameters.last?.kind == .value, !word.isArgument, word.bytes.dropFirst().allSatisfy("0123456789.".utf8.contains)

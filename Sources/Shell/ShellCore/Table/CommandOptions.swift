@@ -2,12 +2,12 @@ import EtcdAPI
 import ShellFlags
 import ShellOutput
 
-/// What a line asks a command to do, as a typed value. Reading it finds the line's usage errors.
+/// A command's arguments and flags as a typed value. The initializer throws the usage errors.
 ///
-/// Reading must have no effect, and must not depend on files, keys or revisions: the checks of a script read the options
-/// of lines that they don't run, where `KEY@-1`, `--rev now` and patterns are still as typed.
+/// The initializer must have no side effects, and must not depend on files, keys or revisions. `--check` calls it
+/// without running the command, so `KEY@-1`, `--rev now` and patterns may still be unresolved.
 package protocol CommandOptions: SendableMetatype {
-  /// An initializer owns its argument by default, which would copy the invocation for every line.
+  /// The argument is borrowed, because the default for initializers would copy the invocation for every line.
   init(_ arguments: borrowing some Arguments) throws
 }
 
@@ -32,7 +32,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// Throws the usage errors of a line that is not run.
+  /// Validates the command's options without running it.
   package func checkOptions() throws {
     if command.resolver.hasFlagsToResolve { try command.resolver.checkScope(of: self) }
     _ = try command.optionsType?.init(command.resolver.resolvingDirectories(in: self))

@@ -25,7 +25,7 @@ extension CommandTable {
       }
     }
 
-    /// The command in the last words of a wrapper.
+    /// The command that a wrapper such as `time` or `let` runs.
     package var inner: Parsed? {
       get { nesting?.inner }
       set { nesting = Nesting(inner: newValue, aliasUse: aliasUse) }
@@ -74,10 +74,13 @@ extension CommandTable {
     let first = words[position]
     position += 1
 
+    if let command = soleCommands[first.bytes] {
+      return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
+    }
+    let name = fullFirst(first.text)
+    let family = family(name)
     let command: Command
-    if let found = soleCommands[first.bytes] {
-      command = found
-    } else if case let name = fullFirst(first.text), case let family = family(name), !family.isEmpty {
+    if !family.isEmpty {
       let afterFirst = (position, early)
       try skipFlags(words, &position, globals, &flags, &early)
       let second = position < words.endIndex ? words[position] : nil
@@ -93,10 +96,10 @@ extension CommandTable {
       } else {
         throw Self.notInFamily(name, family, first, Array(words[position...]))
       }
-    } else if let found = self[fullFirst(first.text)] {
+    } else if let found = self[name] {
       command = found
     } else {
-      // No command needs quotes, so the advice to add some would be of no use: \q
+      // Report a word such as `\q` as an unknown command. `checkTyping` would advise quoting it, which can't help.
       if let typed = first.verbatim { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
       if !first.isArgument { try first.checkTyping() }
       if let meant = first.plainFlag { throw Self.typographicDash(first, meant) }
@@ -134,7 +137,7 @@ extension CommandTable {
     return parsed
   }
 
-  /// `ls -h` asks for help, but `ls -lh` and `grep -h TEXT` don't.
+  /// Throws if `-h` was meant as the flag of a Unix command, as in `ls -lh`. A lone `-h` still asks for help.
   private func refuseUnixMeaning(ofHelpIn parsed: Parsed, _ words: ArraySlice<Word>) throws(ShellError) {
     let reader = FlagReader(flags: parsed.command.flags, commandName: parsed.command.name)
     guard let word = parsed.flags.word(of: GlobalFlags.help), words.contains(word), words.map(\.text) != ["-h"],
@@ -172,13 +175,14 @@ extension CommandTable {
     switch program {
     case .etch: return isKnown(typed.lowercased()) ? typed.lowercased() : typed
     case .etcdctl:
-      // What 3.5 accepted as an abbreviation stays one, even if a later command begins with it, too.
+      // Try the commands of etcdctl 3.5 first, so that newer commands don't make its abbreviations ambiguous.
       let first = only(EtcdctlCommands.names.map(Self.firstWord), beginningWith: typed)
       return first != typed ? first : only(EtcdctlCommands.laterNames.map(Self.firstWord), beginningWith: typed)
     case .etcdutl: return typed
     }
   }
 
+  /// The subcommand of `first` as the table spells it, by the same rules as ``fullFirst(_:)``.
   package func fullSecond(_ typed: String, _ first: String) -> String {
     if self["\(first) \(typed)"] != nil { return typed }
     switch program {
@@ -221,7 +225,7 @@ extension CommandTable {
       return
     }
     position = start
-    // The many letters of Unix commands must not hide the mistake in `-o json get KEY`.
+    // Count the shorthands of `ls`, `grep` etc. only if the line names them, so that `-o json get KEY` is an error.
     let owners = commands.filter { command in
       command.group != .navigation || words.contains { self[$0.text.lowercased()] === command }
     }
@@ -273,7 +277,7 @@ extension CommandTable.Parsed {
     }
   }
 
-  /// Keeps the other arguments in their usual positions.
+  /// Inserts the value of a flag such as `grep -e` as the first argument, so that the others keep their positions.
   private mutating func takeFirstArgumentFromFlag() {
     guard let flag = command.flags.first(where: { $0.role == .firstArgument }), let word = flags.word(of: flag) else {
       return
@@ -293,8 +297,9 @@ extension CommandTable.Parsed {
     if words.count > command.maximumWords, !command.takesSeveralNames || commandSeparator != nil {
       throw tooManyArguments()
     }
+    if command.takesAnyWords { return }
     var index = 0
-    for word in command.takesAnyWords ? [] : words {
+    for word in words {
       index = command.parameterIndex(of: word, from: index)
       try command.parameters[index].check(word)
       index += 1
@@ -306,7 +311,7 @@ extension CommandTable.Parsed {
     words.first { [";", "&&", "||", "&"].contains(where: $0.isKeyword) || $0.endsInSemicolon }
   }
 
-  /// The `json` in `grep -o json`, whose own -o takes no value.
+  /// The format that the user tried to select with kubectl's `-o`, in a command such as `grep` that has its own `-o`.
   private var formatAfterKubectlFlag: String? {
     guard command.flags.contains(where: { $0.shorthand == "o" && flags.isGiven($0) }) else { return nil }
     return words.map(\.text).last { OutputFormat(rawValue: $0) != nil }
@@ -345,8 +350,8 @@ extension CommandTable.Parsed {
 }
 
 extension Command {
-  /// Finds the parameter that a word is for, if the words before it took those before `index`. Skips an optional
-  /// parameter that the word cannot be, if a required one follows: `repeat 3 get a`, `repeat 3 1s get a`.
+  /// The index of the parameter for `word`, given that `index` is the next unfilled one. Skips an optional parameter
+  /// that rejects the word if a required one follows: compare `repeat 3 get a` with `repeat 3 1s get a`.
   package func parameterIndex(of word: Word, from index: Int) -> Int {
     let index = min(index, parameters.count - 1)
     let isBeforeRequired = index + 1 < parameters.count && !parameters[index + 1].isOptional

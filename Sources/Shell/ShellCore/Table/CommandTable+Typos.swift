@@ -4,9 +4,9 @@ import ShellLanguage
 extension CommandTable {
   /// Refuses words that a word processor or a web page has changed, and those that would lose quotes or backslashes.
   ///
-  /// The shell's own lines have quotes to keep such a word. Arguments of the program have lost theirs, so only a word
-  /// that is one of the flags but for its dash is refused. Under etcdctl's name, a transaction's lines count as
-  /// arguments.
+  /// At the prompt and in scripts, the user can quote such a word to keep it. Command-line arguments arrive without
+  /// their quotes, so they are refused only if they are a known flag with a typographic dash. When running as etcdctl,
+  /// that lenient rule applies to all words.
   func checkTyping(of words: ArraySlice<Word>, flags: @autoclosure () -> [Flag]) throws(ShellError) {
     var areFlagsOver = false
     for word in words {
@@ -30,12 +30,4 @@ extension CommandTable {
     let name = text.drop { $0 == "-" }.prefix { $0 != "=" }
     return flags.contains { $0.name == name || $0.shorthand.map(String.init) == String(name) }
   }
-}
-
-extension Word {
-  /// True if the last character is a semicolon outside quotes.
-  package var endsInSemicolon: Bool { endsBare && bytes.last == UInt8(ascii: ";") }
-
-  /// True if the word is this keyword. A quoted word never is.
-  package func isKeyword(_ name: String) -> Bool { origin == .bare && text == name }
 }

@@ -31,7 +31,7 @@ extension CommandTable {
       let way = word.isArgument ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
       return ShellError("unknown command \"\(word.shown)\"", remedy: "to connect to a cluster, \(way)", at: word)
     }
-    // People know many names from other programs: cat, ping.
+    // The word may be a command from another tool, such as `cat` or `ping`, for which etch has an equivalent.
     let spelling = CommandSpelling.first(matching: [word] + arguments)
     var names = HelpTopics.commands(for: word.text)
     if names.isEmpty, let near { names = [near] }
@@ -55,7 +55,7 @@ extension CommandTable {
     } else if !word.isArgument, ["$(", "`"].contains(where: value.trimmingPrefix("'").hasPrefix) {
       error.remedy = "to store the result of a command, use `let NAME = COMMAND`, or `let NAME = !PROGRAM`"
     } else if word.isArgument || Secrets.isSecretName(name.utf8) {
-      // A single command cannot run `let`, and a password must not be repeated.
+      // Suggest no ready-made command: `let` is unavailable on the command line, and a secret must not be printed.
       error.remedy = "to set a variable at the prompt or in a script, use `let NAME = echo VALUE`"
     } else {
       error.remedy = "to set a variable to a literal value, use `let` with `echo`"
@@ -73,9 +73,8 @@ extension CommandTable {
     }
     let advice = CommandSpelling.first(matching: [first] + rest)?.remedy
     let near = NearMiss.best(for: second.text, among: names)
-    return ShellError(
-      "unknown command \"\(name) \(second.shown)\"",
-      remedy: advice ?? near.map { "did you mean \(name) \($0)?" }
-        ?? "the subcommands of \(name) are: \(names.joined(separator: ", "))", at: second)
+    let correction = near.map { "did you mean \(name) \($0)?" }
+    let remedy = advice ?? correction ?? "the subcommands of \(name) are: \(names.joined(separator: ", "))"
+    return ShellError("unknown command \"\(name) \(second.shown)\"", remedy: remedy, at: second)
   }
 }

@@ -10,7 +10,7 @@ package final class CommandTable: Sendable {
   private let byName: [String: Command]
   /// `lease` -> `lease grant`, `lease revoke`, …
   private let families: [String: [Command]]
-  /// The commands that their first word names for certain. Most lines need only this look-up.
+  /// The commands that have no subcommands, by the bytes of their names. Most lines need only this lookup.
   let soleCommands: [[UInt8]: Command]
 
   package convenience init(_ commands: [Command]) { self.init(commands, for: .etch) }
@@ -24,7 +24,8 @@ package final class CommandTable: Sendable {
     byName.reserveCapacity(commands.count * 2)
     for command in commands {
       for name in [command.name] + command.aliases {
-        precondition(byName.updateValue(command, forKey: name) == nil, "two commands are called \(name)")
+        let duplicate = byName.updateValue(command, forKey: name)
+        precondition(duplicate == nil, "two commands are called \(name)")
       }
       if let space = command.name.firstIndex(of: " ") {
         families[String(command.name[..<space]), default: []].append(command)
@@ -36,12 +37,12 @@ package final class CommandTable: Sendable {
       uniqueKeysWithValues: byName.lazy.filter { families[$0.key] == nil }.map { (Array($0.key.utf8), $0.value) })
   }
 
-  /// The flags that every command takes on the program's line.
+  /// The flags that every command accepts on etch's command line.
   package var globalFlags: [Flag] {
     program == .etcdutl ? Flag.list(GlobalFlags.format, GlobalFlags.lockTimeout) : GlobalFlags.all
   }
 
-  /// The flags that every command takes on any line.
+  /// The flags that every command also accepts at the prompt and in scripts.
   package var commonFlags: [Flag] {
     program == .etcdutl ? GlobalFlags.everywhere + [GlobalFlags.lockTimeout.flag] : GlobalFlags.everywhere
   }

@@ -12,7 +12,7 @@ package enum EtcdctlCommands {
     "user passwd", "user revoke-role", "version", "watch",
   ]
 
-  /// The commands for which etcdctl and etcdutl ignore extra arguments. They do so for `put` and for a role's permissions
+  /// The commands for which etcdctl and etcdutl ignore extra arguments. They do so for `put` and role permissions
   /// too, but etch doesn't, because `put KEY two words` would store only a part of the value.
   static let ignoringExtraArguments: Set<String> = [
     "check datascale", "check perf", "defrag", "endpoint hashkv", "endpoint health", "endpoint status", "get",

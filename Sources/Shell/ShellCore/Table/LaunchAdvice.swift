@@ -5,7 +5,7 @@ import ShellTerminal
 package enum LaunchAdvice {
   package static let programAfterScript = "to run a program after the script, put -- before the program"
 
-  /// For an unknown command among the program's arguments.
+  /// The remedy for an unknown command on etch's command line; nil if there is no specific advice.
   ///
   /// - Parameter resemblesCommand: true if etch has a command to suggest instead.
   static func remedy(forCommand word: Word, resemblesCommand: Bool) -> String? {
@@ -15,7 +15,7 @@ package enum LaunchAdvice {
     if ["shell", "repl"].contains(word.text) { return "to open the prompt, run `etch` without a command" }
     if Int(word.text) != nil { return "to start an embedded cluster of N nodes, use `etch --nodes N`" }
     let meansProgram =
-      ["run", "exec", "make"].contains(word.text) || !resemblesCommand && ChildProcess.isInstalled(word.text)
+      ["run", "exec", "make"].contains(word.text) || (!resemblesCommand && ChildProcess.isInstalled(word.text))
     return meansProgram
       ? "to run a program against a new node, use `etch -- PROGRAM`; for a script, use `etch -f FILE`" : nil
   }
@@ -25,13 +25,14 @@ package enum LaunchAdvice {
     let concernsPeers = name.contains("peer") || name.hasPrefix("initial-cluster")
     if concernsPeers { return "use --nodes for an embedded cluster, or pass this flag to `etch serve`" }
     let isTLS = ["cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "auto-tls"].contains(name)
+    let section = isTLS ? " under `client-transport-security:`" : ""
     return """
-      for the embedded node, set `\(name):`\(isTLS ? " under `client-transport-security:`" : "") in a YAML file and pass \
+      for the embedded node, set `\(name):`\(section) in a YAML file and pass \
       `--config-file FILE`; see `etch help developing`
       """
   }
 
-  /// For a command that needs a session, but was run as a single command.
+  /// The remedy for a command that needs a session, but was run as a single command.
   static func remedy(forSessionCommand name: String) -> String {
     switch name {
     case "context", "use":
@@ -45,7 +46,7 @@ package enum LaunchAdvice {
     }
   }
 
-  /// For a line without a command in a file that was run as a script.
+  /// The remedy for an unknown command in a script whose file name suggests that it contains data instead.
   package static func remedy(forScriptNamed name: String) -> String? {
     let isData = [".yaml", ".yml", ".json", ".ndjson", ".env", ".properties"].contains(where: name.hasSuffix)
     return isData ? "to load the keys in a data file, use `etch -c 'import FILE'`" : nil

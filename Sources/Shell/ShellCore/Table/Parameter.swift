@@ -12,9 +12,9 @@ package struct Parameter: Sendable {
   package let isOptional: Bool
   /// Takes all remaining words, at least one unless it is optional. Only the last parameter may be repeated.
   package let isRepeated: Bool
-  /// True if a password may follow the name, after a colon or by mistake.
+  /// True for a user name that may be followed by a password, which must then be hidden.
   private(set) var isAccount = false
-  /// True for ``start``.
+  /// True if this is the ``start`` parameter.
   private(set) var isStart = false
   /// True if the argument is a prefix even without `--prefix`.
   private(set) var isPrefix = false
@@ -118,7 +118,7 @@ package struct Parameter: Sendable {
     return parameter
   }
 
-  /// The revision after a key that a command starts from, and which can also be given as `KEY@3` or `--rev 3`.
+  /// The optional starting revision, as in `log KEY 3`. It can also be given as `KEY@3` or `--rev 3`.
   package static var start: Parameter {
     var parameter = Parameter("revision", .revision, .literal, optional: true)
     parameter.isStart = true
@@ -181,11 +181,11 @@ extension ShellError {
   package static func noRevision(_ word: Word, withTimes: Bool) -> ShellError {
     ShellError(
       "bad revision \"\(word.shown)\"",
-      remedy: "specify a revision number (1 or higher), -N to go back N revisions, "
-        + (withTimes ? "`now`, or a time such as 5m or 10:00" : "or `now`"),
+      remedy: withTimes
+        ? "specify a revision number (1 or higher), -N to go back N revisions, `now`, or a time such as 5m or 10:00"
+        : "specify a revision number (1 or higher), -N to go back N revisions, or `now`",
       at: word)
   }
-
 }
 
 extension Parameter {
@@ -210,7 +210,7 @@ extension Parameter {
       throw .badArguments("the file name is empty", at: word)
     case .revision where isStart:
       guard TypedRevision(word.bytes, withTimes: true) != nil else { throw .noRevision(word, withTimes: false) }
-    // A single choice is a part of the command's grammar, which the command explains itself.
+    // A single choice is a keyword, such as the `=` of `let`, which is checked elsewhere.
     case .choice(let choices) where choices.count > 1:
       guard choices.contains(word.text) else { throw refuse("expected one of \(choices.joined(separator: ", "))") }
     case .key, .directory, .pastKey, .revision, .value, .member, .node, .nodeGroups, .user, .role, .file, .url,

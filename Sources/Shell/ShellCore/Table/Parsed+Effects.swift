@@ -11,8 +11,8 @@ extension CommandTable.Parsed {
     return effects
   }
 
-  /// True if the command works on files, or on nothing.
-  package var isOffline: Bool { command.place == .offline || command.place == .nodeOrFile && effects.usesFiles }
+  /// True if this line needs no node, for example because it works on local files.
+  package var isOffline: Bool { command.place == .offline || (command.place == .nodeOrFile && effects.usesFiles) }
 
   var usesNode: Bool { command.needsNode && !isOffline }
 }
