@@ -2,11 +2,10 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  /// Commands that were added after the first release. Aliases of these names keep working, and replace them.
+  /// The commands that an alias may override, so that aliases defined before these commands existed keep working.
   private static let replaceable = [
     "assert", "browse", "clear", "compact", "completion", "completions", "downgrade", "every", "hashkv", "health",
-    "keys", "let",
-    "members", "migrate", "monitor", "options", "undo",
+    "keys", "let", "members", "migrate", "monitor", "options", "undo",
   ]
 
   static let alias = Command(

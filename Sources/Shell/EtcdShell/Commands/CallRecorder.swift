@@ -36,7 +36,7 @@ final class CallRecorder: Etcd {
   private let state = Mutex(State())
 
   /// - Parameters:
-  ///   - imitated: the node whose endpoints to name; nil ends a command that asks for them.
+  ///   - imitated: supplies ``endpoints``. If nil, reading that property cancels the command.
   ///   - limit: the maximum number of calls, for commands that never stop writing.
   init(imitating imitated: (any Etcd)?, limit: Int = 10) {
     self.imitated = imitated
@@ -57,14 +57,17 @@ final class CallRecorder: Etcd {
     let canceller = TaskCanceller<Void, any Error>()
     state.withLock { $0 = State(onEnd: canceller.cancel) }
     do {
-      // Detached from a ban on writes, such as that of `every`: these go nowhere.
+      // A detached task doesn't inherit a write ban, such as that of `every`. Recorded writes are never sent.
       try await canceller.start { Task.detached(operation: command) }.value
-    } catch  where canceller.isCancelled || !all.isEmpty {}
+    } catch {
+      if !canceller.isCancelled, all.isEmpty { throw error }
+    }
   }
 
-  /// Ends the command, which is about to use something other than this node.
+  /// Cancels the command, and returns the error to throw. Call this when it needs something that can't be simulated.
   func end() -> EtcdError {
-    state.withLock { $0.onEnd }?()
+    let onEnd = state.withLock { $0.onEnd }
+    onEnd?()
     return .unanswered
   }
 

@@ -6,6 +6,7 @@ extension Command {
     "clear", group: .session, summary: "Clears the screen, as Ctrl-L does", examples: ["clear"], place: .session
   ) { invocation in
     guard invocation.audience == .person, !invocation.printsFields, LineEditor.isPossible() else { return }
-    invocation.console.writeRaw("\u{1b}[H\u{1b}[2J")
+    let cursorHomeAndEraseScreen = "\u{1b}[H\u{1b}[2J"
+    invocation.console.writeRaw(cursorHomeAndEraseScreen)
   }
 }

@@ -26,10 +26,11 @@ extension Command {
       Flag.bool("quorum", short: "q", "ignored, because every read already requires quorum"),
     ], examples: ["get /app/port"]
   ) { invocation in
-    let key = Data(invocation.words[0].bytes)
+    let keyWord = invocation.words[0]
+    let key = Data(keyWord.bytes)
     let response = try await invocation.etcd.range(.with { $0.key = key })
     guard let found = response.kvs.first else {
-      throw V2Error.keyNotFound(key).error(at: response.header.revision, word: invocation.words[0])
+      throw V2Error.keyNotFound(key).error(at: response.header.revision, word: keyWord)
     }
     try await invocation.show(.range(.with { $0.kvs = [found] }, valueOnly: true))
   }
@@ -64,7 +65,8 @@ extension Command {
     parameters: [Parameter("member", .member), Parameter("peer_url", .url)],
     examples: ["member update 8211f1d0f64f3269 http://10.0.0.3:2380"], effects: .administers
   ) { invocation in
-    let urls = try invocation.peerURLs(invocation.words[1].text, from: invocation.words[1])
+    let urlsWord = invocation.words[1]
+    let urls = try invocation.peerURLs(urlsWord.text, from: urlsWord)
     let id = try await invocation.member(at: 0)
     _ = try await invocation.etcd.memberUpdate(
       .with {

@@ -35,7 +35,7 @@ extension Command {
     if let word = invocation.words.first, endpoints.isEmpty {
       throw ShellError.badArguments("\"\(word.shown)\" does not contain an endpoint", at: word)
     }
-    // In a script, a node's name is a host name like any other.
+    // Only the prompt can select an embedded node by name. In a script, the name is treated as a host name.
     if let lab = invocation.session.node.lab, invocation.session.isAttended, !options.namesHost,
       Set(endpoints).isSubset(of: lab.members.map(\.name) + ["all", "leader"])
     {
@@ -47,7 +47,7 @@ extension Command {
     connection.readOnlyContext = nil
     if invocation.isGiven(GlobalFlags.user) { connection.password = nil }
     try connection.apply(invocation.flags)
-    // A new host that is only the way to the endpoints may have no etcd configuration.
+    // With explicit endpoints, a new SSH host may be just a jump host, so don't look for etcd's configuration there.
     let changesHost = connection.sshHost != invocation.session.connection.sshHost
     if changesHost, !endpoints.isEmpty, !invocation.isGiven(GlobalFlags.local) { connection.localSource = nil }
     connection.retarget(to: endpoints)
@@ -83,14 +83,14 @@ extension Invocation {
       try session.pin(to: nil)
       return console.writeErrorLine("connected to the whole cluster")
     }
+    let argument = words[0]
     guard names.count == 1 else {
-      throw .badArguments("cannot connect to only some of the nodes", remedy: "specify one node, or all", at: words[0])
+      throw .badArguments("cannot connect to only some of the nodes", remedy: "specify one node, or all", at: argument)
     }
-    guard let name = names == ["leader"] ? lab.quorum.leader : names[0] else {
-      throw ShellError("there is no leader", cause: "\(lab.quorum)", at: words[0])
-    }
+    let name = names == ["leader"] ? lab.quorum.leader : names[0]
+    guard let name else { throw ShellError("there is no leader", cause: "\(lab.quorum)", at: argument) }
     guard etcd.endpoints.contains(name) else {
-      throw ShellError("\(name) has not been started", run: ["lab start \(name)"], at: words[0])
+      throw ShellError("\(name) has not been started", run: ["lab start \(name)"], at: argument)
     }
     try session.pin(to: name)
     console.writeErrorLine("connected to \(name); use `connect all` to return to the whole cluster")
@@ -121,7 +121,7 @@ extension Invocation {
   }
 
   private func withholdCredentials(of connection: inout Connection, because reason: String) throws(ShellError) {
-    // Released scripts may rely on the user staying the same.
+    // A script only gets a warning, because it may rely on staying logged in as the same user.
     guard session.mode == .prompt else {
       return try session.warn(
         Warning(

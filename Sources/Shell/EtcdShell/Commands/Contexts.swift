@@ -23,8 +23,9 @@ extension Command {
     ], place: .session
   ) { invocation in
     let current = invocation.session.node.isEmbedded ? nil : invocation.session.connection
-    let context = try Connection(context: invocation.flags, at: invocation.words[0], suggesting: current)
-    invocation.session.change { $0.contexts[invocation.words[0].text] = context }
+    let name = invocation.words[0]
+    let context = try Connection(context: invocation.flags, at: name, suggesting: current)
+    invocation.session.change { $0.contexts[name.text] = context }
   }
 
   static let use = Command(
@@ -43,7 +44,7 @@ extension Command {
     let session = invocation.session
     let contexts = try session.contexts()
     guard let word = options.context else {
-      // Scripts may count the columns.
+      // Only a person gets the extra column, because scripts may rely on the number of columns.
       let showsReadOnly = invocation.audience == .person
       var records = Records(["context", "endpoints", "user"] + (showsReadOnly ? ["read-only"] : []))
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
@@ -65,7 +66,7 @@ extension Command {
 }
 
 private struct UseOptions: CommandOptions {
-  /// Nil to list the contexts, which not every format can do.
+  /// The context to switch to; nil to list the contexts.
   let context: Word?
 
   init(_ arguments: some Arguments) throws {
@@ -75,7 +76,7 @@ private struct UseOptions: CommandOptions {
   }
 }
 
-/// The flags of `context` that mark a cluster.
+/// The flags that `context` takes in addition to the connection flags.
 private enum ContextFlags {
   static let isReadOnly = Flag.bool("readonly", "start sessions that use this context in read-only mode")
   static let color = Flag.choice(
@@ -106,7 +107,7 @@ extension Connection {
     }
   }
 
-  /// Ends with a line for the startup file, which is not a command to run.
+  /// A remedy that shows the `context` line with which to save this connection in ~/.etchrc.
   func remedy(forSavingAs name: Word) -> String {
     let line: SuggestedCommand = "context \(arguments: [name.text] + flags.joined())"
     return "to save this connection, add this line to ~/.etchrc: \(line.text)"
@@ -116,7 +117,7 @@ extension Connection {
     try await session.contexts().connection(named: name).completed(in: session)
   }
 
-  /// Adds the password and the endpoints that a context leaves open.
+  /// Fills in what the connection doesn't specify: the host's configuration, the password and discovered endpoints.
   func completed(in session: Session) async throws -> Connection {
     var connection = self
     connection.localRoot = session.connection.localRoot

@@ -9,15 +9,16 @@ extension Command {
     parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: ["echo done"], syntax: .literal
   ) { invocation in
     let line = Array(invocation.words.map(\.bytes).joined(separator: [UInt8(ascii: " ")])) + [UInt8(ascii: "\n")]
-    // Without frames, a program that drives a script finds the end of an answer by a line that it has echoed.
+    // A program that drives a script may echo a marker to find the end of a command's output, so that line stays plain
+    // text even with JSON output. With `:set frames on`, no such marker is needed.
     let session = invocation.session
     let isEndMarker =
       session.mode == .script && !session.settings.showsFrames && !invocation.isGiven(GlobalFlags.format)
     if invocation.printsFields, !isEndMarker { return invocation.report(["text": .key(Data(line.dropLast()))]) {} }
-    // A script may colour its own text. Control characters in a variable may come from a server.
+    // Pass a script's own escape sequences through, but escape those from variables, which may hold a server's data.
     let hasUntrustedControls =
       invocation.console.isTerminal
-      && session.variables.values.values.contains { $0.escapingControls != $0 && line.contains($0) }
+      && session.variables.values.contains { _, value in value.escapingControls != value && line.contains(value) }
     if hasUntrustedControls { invocation.console.write(line) } else { invocation.console.writeRaw(line) }
   }
 }

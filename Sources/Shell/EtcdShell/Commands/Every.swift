@@ -19,27 +19,29 @@ extension Command {
     examples: ["every 2 status", "every 500ms get /app/port"], effects: .keepsRunning, syntax: .wrapper
   ) { invocation in
     let session = invocation.session
+    let commandWord = invocation.words[1]
     let effects = invocation.inner?.allEffects ?? []
     let refusal = ShellError.badArguments(
       "`every` can only run read-only commands", remedy: "to repeat a write, use `repeat COUNT PAUSE COMMAND`",
-      at: invocation.words[1])
+      at: commandWord)
     if effects.writes { throw refusal }
     if !effects.isDisjoint(with: [.keepsRunning, .readsInput]) {
       throw ShellError.badArguments(
         "`every` cannot repeat a command that keeps running or reads input", remedy: "run the command without `every`",
-        at: invocation.words[1])
+        at: commandWord)
     }
     let pause = invocation.duration(at: 0)
     @Sendable func run(on console: Console) async {
       do {
         try await WriteBan.imposing(refusal) { try await invocation.runInner(on: console) }
-      } catch is ExitAfterReport {
-      } catch  where !Task.isCancelled {
-        console.writeErrorLine("Error: \(invocation.session.describe(ShellError(any: error)))")
-      } catch {}
+      } catch {
+        if !(error is ExitAfterReport), !Task.isCancelled {
+          console.writeErrorLine("Error: \(invocation.session.describe(ShellError(any: error)))")
+        }
+      }
       console.flush()
     }
-    // Other programs write to the terminal by themselves.
+    // External programs write directly to the terminal, so they can't run in the full-screen view.
     guard invocation.audience == .person, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
       return try await invocation.untilInterrupted {
         while true {
@@ -82,7 +84,7 @@ struct RefreshedOutput: ScreenView {
 
   mutating func handle(_ input: ScreenInput<Answer>) -> [Request] {
     switch input {
-    case .key(.scalar("q")), .key(.scalar("\u{3}")), .key(.scalar("\u{1b}")): isFinished = true
+    case .key(.scalar("q")), .key(.scalar("\u{3}")), .key(.scalar("\u{1b}")): isFinished = true  // q, Ctrl-C, Esc
     case .key, .time: break
     case .size(let columns, let rows): size = (columns, rows)
     case .answer(let answer):
@@ -103,16 +105,19 @@ struct RefreshedOutput: ScreenView {
       ScreenLine(written: $0)
     }
     if rows.last?.pieces.isEmpty == true { rows.removeLast() }
-    let free = max(2, size.rows - 2)
-    if rows.count > free {
-      rows = rows.prefix(free - 1) + [ScreenLine("… \(rows.count - free + 1) more lines", TerminalStyle.dim)]
+    let availableRows = max(2, size.rows - 2)
+    if rows.count > availableRows {
+      rows =
+        rows.prefix(availableRows - 1) + [
+          ScreenLine("… \(rows.count - availableRows + 1) more lines", TerminalStyle.dim)
+        ]
     }
     return ([header, ""] + rows).map { $0.fitted(to: size.columns) }
   }
 }
 
 extension ScreenLine {
-  /// Reads a line with SGR sequences.
+  /// Parses a line that contains ANSI colour (SGR) escape sequences.
   init(written text: Substring) {
     self.init()
     var style = ""

@@ -24,9 +24,10 @@ extension Command {
           ? "command history is disabled: ETCH_HISTORY is empty, HOME is not set, or line editing is unavailable"
           : "there is no history: lines are kept only when they are typed at the prompt")
     }
-    // A pager would open at the oldest entry.
-    let fitting = invocation.showsExtras ? Terminal.size.map { max(1, $0.rows - 4) } : nil
-    let count = invocation.words.isEmpty ? fitting ?? .max : max(0, Int(invocation.integer(at: 0)))
+    // By default, show only what fits on the screen, because a pager would open at the oldest entry.
+    var count = Int.max
+    if invocation.showsExtras, let size = Terminal.size { count = max(1, size.rows - 4) }
+    if !invocation.words.isEmpty { count = max(0, Int(invocation.integer(at: 0))) }
     let entries: [String]
     do throws(LineEditor.Failure) {
       entries = try LineEditor.entries(inHistory: file)

@@ -55,7 +55,7 @@ extension Command {
     let session = invocation.session
     let result = KeptResult(errors: session.console)
     let output = Console(sink: result, to: .redirection())
-    let leftOutCount = session.script.leftOut.count
+    let skippedCountBefore = session.script.leftOut.count
     let trace = ValueTrace(for: invocation)
     do {
       try await invocation.runInner(on: output, tracedBy: trace)
@@ -68,19 +68,21 @@ extension Command {
         "the value for \(name.text) is larger than \(KeptResult.limit)",
         remedy: "filter the output, or write it to a file with `> FILE`", status: ExitStatus.invalidInput, at: name)
     }
-    if session.script.leftOut.count == leftOutCount {
+    let wasSkippedByDryRun = session.script.leftOut.count != skippedCountBefore
+    if !wasSkippedByDryRun {
       let traced = trace.result(result.value)
       session.changeVariables {
         $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, trace: traced)
       }
     } else if !session.variables.parameters.contains(name.text) {
-      let isComputed =
+      let hasSkippedProgram =
         invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.writes.runsKeptPrograms
       throw ShellError(
         "a dry run has no value for \(name.text)",
         plainly: "the variable \(name.text) has no value, because the dry run skipped the command that sets it",
-        remedy: (isComputed ? "pass --run-let to run the program anyway, or " : "")
-          + "set the variable with -v \(name.text)=VALUE",
+        remedy: hasSkippedProgram
+          ? "pass --run-let to run the program anyway, or set the variable with -v \(name.text)=VALUE"
+          : "set the variable with -v \(name.text)=VALUE",
         status: ExitStatus.unsupported, at: name)
     }
   }

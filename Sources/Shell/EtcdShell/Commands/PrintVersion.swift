@@ -12,7 +12,7 @@ extension Command {
     guard program != .etch else {
       return invocation.report("etch version: \(Version.etch)\nAPI version: \(EtcdRelease.api)", fields)
     }
-    // The first lines are those that scripts parse.
+    // Print the same lines as etcdctl or etcdutl first, because scripts parse them.
     invocation.report("\(program.rawValue) version: \(EtcdRelease.version)\nAPI version: \(EtcdRelease.api)")
     invocation.report("etch version: \(Version.etch)")
   }

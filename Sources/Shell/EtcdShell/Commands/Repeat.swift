@@ -14,6 +14,7 @@ extension Command {
     examples: ["repeat 3 put /app/port 8080", "repeat 2 0.1 get /app/port"], syntax: .wrapper
   ) { invocation in
     let count = invocation.integer(at: 0)
+    // The second argument is either the optional pause, or already the command.
     let hasPause = invocation.command.parameterIndex(of: invocation.words[1], from: 1) == 1
     let pause = hasPause ? invocation.duration(at: 1) : .zero
     for run in 0..<max(0, count) {

@@ -33,11 +33,12 @@ extension Command {
     }
     let setting = Setting.all.first { $0.name == name.text }!
     guard words.count > 1 else { return invocation.report(fields(of: setting)) { print(setting) } }
-    guard setting.values.contains(words[1].text) else {
+    let value = words[1]
+    guard setting.values.contains(value.text) else {
       throw ShellError(
-        "bad value \"\(words[1].shown)\" for \(setting.name): expected one of \(setting.values.joined(separator: ", "))",
-        at: words[1])
+        "bad value \"\(value.shown)\" for \(setting.name): expected one of \(setting.values.joined(separator: ", "))",
+        at: value)
     }
-    session.change { setting.write(&$0, words[1].text) }
+    session.change { setting.write(&$0, value.text) }
   }
 }

@@ -7,7 +7,7 @@ import ShellTerminal
 
 /// The first lines of a prompt: which node it uses, and what to type next.
 enum Banner {
-  /// Wraps each line by itself: a long one must not run into the next.
+  /// Prints the banner, wrapping each line separately to the terminal's width.
   static func show(_ node: Session.Node, _ launch: Launch, on console: Console) async {
     for line in await text(node, launch).split(separator: "\n") { console.writeLine(console.fitted(String(line))) }
   }
@@ -46,7 +46,7 @@ enum Banner {
     return "To use a running etcd instead, type connect HOST:2379."
   }
 
-  /// Even without `--nodes`, a data directory may contain a cluster.
+  /// Describes an embedded cluster, which comes from `--nodes` or from a data directory that contains one.
   private static func place(of node: Session.Node, _ launch: Launch) -> String {
     let count = node.lab?.members.count ?? 0
     let nodes = "a cluster of \(count) \(count == 1 ? "node" : "nodes") in this process"

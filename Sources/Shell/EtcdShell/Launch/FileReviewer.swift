@@ -4,7 +4,7 @@ import ShellInput
 import ShellLanguage
 import ShellPrompt
 
-/// Reads a script ahead if it has lines for a system shell, and explains lines that work only at the prompt.
+/// Checks a script before it runs if it contains etcdctl lines, and explains lines that work only at the prompt.
 struct FileReviewer: ScriptReviewer {
   func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32 {
     for reader in readers where await reader.hasClientLines(session.table) {
@@ -20,7 +20,7 @@ struct FileReviewer: ScriptReviewer {
 }
 
 extension ScriptReader {
-  /// True if a line seems to run etcdctl or etch. That is much quicker than reading the statements. False for a pipe.
+  /// True if a quick scan finds a line that seems to run etcdctl or etch. False for a pipe, which can't be reread.
   func hasClientLines(_ table: CommandTable) async -> Bool {
     guard let copy = makeCopy() else { return false }
     while !Task.isCancelled {
@@ -32,7 +32,7 @@ extension ScriptReader {
     return false
   }
 
-  /// Looks for `etch` and `etcd`.
+  /// True if the line contains `etch` or `etcd`. For speed, it finds each `c` with memchr and checks around it.
   private static func mayNameClient(_ line: UnsafeRawBufferPointer) -> Bool {
     guard let base = line.baseAddress else { return false }
     var position = 0

@@ -25,19 +25,20 @@ extension Launch {
     return rest
   }
 
-  /// Moves connection flags, and others such as `--strict`, out of the command's words. They are accepted anywhere on the
-  /// line, but the command doesn't know them.
+  /// Moves connection flags, and others such as `--strict`, out of the command's words. They are accepted anywhere on
+  /// the line, but the command doesn't know them.
   static func extractSessionFlags(
     _ words: inout [Word], _ table: CommandTable, _ flags: inout FlagValues
   ) throws(ShellError) {
     let launchFlags = table.program == .etch ? GlobalFlags.afterCommand : []
     let command = table.command(namedIn: words, globals: table.commonFlags + GlobalFlags.connection + launchFlags)
-    // Such a command takes its words unchanged.
+    // Commands such as `echo`, and `help --FLAG`, take flags as ordinary arguments.
     if let command, !command.readsFlags || table.asksAboutFlag(command, words.dropFirst()) { return }
     var ownFlags = command?.flags ?? []
     // In `assert --fails COMMAND`, a flag may also belong to that command.
     if ownFlags.contains(where: { $0.role == .command }) { ownFlags = table.commands.flatMap(\.flags) }
-    let taken = GlobalFlags.connection + launchFlags.filter { flag in !ownFlags.contains { $0.name == flag.name } }
+    let sessionFlags =
+      GlobalFlags.connection + launchFlags.filter { flag in !ownFlags.contains { $0.name == flag.name } }
     let others = (command?.flags ?? []) + table.commonFlags
     var kept: [Word] = []
     var position = words.startIndex
@@ -59,8 +60,8 @@ extension Launch {
       // In `lock NAME etcd --data-dir DIR`, the user has forgotten the `--` before the program.
       let followsProgram = command?.group == .locks && (try? table.parse(kept))?.effects.contains(.runsPrograms) == true
       let isUnixFlag = command?.group == .navigation && lacksDomain(words[start...])
-      if names(word, one: taken), !isUnixFlag, !(followsProgram && names(word, one: GlobalFlags.launch)) {
-        try FlagReader(flags: taken, commandName: nil).read(words[...], &position, into: &flags)
+      if isFlag(word, among: sessionFlags), !isUnixFlag, !(followsProgram && isFlag(word, among: GlobalFlags.launch)) {
+        try FlagReader(flags: sessionFlags, commandName: nil).read(words[...], &position, into: &flags)
       } else {
         // The command's own parser reports unknown and invalid flags.
         kept.append(word)
@@ -75,16 +76,16 @@ extension Launch {
     guard let flag = words.first?.text, flag.hasPrefix("-d") else { return false }
     let value = flag == "-d" ? words.dropFirst().first?.text : String(flag.dropFirst(2).trimmingPrefix("="))
     guard let value else { return true }
-    // An empty variable turns discovery off.
+    // An empty domain, as from an unset shell variable, is valid and turns discovery off.
     if value.isEmpty { return false }
     return value.hasPrefix("-") || value.contains("/") || !value.contains(where: \.isLetter)
   }
 
-  private static func names(_ word: Word, one flags: [Flag]) -> Bool {
+  private static func isFlag(_ word: Word, among flags: [Flag]) -> Bool {
     let text = word.text
     return flags.contains { flag in
-      text == "--\(flag.name)" || text.hasPrefix("--\(flag.name)=")
-        || flag.shorthand.map { text.hasPrefix("-\($0)") } ?? false
+      if let shorthand = flag.shorthand, text.hasPrefix("-\(shorthand)") { return true }
+      return text == "--\(flag.name)" || text.hasPrefix("--\(flag.name)=")
     }
   }
 

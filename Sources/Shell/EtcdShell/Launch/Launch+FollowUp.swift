@@ -122,6 +122,6 @@ extension Launch {
     let usesCluster =
       !connection.endpoints.isEmpty && connection.sshDestination == nil
       && connection.endpoints.allSatisfy { cluster.contains($0) || cluster.contains("http://\($0)") }
-    return usesCluster || !connection.namesNodes ? path : nil
+    return (usesCluster || !connection.namesNodes) ? path : nil
   }
 }

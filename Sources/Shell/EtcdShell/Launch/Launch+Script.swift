@@ -35,7 +35,7 @@ extension Launch {
   }
 
   static func isScriptPath(_ path: String) -> Bool {
-    path.hasPrefix("./") || path.hasPrefix("../") || path.contains("/") && access(path, F_OK) == 0
+    path.hasPrefix("./") || path.hasPrefix("../") || (path.contains("/") && access(path, F_OK) == 0)
   }
 
   private static func isMarkedAsScript(_ path: String) -> Bool {

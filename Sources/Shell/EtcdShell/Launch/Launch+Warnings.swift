@@ -3,32 +3,33 @@ import Connections
 import ShellCore
 import ShellFlags
 
-// The ways in which a command line can select something other than the user meant.
+// Warnings for command lines that probably select another cluster or setting than the user intended.
 extension Launch {
   /// True if the session has a node in memory only because nothing names a cluster.
-  var isNodeUnasked: Bool { node == .memory && !embedded.listens }
+  var usesDefaultMemoryNode: Bool { node == .memory && !embedded.listens }
 
-  /// This is issued only when a command uses the node, because a script may begin with `connect`.
+  /// Returns a warning if the user probably didn't mean to use an embedded node. The session issues it only when a
+  /// command uses the node, because a script may begin with `connect`.
   ///
   /// - Parameter inherited: the flags that the ETCDCTL_ variables stand for.
   func warningAboutEmbeddedNode(_ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String])
     -> Warning?
   {
     if node == .remote { return nil }
-    if isNodeUnasked, let warning = missingCluster(flags, inherited, environment) { return warning }
+    if usesDefaultMemoryNode, let warning = missingCluster(flags, inherited, environment) { return warning }
     if let flag = GlobalFlags.security.first(where: flags.isGiven) {
       return Warning(
         "--\(flag.name) is ignored, because the embedded node needs no login or TLS",
         remedy: "omit --\(flag.name), or select a cluster with --endpoints")
     }
-    // A script or a prompt can still save its changes.
+    // Warn about writes to a temporary copy only for a single command. A script or prompt can still export them.
     guard case .copy(_, directory: nil) = node, command?.allEffects.writes == true else { return nil }
     return Warning(
       "changes to this temporary copy are discarded, and no cluster is changed",
       remedy: "to keep the changes, add `--data-dir NEW-DIRECTORY`")
   }
 
-  /// `--config-file` is easily taken for a way to connect to the server that the file describes.
+  /// A warning if the user may have expected `--config-file` to connect to the server that the file describes.
   func mistakenConfigFile(of local: LocalNodes.Node) -> Warning? {
     guard let file = embedded.configFile, followUp == nil, clusterFlags.count == 1 else {
       return nil
@@ -39,7 +40,7 @@ extension Launch {
         "to connect to the server that the file describes, use `--local=\(file)`; if you want a new node, add `--nodes 1`"
     )
     if local.hasFileOfRealServer { return warning }
-    // Other clients can use the node while a session or a long command runs, and a benchmark needs no keys.
+    // Only a short command that needs existing data gets a warning. In other cases, a new node may be intended.
     guard local.hasFileWithClientURLs, let command,
       command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
       [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
@@ -59,7 +60,7 @@ extension Launch {
     if let flag = GlobalFlags.identity.first(where: inherited.isGiven) {
       return Warning("\(flag.variable) is set, but \(problem)", remedy: remedy, refusal: opensPrompt ? .never : .strict)
     }
-    // The banner names the node, and --stay asks for one.
+    // The prompt needs no warning, because its banner describes the node.
     if opensPrompt { return nil }
     let endpoints = GlobalFlags.endpoints.flag.variable
     if environment[endpoints] != nil {
@@ -69,14 +70,14 @@ extension Launch {
       "no cluster was specified, so etch is using a temporary in-memory node; pass --endpoints or --nodes 1")
   }
 
-  /// A command that works on files uses no node. Scripts often pass the same flags to every command, so this is no error.
+  /// Warns if a command that works on files gets cluster flags. Scripts often pass those everywhere, so it still runs.
   mutating func warnOfIgnoredFlags(_ flags: FlagValues) {
     guard program == .etch, let parsed = command, parsed.isOffline, parsed.command.group == .maintenance else { return }
     if let host = connection.sshHost {
       warnings.append(.filesAreLocal(for: parsed.command, insteadOfOn: host))
     } else if let flag = (GlobalFlags.remote + GlobalFlags.embedded).first(where: flags.isGiven) {
       let name = parsed.command.name
-      // A restore reads the member's installation from there.
+      // `snapshot restore` does use --local, to read the member's configuration.
       if name == "snapshot restore", flag.name == GlobalFlags.local.flag.name { return }
       let isAlsoOwnFlag = parsed.command.flags.contains { $0.name == flag.name }
       warnings.append(
@@ -86,7 +87,7 @@ extension Launch {
     }
   }
 
-  /// Warns of what seems to configure a node that serves other clients, but doesn't.
+  /// Warns about flags and variables that seem to configure a listening embedded node, but have no such effect.
   mutating func warnOfIneffectiveServerSettings(_ flags: FlagValues, _ environment: [String: String]) {
     guard embedded.listens else { return }
     if flags.isGiven(GlobalFlags.requestLimit) {
@@ -103,8 +104,8 @@ extension Launch {
         remedy: "to serve a temporary copy, use --from-snapshot instead of --data-dir"))
   }
 
-  /// In `etch health --nodes 3`, the flag reads like an option of the command, but replaces the user's cluster.
-  mutating func noteTrailingNodeFlag(_ flags: FlagValues, leadingFlags: FlagValues) {
+  /// Adds a note for `etch health --nodes 3`, where the flag looks like the command's but starts an embedded node.
+  mutating func addNoteForTrailingNodeFlag(_ flags: FlagValues, leadingFlags: FlagValues) {
     guard let flag = GlobalFlags.embedded.first(where: flags.isGiven),
       !GlobalFlags.embedded.contains(where: leadingFlags.isGiven), let command, !command.isOffline,
       connection.namesNodes || command.effects.contains(.judgesHealth)
@@ -116,8 +117,8 @@ extension Launch {
       ).asPossibleMistake)
   }
 
-  /// After a command, the word may also be a key, so this is no error.
-  mutating func noteDetachedLocalFile(in words: [Word]) {
+  /// Adds a note for `--local FILE` without `=`. It is not an error, because the word may really be a key.
+  mutating func addNoteForDetachedLocalFile(in words: [Word]) {
     guard let flag = words.firstIndex(where: { $0.text == "--local" }), let file = words.dropFirst(flag + 1).first,
       [".yaml", ".yml", ".env", ".conf"].contains(where: file.text.hasSuffix),
       command?.command.parameters.contains(where: { $0.kind == .file }) == false
@@ -129,8 +130,8 @@ extension Launch {
       ).asPossibleMistake)
   }
 
-  /// etch sets ETCH_ENDPOINTS for other programs, so users expect it to read such variables too.
-  mutating func noteUnreadVariables(in environment: [String: String]) {
+  /// Adds a note if ETCH_ENDPOINTS or ETCH_CONTEXT is set. etch reads only the ETCDCTL_ variables.
+  mutating func addNotesForUnreadVariables(in environment: [String: String]) {
     guard program == .etch, clusterFlags.isEmpty, followUp == nil else { return }
     for flag in Flag.list(GlobalFlags.endpoints, GlobalFlags.context) where environment[flag.variable] == nil {
       let variable = "ETCH_\(flag.name.uppercased())"
@@ -140,7 +141,7 @@ extension Launch {
     }
   }
 
-  /// A single command without a cluster uses the default endpoint, as etcdctl does.
+  /// Warns if a single command falls back to the default endpoint because a variable is set but empty.
   mutating func warnOfEmptyVariables(in environment: [String: String]) {
     guard program == .etch, !needsNoNode else { return }
     for flag in Flag.list(GlobalFlags.endpoints, GlobalFlags.context) where environment[flag.variable] != nil {
@@ -151,7 +152,7 @@ extension Launch {
     }
   }
 
-  /// ETCDCTL_CONTEXT is easily forgotten when something else names another cluster.
+  /// Warns if ETCDCTL_CONTEXT, which is easily forgotten, is set while other settings select a different cluster.
   mutating func warnIfLeaving(_ context: Connection, _ flags: FlagValues) {
     guard let name = context.context, node == .remote, !needsNoNode else { return }
     let hasOtherEndpoints = !Session.addresses(connection.endpoints).isSubset(of: Session.addresses(context.endpoints))

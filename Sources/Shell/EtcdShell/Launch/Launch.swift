@@ -112,15 +112,15 @@ struct Launch: Sendable {
 
     try Self.addWatchedKey(&rest, environment, self.table)
 
-    // An exported ETCDCTL_ENDPOINTS must not send a seed script to a real cluster.
+    // An exported ETCDCTL_ENDPOINTS must not send the script that seeds an embedded node to a real cluster.
     let isSeeded = externalProgram != nil || flags[GlobalFlags.stay]
     let isIsolated = isSeeded && !GlobalFlags.remote.contains(where: flags.isGiven)
     let variables = try readEnvironment(
       isIsolated ? environment.filter { !Self.isConnectionVariable($0.key) } : environment, isVersion2: isVersion2)
     credentials.takeCredentials(from: variables)
 
-    // Flags take precedence over variables. A context named by a flag replaces them; one named by a variable only fills
-    // gaps.
+    // Flags override environment variables. `--context` replaces the variables entirely, whereas ETCDCTL_CONTEXT only
+    // supplies the settings that no other variable or flag sets.
     var defaultContext: Connection?
     if !flags.isGiven(GlobalFlags.context) {
       try applyContext(variables)
@@ -146,9 +146,9 @@ struct Launch: Sendable {
     try rejectSavingContext(flags)
     nodeWarning = warningAboutEmbeddedNode(flags, variables, environment)
     warnOfIgnoredFlags(flags)
-    noteTrailingNodeFlag(flags, leadingFlags: leadingFlags)
-    noteUnreadVariables(in: environment)
-    noteDetachedLocalFile(in: words)
+    addNoteForTrailingNodeFlag(flags, leadingFlags: leadingFlags)
+    addNotesForUnreadVariables(in: environment)
+    addNoteForDetachedLocalFile(in: words)
     if let defaultContext { warnIfLeaving(defaultContext, flags) }
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }
@@ -174,7 +174,7 @@ struct Launch: Sendable {
     settings.showsSecrets = flags[GlobalFlags.showSecrets]
     settings.keepsGoing = flags[GlobalFlags.keepGoing]
     embedded.configFile = flags.given(GlobalFlags.configFile)
-    if embedded.configFile?.isEmpty == true {
+    if let file = embedded.configFile, file.isEmpty {
       throw .badArguments("--config-file requires a path, but its value is empty")
     }
     if flags.all(GlobalFlags.configFile).count > 1 {
@@ -233,7 +233,7 @@ struct Launch: Sendable {
         cause: "--\(one.name) starts an embedded node, but --\(other.name) connects to an existing cluster")
     }
     let directory = flags.given(GlobalFlags.dataDirectory)
-    if directory?.isEmpty == true { throw .badArguments("--data-dir requires a path, but its value is empty") }
+    if let directory, directory.isEmpty { throw .badArguments("--data-dir requires a path, but its value is empty") }
     dataDirectory = directory
     replay = try ReplayOptions(flags)
     salvages = flags[GlobalFlags.salvage]
@@ -277,7 +277,7 @@ struct Launch: Sendable {
     }
   }
 
-  /// The result of a command that works on files would be mistaken for the result of the replay.
+  /// Rejects `--replay` with a command that works on files, whose result could be mistaken for the replay's.
   private func rejectUnusedReplay() throws(ShellError) {
     guard replay != nil,
       let name = command?.layers.first(where: { $0.isOffline && $0.command.group == .maintenance })?.command.name
@@ -327,11 +327,8 @@ struct Launch: Sendable {
 
   /// The single command; nil if there is none, or if it has a mistake.
   var command: CommandTable.Parsed? {
-    if case .oneShot(let words) = mode {
-      try? Line(Statement(words: words), table, settings).command.get()
-    } else {
-      nil
-    }
+    guard case .oneShot(let words) = mode else { return nil }
+    return try? Line(Statement(words: words), table, settings).command.get()
   }
 
   /// Whether standard input holds the script, or something that the command reads.
@@ -349,14 +346,14 @@ struct Launch: Sendable {
     return command?.isOffline ?? true
   }
 
-  /// False if the commands may be meant for the member at the endpoint, as those of a script may be.
+  /// True if etch may fall back to another member. Scripts, `defrag` and `endpoint …` may need the exact endpoint.
   var acceptsAnyMember: Bool {
     if case .prompt = mode { return true }
     guard let name = command?.command.name else { return false }
     return name != "defrag" && !name.hasPrefix("endpoint ")
   }
 
-  /// Answers `etch --ssh cp1 --local context save prod` with the line to save, before anyone has to log in.
+  /// Rejects `etch --ssh cp1 --local context save prod` before connecting, and shows the line to add to ~/.etchrc.
   private func rejectSavingContext(_ flags: FlagValues) throws(ShellError) {
     guard case .oneShot(let words) = mode, words.first?.text == "context",
       GlobalFlags.host.contains(where: flags.isGiven)
@@ -386,7 +383,8 @@ struct Launch: Sendable {
     for variable in environment.keys.filter({ $0.hasPrefix(prefix) }).sorted() {
       guard let flag = GlobalFlags.withVariable.first(where: { $0.variable == variable }) else {
         let isKnown = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"].contains(variable)
-        if !isKnown, !isVersion2 || V2GlobalFlags.successor(ofVariable: variable) == nil { warnAbout(variable) }
+        let isReadAsV2 = isVersion2 && V2GlobalFlags.successor(ofVariable: variable) != nil
+        if !isKnown, !isReadAsV2 { warnAbout(variable) }
         continue
       }
       try flags.set(flag, toVariable: variable, in: environment)

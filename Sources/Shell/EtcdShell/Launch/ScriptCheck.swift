@@ -7,8 +7,8 @@ import ShellTerminal
 
 /// `--check`: finds the mistakes in a script without a cluster.
 ///
-/// Each line is read. Its command then runs as far as its first request, because only the command knows how it reads its
-/// files and further lines. A command that would write a file or run a program only has its options read.
+/// Each command runs against a stub until its first request, because only the command knows which files and input lines
+/// it reads. For a command that would write a file or run a program, only the options are validated.
 struct ScriptCheck {
   private let session: Session
   private let etcd = CallRecorder(imitating: nil, limit: 1)
@@ -23,9 +23,7 @@ struct ScriptCheck {
     let none = LocalNodes.none
     let localNodes = LocalNodes(
       boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, clusterID: none.clusterID,
-      reusesIDs: none.reusesIDs,
-      members: none.members, hash: none.hash,
-      v2Content: none.v2Content)
+      reusesIDs: none.reusesIDs, members: none.members, hash: none.hash, v2Content: none.v2Content)
     session = Session(
       node: node, console: Console(sink: NoOutput(errors: console)), input: CheckInput(), mode: .script,
       table: launch.table, settings: settings, localNodes: localNodes, findContext: { [etcd] _, _ in throw etcd.end() }
@@ -82,7 +80,7 @@ struct ScriptCheck {
   /// Throws the line's first mistake.
   private func check(_ line: Line) async throws {
     let placeholderWords = session.wordsWithResults(in: line.statement)
-    // A mistake in a `let` is reported once, and not again for its variable.
+    // Define the variable even if its `let` is invalid, so that later uses don't cause further errors.
     defer { session.keepPlaceholder(for: line) }
     var mistakes: [any Error] = []
     do { _ = try session.review(line) } catch { mistakes.append(error) }
@@ -92,7 +90,7 @@ struct ScriptCheck {
     }
     let certainMistake = mistakes.first { mistake in
       guard let error = mistake as? ShellError, !line.isCertain(error) else { return true }
-      // A made-up value may have caused it.
+      // Ignore an error that the placeholder for a `let` result may have caused.
       return !placeholderWords.contains { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }
     }
     if let certainMistake { throw certainMistake }
@@ -106,13 +104,14 @@ struct ScriptCheck {
     defer { for layer in layers { session.script.leftOut.add(layer, session.variables) } }
     let isKept = layers.dropLast().contains { $0.command.syntax == .assignment }
     for layer in layers { try Guards(of: session).checkForm(of: layer, isKept: isKept) }
-    // An earlier line may make the file, a made-up value may be in its name, and a pipe can be read only once.
+    // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.
     let files = layers.flatMap(\.filesToRead)
     let isFileUnknown =
       !files.isEmpty
       && (usesPlaceholders || leftOut.hasPrograms
         || files.contains { leftOut.writes($0.text) || $0.text.hasPrefix("/dev/") })
-    if effects.contains([.runsLines, .readsFiles]) {
+    let isSourceCommand = effects.contains([.runsLines, .readsFiles])
+    if isSourceCommand {
       if isFileUnknown, (try? session.reader(sourcing: parsed.words[0])) == nil || usesPlaceholders { return }
       let status = await run(try session.reader(sourcing: parsed.words[0]))
       if status != ExitStatus.success { throw ExitAfterReport(status: status) }
@@ -120,14 +119,12 @@ struct ScriptCheck {
     }
     let input = layers.compactMap { $0.redirection?.input }.first
     let runsAnywhere = parsed.command.needsNode && parsed.command.place == .anywhere
-    // Made-up data has no format.
+    // A command that parses standard input, such as `import -`, would reject the placeholder data.
     let parsesInput = effects.contains([.readsInput, .readsFiles]) && input == nil
-    if runsAnywhere || effects.contains(.configures) || parsed.command.syntax == .quotation,
-      effects.isDisjoint(with: [.writesFiles, .runsPrograms]),
-      !isFileUnknown, !parsesInput
-    {
+    let canSimulate = runsAnywhere || effects.contains(.configures) || parsed.command.syntax == .quotation
+    if canSimulate, effects.isDisjoint(with: [.writesFiles, .runsPrograms]), !isFileUnknown, !parsesInput {
       parsed.redirection = input.map(Redirection.init)
-      // `put /color #ff0000` has lost its value to a comment, and doesn't mean standard input.
+      // In `put /color #ff0000`, the value is read as a comment. Supply no input, so that the mistake is reported.
       session.push(CheckInput(script: session.input, hasData: !statement.hasGluedComment))
       defer { session.pop() }
       let output = isKept ? Console(sink: KeptResult(errors: session.console), to: .redirection()) : nil
@@ -148,7 +145,7 @@ struct ScriptCheck {
 }
 
 extension Session {
-  /// Stands in for the result of a `let` that is not run. It is valid as a number, a duration and a lease ID.
+  /// Sets the variable of a `let` that isn't run to `1`, which is valid as a number, a duration and a lease ID.
   func keepPlaceholder(for line: Line) {
     if let name = line.assignedName { changeVariables { $0.keep(Array("1".utf8), revision: 1, as: name) } }
   }

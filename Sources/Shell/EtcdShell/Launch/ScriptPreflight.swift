@@ -6,7 +6,7 @@ import ShellTerminal
 
 /// Finds the line at which a file of etcdctl commands would be refused, so that no shell script is run halfway.
 ///
-/// Unlike `--check`, it runs unasked, so it reports only what is certain, and ends where it can't know what follows.
+/// Unlike `--check`, it runs automatically. So it reports only certain errors, and stops at unpredictable lines.
 struct ScriptPreflight {
   private let real: Session
   /// Follows the script's aliases, settings and variables, without a cluster.
@@ -24,13 +24,13 @@ struct ScriptPreflight {
     self.real = real
     isAtTopLevel = real.viewpoint.directory.isEmpty
     var settings = real.settings
-    // `use` may leave a read-only context.
+    // Don't enforce read-only mode, because the script may switch to a writable context.
     settings.isReadOnly = false
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     session = Session(
       node: Session.Node(
         etcd: CallRecorder(imitating: nil, limit: 1), name: real.node.name, kind: real.node.kind),
-      console: Console(sink: Silence()), input: real.input, mode: .script, table: real.table, settings: settings
+      console: Console(sink: DiscardingSink()), input: real.input, mode: .script, table: real.table, settings: settings
     ) { _ in throw CancellationError() }
     session.changeVariables { $0 = real.variables }
     session.script.exported = real.script.exported
@@ -45,8 +45,10 @@ struct ScriptPreflight {
     return status
   }
 
+  private mutating func stop() { isOver = true }
+
   private mutating func read(_ original: ScriptReader) async {
-    guard let reader = original.makeCopy() else { return isOver = true }
+    guard let reader = original.makeCopy() else { return stop() }
     var runbook = Runbook(in: session)
     runbook.looksLikeShellScript = await original.hasClientLines(session.table)
     reader.use(session.systemLineRule)
@@ -67,7 +69,7 @@ struct ScriptPreflight {
   }
 
   private mutating func check(_ statement: Statement, _ runbook: inout Runbook) async throws {
-    // Most lines are a plain `put` or `del`, which means nothing for the lines after it.
+    // Fast path: most lines are a plain `put` or `del`, which doesn't affect how later lines are checked.
     if case .success(let parsed)? = session.plainLine(statement)?.command, (try? checkOptions(of: parsed)) != nil {
       return
     }
@@ -80,7 +82,7 @@ struct ScriptPreflight {
     }
     defer { session.keepPlaceholder(for: line) }
     // The placeholder for a result of `let` may be what makes the line invalid.
-    if usesResults, case .failure(let error) = line.command, !line.isCertain(error) { return isOver = true }
+    if usesResults, case .failure(let error) = line.command, !line.isCertain(error) { return stop() }
     guard try await runbook.admit(line, of: kind) else { return }
     do {
       let parsed = try session.review(line)
@@ -92,13 +94,13 @@ struct ScriptPreflight {
     }
   }
 
-  /// Skips a command inside another, which may be meant to fail, never run, or be an alias that uses a `let`.
+  /// Validates only the outermost command's options. An inner command may be expected to fail, or may never run.
   private func checkOptions(of parsed: CommandTable.Parsed) throws {
     try Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: session.etcd)
       .checkOptions()
   }
 
-  /// Takes account of what a command means for the lines after it.
+  /// Updates the simulated state with the command's effects on later lines.
   private mutating func follow(_ parsed: CommandTable.Parsed, isOwn: Bool, usesResults: Bool) async throws {
     let effects = parsed.effects
     let command = parsed.command
@@ -107,19 +109,20 @@ struct ScriptPreflight {
     if parsed.mayReadNextLines {
       mayBeData = true
       // `import -` may read all that is left.
-      if effects.contains(.readsFiles) { isOver = true }
+      if effects.contains(.readsFiles) { stop() }
     }
     if command === Command.changeDirectory { isAtTopLevel = false }
     if command === Command.exit {
-      isOver = true
+      stop()
     } else if effects.contains(.configures), parsed.redirection == nil {
-      if usesResults { isOver = true } else { try await session.run(parsed) }
+      if usesResults { stop() } else { try await session.run(parsed) }
     } else if command === Command.source {
       // An earlier line may write the file.
       let skipped = session.script.leftOut
-      guard !usesResults, !skipped.hasPrograms, !skipped.writes(parsed.words[0].text),
-        let reader = try? session.reader(sourcing: parsed.words[0])
-      else { return isOver = true }
+      let file = parsed.words[0]
+      guard !usesResults, !skipped.hasPrograms, !skipped.writes(file.text),
+        let reader = try? session.reader(sourcing: file)
+      else { return stop() }
       await read(reader)
     }
     session.script.leftOut.add(parsed, session.variables)
@@ -130,11 +133,11 @@ struct ScriptPreflight {
     real.console.writeErrorLine("\(place): \(real.describe(error))")
     real.script.lastFailure = error
     status = error.status
-    isOver = true
+    stop()
   }
 }
 
-/// The run itself prints the warnings and notes.
-private struct Silence: Console.Sink {
+/// Discards all output, because the real run will print the same warnings and notes.
+private struct DiscardingSink: Console.Sink {
   func write(_ bytes: [UInt8], toErrors: Bool) {}
 }

@@ -5,7 +5,7 @@ import ShellLanguage
 import ShellTerminal
 
 extension Shell {
-  /// Compose files configure etcd with environment variables, which only `etch serve` reads.
+  /// A note about ETCD_ variables, as Docker Compose files set them. Only `etch serve` reads those.
   func noteOnServerVariables(in environment: [String: String]) -> Warning? {
     // ETCD_CONFIG_FILE has its own warning, and CI jobs use ETCD_VERSION for downloads.
     let ignored = environment.keys.filter {
@@ -25,9 +25,11 @@ extension Shell {
     -> Session.Node
   {
     let dataDirectory = requested.directory.map(DataDirectory.init)
-    let start = dataDirectory?.isNew == true ? try launch.start(inNewDirectory: requested, console) : requested
+    let isNewDirectory = dataDirectory?.isNew ?? false
+    let start = isNewDirectory ? try launch.start(inNewDirectory: requested, console) : requested
     let local = try await localNodes.boot(start, launch.embedded)
-    if let directory = start.directory, dataDirectory?.isNew == true, console.isTerminal || !start.isCopy {
+    // A copy always needs a new directory, so scripts aren't told about that one.
+    if let directory = start.directory, isNewDirectory, console.isTerminal || !start.isCopy {
       console.writeErrorLine("note: created a new data directory in \(directory)")
     }
     if launch.nodeWarning == nil {
@@ -35,7 +37,7 @@ extension Shell {
     }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(
-      etcd: local.etcd, name: name, kind: launch.isNodeUnasked ? .memoryByDefault : start.nodeKind)
+      etcd: local.etcd, name: name, kind: launch.usesDefaultMemoryNode ? .memoryByDefault : start.nodeKind)
     node.warnings = local.warnings
     node.clientFiles = local.clientFiles
     node.seedDidRun = local.seedDidRun
@@ -57,15 +59,15 @@ extension Session.Node {
   func exitStatus(after status: Int32) -> Int32 {
     guard status == ExitStatus.success, dataDirectory != nil else { return status }
     let hasFailed = etcd.embeddedStorageFailures.contains { failure in
-      // A cluster stores its writes without one of its nodes.
-      lab == nil ? failure.needsRestart && !failure.isSinceStart : failure.error.is(.lostDatabase)
+      // A cluster tolerates one node's storage failure, so only a lost database counts there.
+      if lab != nil { return failure.error.is(.lostDatabase) }
+      return failure.needsRestart && !failure.isSinceStart
     }
     return hasFailed ? ExitStatus.io : status
   }
 }
 
 extension LocalNodes.Start {
-  /// A copy always goes into a new directory, so that is no sign of a mistyped path.
   fileprivate var isCopy: Bool { if case .copy = self { true } else { false } }
 
   fileprivate var nodeKind: Session.Node.Kind {

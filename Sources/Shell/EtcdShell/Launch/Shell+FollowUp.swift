@@ -6,13 +6,13 @@ import Synchronization
 
 // `-- PROGRAM` and `--stay`.
 extension Shell {
-  /// Keeps every program that etch starts, including those of the script, away from other clusters. Call this before
-  /// the node starts, because changing the environment is not thread-safe.
+  /// Unsets ETCDCTL_ENDPOINTS and similar variables, so that child processes can't reach another cluster by accident.
+  /// Call this before the node starts, because changing the environment is not thread-safe.
   static func removeConnectionVariables(in environment: [String: String]) {
     for name in environment.keys where Launch.isConnectionVariable(name) { unsetenv(name) }
   }
 
-  /// Sends all further output to standard error, including that of the seed's jobs and programs.
+  /// Redirects standard output to standard error, so that only the program of `-- PROGRAM` writes to the original.
   ///
   /// - Returns: the original standard output; nil if it is closed.
   static func reserveStandardOutput() -> Int32? {
@@ -54,7 +54,7 @@ extension Shell {
     return ExitStatus.interrupted
   }
 
-  /// A session without the script's settings, in which each request brings its own timeout.
+  /// Creates the session that serves the lab socket. It has default settings, and takes timeouts from the requests.
   private func labSession(beside session: Session) -> Session {
     var node = session.node
     node.commandTimeout = nil
@@ -63,7 +63,7 @@ extension Shell {
     ) { connection in try connection.open(session.console) }
   }
 
-  /// Uses the exit statuses of the Unix shell and of `env`.
+  /// Adds a remedy, and the Unix shell's exit status: 126 if the program can't be executed, 127 if it isn't found.
   private static func startFailure(_ error: ShellError, of program: String, _ table: CommandTable) -> ShellError {
     var error = error
     let exists = program.contains("/") && access(program, F_OK) == 0

@@ -11,7 +11,7 @@ import ShellLanguage
 import ShellPrompt
 import ShellTerminal
 
-/// The program, except for its embedded nodes, which ``LocalNodes`` provides.
+/// The shell's entry point: parses the command line, and runs a prompt, a script or a single command.
 public struct Shell: Sendable {
   let localNodes: LocalNodes
 
@@ -47,8 +47,8 @@ public struct Shell: Sendable {
       for warning in launch.warnings { try warning.issue(on: console, with: launch.settings) }
       return try await run(launch, console, environment)
     } catch {
-      let masked = SecretMask(arguments.dropFirst().map { Word($0, endsBare: false) }, table: .standard).applied(
-        to: namingServerSetting(in: error))
+      let mask = SecretMask(arguments.dropFirst().map { Word($0, endsBare: false) }, table: .standard)
+      let masked = mask.applied(to: namingServerSetting(in: error))
       return CommandTable.standard.status(ofFailure: Self.report(masked, console, program), in: command)
     }
   }
@@ -81,13 +81,13 @@ public struct Shell: Sendable {
     var launch = launch
     if launch.isNodeDefaultForPrograms { Self.removeConnectionVariables(in: environment) }
     launch.connection.localRoot = environment["ETCH_LOCAL_ROOT"] ?? ""
-    // All files are opened first: one that is missing must not leave half of the work done.
+    // Open all files first, so that a missing file doesn't stop the script halfway.
     let readers =
       if case .script(let sources) = launch.mode { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
     if launch.onlyChecks, !readers.isEmpty { return await ScriptCheck(launch, console).run(readers) }
     var launchArguments: [String]?
     if launch.node == .remote, launch.needsNoNode {
-      // The correction of a mistyped command has to reach the cluster that the user named.
+      // Save the connection flags before they are reset, because suggested commands must name the user's cluster.
       launchArguments = launch.nodeArguments
       launch.connection = launch.connection.forCommandOnFiles
       launch.connection.useDefaultEndpoints()
@@ -106,7 +106,7 @@ public struct Shell: Sendable {
     for warning in node.warnings { try warning.issue(on: console, with: launch.settings) }
     node.launchArguments = launch.node == .remote ? launchArguments : launch.nodeArguments
     node.isDefaultForPrograms = launch.isNodeDefaultForPrograms
-    // A fault cannot be held back like a write.
+    // Dry runs and atomic scripts get no lab socket, because injected faults can't be deferred like writes.
     if !node.isEmbedded, !launch.settings.writes.isHeldBack { node.labSocket = launch.labSocket }
     let status = await withTaskExecutorPreference(node.executor) { [launch, node] in
       switch launch.mode {
@@ -132,7 +132,8 @@ public struct Shell: Sendable {
   ) async -> Int32 {
     let session = session(node, launch, console, .script, readers.first ?? ScriptReader(name: "-c", text: []))
     session.recordReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
-    let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
+    let mayHavePipedData = !launch.isInteractive && !launch.readsStandardInput
+    let piped = mayHavePipedData ? Self.standardInput(console) : nil
     let followUp: Script.FollowUp?
     switch launch.followUp {
     case .program(let words): followUp = { try await runProgram(words, of: launch, in: session) }
@@ -217,8 +218,7 @@ public struct Shell: Sendable {
     }
   }
 
-  /// Standard input as data. Flushes the output before it waits, so that a program that writes the input sees what
-  /// it is asked for.
+  /// Opens standard input for data. Output is flushed before each wait, so that a driving program sees any prompt.
   static func standardInput(_ console: Console) -> OneShotInput {
     OneShotInput(file: InputFile(descriptor: STDIN_FILENO, name: "standard input")) { console.flush() }
   }

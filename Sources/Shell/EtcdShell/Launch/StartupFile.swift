@@ -78,12 +78,12 @@ extension Session {
 struct Contexts {
   /// The last definition of each name, or the reason why it can't be read.
   var definitions: [String: Result<Connection, ShellError>] = [:]
-  /// The first error in a line that might have defined a context.
+  /// The first error that can't be attributed to a context's name, such as a syntax error.
   var failure: ShellError?
 
   var known: [String: Connection] { definitions.compactMapValues { try? $0.get() } }
 
-  /// The errors in lines that define no context, or might have.
+  /// The errors of all invalid definitions, followed by ``failure``.
   var failures: [ShellError] {
     let named = definitions.sorted { $0.key < $1.key }.compactMap {
       if case .failure(let error) = $0.value { error } else { nil }
