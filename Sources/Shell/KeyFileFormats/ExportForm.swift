@@ -12,8 +12,7 @@ package enum ExportFormat: String, FlagChoice {
   case ndjson, json, yaml, env, folder
 }
 
-/// The format, layout and key names of an export. Importing it with the same layout, and with `--into` set to the
-/// `--strip` directory, restores the original keys.
+/// The format, layout and key names of an export. `import` reverses it, given the same layout and `--into`.
 package struct ExportForm {
   package var format: ExportFormat
   /// Nil for a flat map, and for the formats that are not maps.

@@ -4,8 +4,7 @@ import EtcdAPI
 import Platform
 import ShellLanguage
 
-/// A fast parser for a line exactly as `export` writes it, with or without the revisions, since most large files are
-/// exports. Any other line is left to ``KeyRecords``, which also reports all mistakes.
+/// A fast parser for a line exactly as `export` writes it. ``KeyRecords`` parses all other lines, and reports errors.
 ///
 ///     {"key":"/a","value":"1","create_revision":2,"mod_revision":7,"version":3,"lease":"694d77aa9e38260f"}
 struct ExportedLine {

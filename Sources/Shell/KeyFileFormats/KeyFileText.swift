@@ -39,8 +39,7 @@ package struct KeyFileText {
 
   var endsWithoutNewline: Bool { input.endsWithoutNewline }
 
-  /// Peeks at the first lines, trimmed; nil if all are blank. Stops at the first line of JSON, so as not to block a
-  /// pipe.
+  /// Peeks at the first lines, trimmed; nil if all are blank. JSON needs only one line, so a pipe isn't waited for.
   package mutating func head() async throws -> [String]? {
     var head: [String] = []
     var filledCount = 0

@@ -255,8 +255,7 @@ package struct KeyFolder {
     }
   }
 
-  /// The access rights that all these files share, which new files inherit so that the same services can read them. Nil
-  /// if the rights differ, because some keys are then secret.
+  /// The rights that all these files share, for new files to inherit. Nil if they differ, as some keys may be secret.
   private func commonRights(of names: [String]) -> AccessRights? {
     let distinct = Set(
       names.compactMap { name in

@@ -24,8 +24,7 @@ package protocol KeyPages {
   var skipped: [Data] { get }
   /// The directories of Git submodules that are not checked out.
   var missingSubmodules: [Data] { get }
-  /// True for a valid file without entries, such as `{}` or only comments, as opposed to a failed program's empty
-  /// output.
+  /// True for a valid file without entries, such as `{}` or only comments, but false for a blank file.
   var isExplicitlyEmpty: Bool { get }
 
   /// Returns the next keys; nil at the end.

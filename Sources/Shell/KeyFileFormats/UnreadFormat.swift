@@ -24,8 +24,7 @@ struct UnreadFormat {
     }
   }
 
-  /// Identifies a file by its extension or its `[section]` lines. Call this only after parsing has failed, because a
-  /// simple TOML file is also a valid `.env` file.
+  /// Identifies a file by its extension or sections. Use it only after parsing fails: simple TOML is valid `.env`.
   init?(ending: String, head: [String]) {
     let names = [
       "toml": "TOML", "ini": "INI", "xml": "XML", "hcl": "HCL", "tf": "HCL", "tfvars": "HCL", "json5": "JSON5",

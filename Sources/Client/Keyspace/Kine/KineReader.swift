@@ -83,8 +83,7 @@ struct KineReader {
     }
   }
 
-  /// Throws if a returned key is outside `range`. kine matches with SQL's LIKE, which has wildcards and may ignore
-  /// case.
+  /// Throws if a key is outside `range`. kine matches with SQL's LIKE, which has wildcards and may ignore case.
   private static func check(_ response: RangeResponse, isWithin range: KeyRange) throws(EtcdError) {
     if response.kvs.allSatisfy({ range.contains($0.key) }) { return }
     throw Kine.refusal(
@@ -117,8 +116,7 @@ struct KineReader {
     return response
   }
 
-  /// Counts the keys from `key` on. Avoids `countOnly`, with which kine 0.14 counts the whole directory if none is
-  /// left.
+  /// Counts the keys from `key` on. With `countOnly`, kine 0.14 would count the whole directory if none is left.
   private func count(_ model: RangeRequest, from key: Data, in directory: KeyRange) async throws(EtcdError) -> Int64 {
     var request = model
     request.key = key

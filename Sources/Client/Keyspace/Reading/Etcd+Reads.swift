@@ -73,8 +73,7 @@ extension Etcd {
     }
   }
 
-  /// Returns ranges that cover all existing `keys`. If `keys` is sorted, the ranges may also contain up to `keys.count`
-  /// unwanted keys, which `mayHaveOthers` indicates.
+  /// Returns ranges that cover all existing `keys`. With `mayHaveOthers`, they hold up to `keys.count` other keys.
   ///
   /// - Parameter splitsLeft: how often the keys may still be divided to find ranges that the user may read. The limit
   ///   saves round trips for a user who was granted each key separately.
@@ -137,8 +136,7 @@ extension Etcd {
       ).header.revision
     } catch {
       guard error.code == .permissionDenied else { throw error }
-      // Every user may send an empty transaction. This is only the fallback, because a lagging member answers it with a
-      // stale revision.
+      // Every user may send an empty transaction. It is only the fallback, because its revision may be stale.
       return try await txn(TxnRequest()).header.revision
     }
   }

@@ -1,7 +1,6 @@
 import Essentials
 
-/// A glob pattern for keys: `*` matches any text without a slash, `?` one byte, `[a-z]` one byte of a set, and `\*` a
-/// literal star.
+/// A glob for keys: `*` matches any text without a slash, `?` one byte, `[a-z]` one byte of a set, and `\*` a star.
 ///
 ///     pattern     matches                 compared with
 ///     port        /port  /app/port        the last segment

@@ -9,8 +9,7 @@ import Essentials
 struct LikelyNeighbours {
   /// The number of digits at the end of a name that are expected to count up.
   private static let digitsMax = 3
-  /// Above this many keys, two digits are guessed at once: 80 more requests cost less than etcd counting the keys
-  /// again.
+  /// Above this many keys, two digits are guessed at once: 80 more requests cost etcd less than recounting the keys.
   private static let manyKeys = 50_000
   private static let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
   private static let alphabets = [digits, UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "a")...UInt8(ascii: "z")]

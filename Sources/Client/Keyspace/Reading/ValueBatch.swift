@@ -1,8 +1,7 @@
 import Essentials
 import EtcdAPI
 
-/// Chooses how many values to read at once. The count starts small, because values may be large, and then adapts to
-/// their size.
+/// Chooses how many values to read at once. The count starts small, and then adapts to the size of the values.
 package struct ValueBatch {
   private static let bounds = 16...4096
   private static let bytes = 1 << 20

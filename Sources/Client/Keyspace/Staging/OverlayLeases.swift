@@ -28,8 +28,7 @@ struct OverlayLeases: Sendable {
 extension Overlay {
   mutating func grant(_ request: LeaseGrantRequest) async throws(EtcdError) -> LeaseGrantResponse {
     var id = request.id
-    // Take the lowest free ID, so that a dry run prints the same each time. Low IDs are rarely in use, because etcd
-    // derives its own from the member ID and the time.
+    // Take the lowest free ID, so that a dry run prints the same each time. etcd's own IDs are much larger.
     if id == 0 {
       repeat { id += 1 } while try await leases.ttl(of: id, on: base) != nil || leases.granted.contains(id)
     }

@@ -1,8 +1,7 @@
 import EtcdAPI
 import SwiftProtobuf
 
-/// Refuses every call that could change the cluster. It is a safety net for dry runs, and for commands that are
-/// declared as read-only.
+/// Refuses every call that could change the cluster. It is a safety net for dry runs and read-only commands.
 package struct ReadOnlyEtcd: EtcdWrapper {
   package let base: any Etcd
 

@@ -73,8 +73,7 @@ struct PromptPut {
     return (request, old.modRevision)
   }
 
-  /// Asks for confirmation if large integers were rounded, as by versions of jq that use floating point for all
-  /// numbers.
+  /// Asks for confirmation if the pipeline has rounded large integers, as some versions of jq do.
   private func confirmRounding(in change: KeyChange) async throws {
     let exactIntegerMax = 0x1p53
     let rounded = change.fields.filter { field in
@@ -122,8 +121,7 @@ struct PromptPut {
     if let old, old.lease != 0, options.lease == .none, !request.ignoreLease { informOfDetachment(from: old.lease) }
   }
 
-  /// The report for a new key. It echoes a literal value to show how it was parsed, but no variable, which may be
-  /// secret.
+  /// The report for a new key. It echoes only a literal value, because a variable may hold a secret.
   private func line(forCreated kv: KeyValue) -> String {
     let head = "OK, created \(Quoting.name(kv.key, isKey: true))"
     let isLiteral = invocation.words.count > 1 && invocation.words[1].valueParts.isEmpty

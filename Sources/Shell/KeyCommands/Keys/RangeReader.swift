@@ -44,8 +44,7 @@ struct RangeReader {
     return response
   }
 
-  /// Applies a pattern or `--exclude` on the client: reads all names in the range, and then the values of the keys that
-  /// are selected and within the limit.
+  /// Applies a pattern or `--exclude` on the client: reads all names first, and then only the selected values.
   private func readFiltered(_ request: RangeRequest) async throws -> RangeResponse {
     var names = request
     names.limit = 0

@@ -18,8 +18,7 @@ struct Listing {
   /// - Parameters:
   ///   - names: the fields of a record.
   ///   - isLong: adds each key's size, revision and lease. The records must then have only one field, the key.
-  ///   - hasLinesInYAML: true to print plain lines with `-w yaml`, for a command that applies it to the values it
-  ///     reads.
+  ///   - hasLinesInYAML: true if `-w yaml` applies to the values that are read, so results are still plain lines.
   init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false) {
     self.invocation = invocation
     self.isLong = isLong

@@ -6,8 +6,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Invocation {
-  /// The revision that wrote a key's previous value. If that revision is compacted, the last revision at which the key
-  /// still had that value.
+  /// The revision that wrote a key's previous value or, if that is compacted, the last revision with that value.
   ///
   /// - Parameter now: the revision of the present state.
   func revisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {

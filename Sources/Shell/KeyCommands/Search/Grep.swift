@@ -87,8 +87,7 @@ private struct GrepTally {
 }
 
 extension ValueSearch {
-  /// Chooses the form of the values to search: as `get` shows them for a person, and as stored for a script if
-  /// possible.
+  /// Chooses which form of a value to search: a person gets what `get` shows, and a script the stored text.
   fileprivate mutating func chooseTexts(for invocation: Invocation, printing form: GrepOptions.Form) {
     decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     if form == .keys {

@@ -57,8 +57,7 @@ final class LinePattern {
     if isWholeWord { tree = .sequence([.anchor(.notAfterWord), tree, .anchor(.notBeforeWord)]) }
     if branches.count == words.count, let automaton = try? RegexAutomaton(tree) {
       matcher = .automaton(automaton)
-      // Prefer texts that can rule out stored objects. In `image:.*nginx`, the longest one is a field name, which
-      // can't.
+      // Prefer texts that can rule out stored objects. A field name, such as `image:` in `image:.*nginx`, can't.
       requiredTexts = tree.requiredTexts { StoredTraces(ofAny: $0) != nil }
     } else {
       matcher = .backtracking(expressions)

@@ -134,8 +134,7 @@ struct ValueSearch {
     return matches.isEmpty ? nil : (json, matches)
   }
 
-  /// Combines an object's stored and YAML matches. They differ: the YAML omits managed fields, and has secrets in
-  /// Base64.
+  /// Combines an object's stored and YAML matches. The YAML omits managed fields, and has secrets in Base64.
   private func merged(_ stored: [Data], _ shown: [Data], of yaml: Data) -> [Data] {
     if stored.isEmpty { return shown }
     if objectLines == .shown { return shown.isEmpty ? [Data("(matches only as it is stored)".utf8)] : shown }

@@ -119,8 +119,7 @@ extension Invocation {
     throw request.comparisons[unmet.index].failure(head, cause: unmet.found, under: secretPolicy)
   }
 
-  /// Runs a transaction at a past revision. The client evaluates the comparisons, as etcd uses only the newest
-  /// revision.
+  /// Runs a transaction at a past revision. It compares on the client, because etcd compares only current keys.
   private func readInPast(_ request: TxnRequest) async throws -> TxnResponse {
     let holds = try await firstUnmet(of: request.comparisons) == nil
     var response = try await etcd.txn(.with { $0.success = holds ? request.success : request.failure })

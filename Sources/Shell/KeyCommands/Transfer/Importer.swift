@@ -353,8 +353,7 @@ private struct Puts {
   private let layout: MapLayout
   private let isGuarded: Bool
   private var leases: LeaseCache
-  /// Maps the fingerprint of each key to be written to that of its value, to handle keys that the source repeats. Nil
-  /// if the source's keys are known to be distinct.
+  /// The fingerprint of each planned value, by that of its key. Nil if the source is known not to repeat keys.
   private var planned: [Int: Int]?
   /// The stored keys that the import detaches from their leases.
   private(set) var released = ChangeSet.Sample()

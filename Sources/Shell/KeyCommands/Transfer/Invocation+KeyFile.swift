@@ -111,8 +111,7 @@ extension Invocation {
     return file
   }
 
-  /// Opens a file of keys. A regular file is checked in full first, so that errors are found before anything is
-  /// written.
+  /// Opens a file of keys. A regular file is checked in full first, to find errors before anything is written.
   func checkedKeyFile(_ file: PeekedFile) async throws -> KeyFile {
     var first = try keyFile(ScriptReader.file(file), named: file.path)
     guard file.size != nil else { return first }

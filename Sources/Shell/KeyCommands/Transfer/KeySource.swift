@@ -89,8 +89,7 @@ extension Invocation {
 }
 
 extension PeekedFile {
-  /// True for an etcd database. Leading zeros count as a damaged database, but only in a regular file, because a
-  /// device's zeros may never end.
+  /// True for an etcd database, or for a regular file that begins with zeros, as a damaged database does.
   fileprivate var isDatabase: Bool {
     get async throws {
       // Rule out JSON by its first byte, so as not to wait for more input from a pipe.
