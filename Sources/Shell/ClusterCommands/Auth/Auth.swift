@@ -31,10 +31,10 @@ extension Command {
   }
 
   @Sendable private static func questionBeforeEnabling(_ invocation: Invocation) async -> String? {
-    // The prompt of an embedded node is always root.
+    // The shell always acts as root on an embedded node, so it cannot be locked out.
     let node = invocation.session.node
     if node.isEmbedded { return nil }
-    // Without that user, the command fails.
+    // Without a root user, the command fails, so there is nothing to confirm.
     if let users = try? await invocation.etcd.userList(.init()).users, !users.contains("root") { return nil }
     var question = "Every client without a user will be locked out"
     let registry = RangeRequest(KeyRange(prefix: Data("/registry/".utf8))) { $0.countOnly = true }

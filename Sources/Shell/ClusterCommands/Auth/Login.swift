@@ -45,7 +45,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// Reports that authentication is off. etcd 3.4 cannot report its status.
+  /// Tells the user if authentication is disabled. Errors are ignored, because etcd 3.4 has no AuthStatus call.
   func informIfAuthenticationIsDisabled() async {
     guard let status = try? await session.etcd.authStatus(AuthStatusRequest()), !status.enabled else { return }
     console.writeErrorLine(Connection.authenticationIsDisabled)

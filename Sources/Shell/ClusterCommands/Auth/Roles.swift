@@ -119,7 +119,7 @@ extension Command {
   }
 }
 
-/// How the words of a permission name its keys.
+/// Which keys a permission covers, as selected by `--prefix` and `--from-key`.
 enum PermissionScope: String, CommandOptions {
   case keyOrRange
   case prefix
@@ -132,8 +132,10 @@ enum PermissionScope: String, CommandOptions {
     case (false, true): self = .fromKey
     case (false, false): self = .keyOrRange
     }
-    let bounds = zip(arguments.command.parameters, arguments.words).filter { $0.0.kind == .key }.map(\.1)
-    // etcdctl ignores the end after an empty key.
+    let bounds = zip(arguments.command.parameters, arguments.words).compactMap { parameter, word in
+      parameter.kind == .key ? word : nil
+    }
+    // etcdctl ignores the endkey argument if the key is empty.
     if self != .keyOrRange, bounds.count == 2, !bounds[0].bytes.isEmpty {
       throw ShellError.badArguments("unexpected endkey argument with --\(rawValue) flag", at: bounds[1])
     }
@@ -141,7 +143,7 @@ enum PermissionScope: String, CommandOptions {
 }
 
 private struct GrantOptions: CommandOptions {
-  /// Has no range yet, because that depends on the current directory.
+  /// The permission to grant. The command sets its key range later, because keys depend on the current directory.
   private(set) var permission = AuthPermission()
   let scope: PermissionScope
 
@@ -160,7 +162,7 @@ private struct GrantOptions: CommandOptions {
 }
 
 extension Invocation {
-  /// The range that the words from `index` on name. An empty key stands for a zero byte, the first possible key.
+  /// The range given by the key argument at `index` and an optional end key. An empty key stands for a zero byte.
   func permittedRange(at index: Int, _ scope: PermissionScope) -> KeyRange {
     let key = Data(words[index].bytes)
     if key.isEmpty { return scope == .keyOrRange ? KeyRange(key: Data([0])) : .all }
@@ -169,7 +171,7 @@ extension Invocation {
     return scope == .fromKey ? KeyRange(from: key) : KeyRange(key: key)
   }
 
-  /// Bytes as part of a sentence.
+  /// Formats a key for use in a message.
   fileprivate func shown(_ bytes: Data) -> String {
     audience == .person ? Quoting.name(bytes) : String(decoding: bytes, as: UTF8.self)
   }

@@ -89,15 +89,19 @@ extension Command {
     examples: ["user passwd alice"], effects: .administers,
     output: .plain, wordsMessage: "user passwd command requires user name as its argument",
     asking: { invocation in
-      // Typing a new password twice is consent enough.
+      // Without the flag, the user types the new password twice, which serves as confirmation.
       invocation.isGiven(newPassword)
         ? "Clients that use the old password will be locked out. Change the password?" : nil
     }
   ) { invocation in
     let name = invocation.words[0].text
-    let given = invocation.given(newPassword)
-    if given?.isEmpty == true { throw ShellError.badArguments("empty password", at: invocation.word(of: newPassword)) }
-    let password = if let given { given } else { try await NewPassword(invocation: invocation).read(for: name) }
+    let password: String
+    if let given = invocation.given(newPassword) {
+      if given.isEmpty { throw ShellError.badArguments("empty password", at: invocation.word(of: newPassword)) }
+      password = given
+    } else {
+      password = try await NewPassword(invocation: invocation).read(for: name)
+    }
     let response = try await invocation.etcd.userChangePassword(
       .with {
         $0.name = name
@@ -146,11 +150,12 @@ extension Command {
 
 private struct UserAddOptions: CommandOptions {
   private(set) var request = AuthUserAddRequest()
-  /// True if the line neither has a password nor declines one.
+  /// True if the command line has neither a password nor `--no-password`.
   private(set) var needsPassword = false
 
   init(_ arguments: some Arguments) throws {
-    request.name = arguments.words[0].text
+    let account = arguments.words[0]
+    request.name = account.text
     request.options = AuthUserAddOptions()
     if arguments[Command.noPassword] {
       request.options.noPassword = true
@@ -159,9 +164,7 @@ private struct UserAddOptions: CommandOptions {
     } else if let colon = request.name.firstIndex(of: ":") {
       request.password = String(request.name[request.name.index(after: colon)...])
       request.name = String(request.name[..<colon])
-      if request.name.isEmpty {
-        throw ShellError.badArguments("empty user name is not allowed", at: arguments.words[0])
-      }
+      if request.name.isEmpty { throw ShellError.badArguments("empty user name is not allowed", at: account) }
     } else {
       needsPassword = true
     }
@@ -172,7 +175,7 @@ private struct UserAddOptions: CommandOptions {
 private struct NewPassword {
   let invocation: Invocation
   private var session: Session { invocation.session }
-
+  private var userArgument: Word { invocation.words[0] }
   private var isAddingUser: Bool { invocation.command.name == Command.userAdd.name }
 
   /// Asks for a password twice, or reads the next word of the input with `--interactive=false`.
@@ -184,8 +187,7 @@ private struct NewPassword {
       guard let line = try await input.nextLine(prompt: "") else {
         throw ShellError.badArguments(
           "empty password", cause: "standard input is empty",
-          remedy: isAddingUser ? "to create a user without a password, pass --no-password" : nil,
-          at: invocation.words[0])
+          remedy: isAddingUser ? "to create a user without a password, pass --no-password" : nil, at: userArgument)
       }
       let parts = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace)
       if parts.count > 1 {
@@ -196,9 +198,10 @@ private struct NewPassword {
       }
       let text = parts.first ?? ""
       var word = Word(String(text), line: input.lineNumber)
+      // In a script, variables in the password are expanded.
       if input.scriptName != nil { word.template = .text }
       guard let password = try? session.filled(word) else {
-        // The error would quote it.
+        // The original error is discarded, because it would reveal the password.
         throw ShellError.badArguments(
           "the password refers to an undefined variable", remedy: "write \\$ to include a literal $ in the password",
           at: word)
@@ -211,12 +214,10 @@ private struct NewPassword {
         remedy: isAddingUser
           ? "enter a password or pass --new-user-password; for certificate-only authentication, pass --no-password"
           : "enter a password, or pass --interactive=false to read the password from standard input",
-        at: invocation.words[0])
+        at: userArgument)
     }
     let repeated = try await session.input.nextSecret(prompt: "Type password of \(user) again for confirmation: ")
-    guard repeated == password else {
-      throw ShellError.badArguments("given passwords are different", at: invocation.words[0])
-    }
+    guard repeated == password else { throw ShellError.badArguments("given passwords are different", at: userArgument) }
     return password
   }
 }

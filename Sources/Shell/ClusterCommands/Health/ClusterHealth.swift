@@ -41,7 +41,7 @@ private struct MemberCheck {
 
   let member: Member
   let state: State
-  /// Nil if the member has published no client URL.
+  /// The client URL to report, or nil if the member has published none.
   let address: String?
 
   var line: String {
@@ -73,7 +73,7 @@ extension Diagnosis {
 }
 
 extension Invocation {
-  /// Fails as etcdctl does if the members can't be listed, unless a prompt remembers them.
+  /// Fails as etcdctl does if the members can't be listed, unless the session has a cached member list.
   fileprivate func checkMembersAreKnown() async throws {
     if session.connection.roster?.cluster != nil { return }
     do {
@@ -89,20 +89,21 @@ extension Invocation {
 }
 
 extension Observation {
-  /// - Parameter addresses: those that the member advertises.
+  /// - Parameter addresses: the client URLs that the member advertises.
   fileprivate func check(_ member: Member, at addresses: [String], isEmbedded: Bool) -> MemberCheck {
     let condition = condition(of: member)
+    let activeAlarms = alarms ?? []
     let state: MemberCheck.State =
       switch condition {
-      case .serving: alarms?.isEmpty == false ? .unhealthy : .healthy
+      case .serving: activeAlarms.isEmpty ? .healthy : .unhealthy
       case .unreachable, .unknown, .refusing: .unchecked
       // If no member answers, the fault may be in the network and not in the cluster.
       case .down: reached.isEmpty ? .unchecked : .unhealthy
       case .leaderless, .stalled, .unstarted, .foreign: .unhealthy
       }
-    // A healthy result names the address that gave it, spelled as the member advertises it.
     var address = addresses.first
-    // A member that has just started may serve before it has published any.
+    // For a healthy member, report the endpoint that responded, in its advertised spelling if there is one.
+    // A member that has just started may serve requests before it has published any client URL.
     if state == .healthy, !isEmbedded || address == nil, let endpoint = probe(of: member)?.endpoint {
       address = addresses.first { ClusterIdentity.address($0) == ClusterIdentity.address(endpoint) } ?? endpoint
     }

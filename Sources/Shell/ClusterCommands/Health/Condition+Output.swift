@@ -23,7 +23,7 @@ extension Observation.Condition {
     }
   }
 
-  /// A cell about a member in this condition. It is only a warning if the member may be working for other clients.
+  /// Styles `text` as a table cell. A member that may still serve other clients gets the milder warning style.
   func field(_ text: String) -> Records.Field {
     switch self {
     case .serving: .text(text)
@@ -35,7 +35,8 @@ extension Observation.Condition {
   /// The leader column for a person, which also shows what is wrong with the member.
   func leaderField(isLeader: Bool?) -> Records.Field {
     guard let trouble else { return isLeader.map { .flag($0) } ?? .nothing }
-    return field(self == .stalled && isLeader == true ? "yes (\(trouble))" : trouble)
+    let isStalledLeader = self == .stalled && isLeader == true
+    return field(isStalledLeader ? "yes (\(trouble))" : trouble)
   }
 }
 

@@ -11,10 +11,10 @@ enum MetricsURLs {
 }
 
 extension Invocation {
-  /// For commands that have ``MetricsURLs/flag``.
+  /// An examiner that probes the cluster through this command's client.
   var examiner: Examiner { examiner(through: etcd) }
 
-  /// Reads ``MetricsURLs/flag`` if the command has it.
+  /// Creates an examiner that probes the cluster through `etcd`, and uses `--metrics-urls` if the command has it.
   func examiner(through etcd: any Etcd) -> Examiner {
     let metricsURLs = flags[MetricsURLs.flag].split(separator: ",").map(String.init)
     var examiner = session.examiner(through: etcd, metricsURLs: metricsURLs)
@@ -30,17 +30,18 @@ extension Diagnosis {
     try invocation.show(invocation.audience == .person ? membersForPerson : members(isForProgram: false).forPipe)
     console.writeLine("")
     if invocation.audience == .person {
-      // During an incident, the findings need the room.
+      // Certificate dates are omitted for an unhealthy cluster, to leave room for the findings.
       let expiries = withCertificates && verdict == .healthy ? certificateExpiryLines : []
-      let lines = (expiries.isEmpty ? [] : ["certificates expire on:"] + expiries) + [latencyText].compactMap(\.self)
+      var lines = expiries.isEmpty ? [] : ["certificates expire on:"] + expiries
+      if let latencyText { lines.append(latencyText) }
       for line in lines { console.writeLine(console.fitted(line)) }
     }
-    // Nobody expects peers of an embedded node, and scripts get no such line for a member on localhost.
+    // Fault tolerance is not reported for a single embedded node, or to a script for a single member on localhost.
     let isAskedByPerson = invocation.audience == .person && !invocation.session.node.isEmbedded
-    if let spare = faultToleranceText,
+    if let tolerance = faultToleranceText,
       observation.members.count > 1 || observation.isLoneMemberOnNetwork || isAskedByPerson
     {
-      invocation.writeLine(spare, style: faultTolerance == 0 ? TerminalStyle.warning : "")
+      invocation.writeLine(tolerance, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
     if let limit = scopeText { console.writeLine(console.fitted(limit)) }
     let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.session.formatted)

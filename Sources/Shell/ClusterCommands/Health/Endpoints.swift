@@ -76,15 +76,17 @@ extension Command {
     var (hashes, failure) = try await askEndpoints(for: "hash", invocation) { endpoint async throws(EtcdError) in
       EndpointHashKV(endpoint: endpoint, hash: try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint))
     }
-    // etch sends `hashRevision`, which etcd added in 3.6. If all endpoints report 3.5, scripts expect its columns.
+    // etcd added `hashRevision` in 3.6, but an etch server sends it even though it reports version 3.5.
+    // Hide the field in that case, because scripts expect the columns of 3.5.
     let releases = await askAll(hashes.filter { $0.hash.hashRevision != 0 }.map(\.endpoint)) { endpoint in
       try? await MinorVersion(etcd.status(StatusRequest(), at: endpoint).version)
     }
     if releases.allSatisfy({ $0 == .etcd35 }) { for index in hashes.indices { hashes[index].hash.hashRevision = 0 } }
     try await invocation.show(.endpointHashKV(hashes))
     // Without a warning, an operator might replace a healthy member because its hash differs.
-    let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
-    if spans.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
+    let firstRevisions = Set(hashes.map(\.hash.compactRevision))
+    let lastRevisions = revision == 0 ? Set(hashes.map(\.hash.header.revision)) : [revision]
+    if firstRevisions.count > 1 || lastRevisions.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
       let advice = revision == 0 ? "specify a revision with --rev" : "omit --rev, or specify a later revision"
       try invocation.warn("these hashes cover different revisions, so they can't be compared; \(advice)")
     }
@@ -117,8 +119,8 @@ private func askEndpoints<Answer: Sendable>(
 }
 
 extension Etcd {
-  /// The addresses at which to ask a member. An embedded member may have none: it is then known by its name, and a
-  /// single one by the only endpoint there is.
+  /// The addresses at which a member can be reached. An embedded member may have no client URLs. Its address is then
+  /// its name or, in a single-member cluster, the client's endpoint.
   func addresses(of member: Member, among members: [Member]) -> [String] {
     if !member.clientUrls.isEmpty { return member.clientUrls }
     return members.count == 1 ? endpoints : endpoints.filter { $0 == member.name }

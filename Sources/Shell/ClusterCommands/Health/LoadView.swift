@@ -21,6 +21,7 @@ struct LoadView: ScreenView {
   /// The width reserved for the maximum after a sparkline.
   private static let maximumWidth = 20
 
+  /// The name of the cluster, for the header.
   let place: String
   /// The time between two samples.
   let interval: String
@@ -50,6 +51,7 @@ struct LoadView: ScreenView {
 
   mutating func handle(_ input: ScreenInput<Answer>) -> [Request] {
     switch input {
+    // q, Ctrl-C or Escape.
     case .key(.scalar("q")), .key(.scalar("\u{3}")), .key(.scalar("\u{1b}")): isFinished = true
     case .key, .time: break
     case .size(let columns, let rows): size = (columns, rows)
@@ -140,7 +142,7 @@ struct LoadView: ScreenView {
     }
   }
 
-  /// `▁▂▅█`
+  /// Draws the values as a sparkline, such as `▁▂▅█`.
   static func curve(_ values: some Collection<Double>) -> String {
     let steps = Array("▁▂▃▄▅▆▇█")
     guard let maximum = values.max(), maximum > 0 else { return String(repeating: steps[0], count: values.count) }

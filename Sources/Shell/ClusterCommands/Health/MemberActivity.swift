@@ -13,16 +13,16 @@ struct MemberActivity: Sendable {
   let lag: UInt64?
   let isLeader: Bool?
   private let earlier: Probe?
+  /// The increase of each metric between the two samples.
   private let growth: MetricsPage?
 
-  /// One for each endpoint, and for each member that has no endpoint.
+  /// Returns the activity of each endpoint, and of each member that has no endpoint.
   static func all(from earlier: Observation, to later: Observation) -> [MemberActivity] {
     later.probes.map { probe in
       let before = earlier.probes.first { $0.endpoint == probe.endpoint }
       return MemberActivity(
         probe: probe, condition: later.condition(of: probe), lag: later.lag(of: probe),
-        isLeader: later.isLeading(probe),
-        earlier: before,
+        isLeader: later.isLeading(probe), earlier: before,
         growth: before?.metrics.flatMap { probe.metrics?.growth(since: $0) })
     }
   }
@@ -83,8 +83,8 @@ struct MemberActivity: Sendable {
 
   private func row(isForProgram: Bool) -> [Records.Field] {
     if let absence = condition.absence {
-      return [.text(probe.endpoint), isForProgram ? .nothing : condition.field(absence)]
-        + Array(repeating: .nothing, count: 6)
+      let emptyMeasurements = [Records.Field](repeating: .nothing, count: 6)
+      return [.text(probe.endpoint), isForProgram ? .nothing : condition.field(absence)] + emptyMeasurements
     }
     func field(_ number: Double?) -> Records.Field { number.map { .decimal($0) } ?? .nothing }
     return [

@@ -45,12 +45,12 @@ extension Command {
 }
 
 private func showTables(every interval: Duration, times count: Int64, _ invocation: Invocation) async throws {
-  var last = try await invocation.examiner.load(after: nil)
+  var last = try await invocation.examiner.sampleLoad(after: nil)
   let isForPerson = invocation.audience == .person && invocation.format == .simple
   var remarks: [String] = []
   for _ in 0..<count {
     try await Task.sleep(for: interval)
-    let next = try await invocation.examiner.load(after: last)
+    let next = try await invocation.examiner.sampleLoad(after: last)
     var activities = MemberActivity.all(from: last, to: next)
     if isForPerson { activities = activities.sortedByName }
     try invocation.show(MemberActivity.records(activities, isForProgram: [.json, .ndjson].contains(invocation.format)))
@@ -70,13 +70,13 @@ private func showTables(every interval: Duration, times count: Int64, _ invocati
 private func showLoad(every interval: Duration, _ invocation: Invocation) async throws {
   let loop = try ScreenLoop<LoadView>(for: invocation, remedy: "use `top --count 1` to print a single table instead")
   let examiner = invocation.examiner
-  // Shows an error in place of an empty screen.
-  let first = try await examiner.load(after: nil)
-  _ = try await loop.run(LoadView(place: invocation.session.node.shortName, interval: GoValue.text(interval), first)) {
-    request, answer in
+  // Take a sample before opening the screen, so that an unreachable cluster gives an error instead of an empty view.
+  let first = try await examiner.sampleLoad(after: nil)
+  let view = LoadView(place: invocation.session.node.shortName, interval: GoValue.text(interval), first)
+  _ = try await loop.run(view) { request, answer in
     do {
       try await Task.sleep(for: interval)
-      answer(.success(try await examiner.load(after: request.last)))
+      answer(.success(try await examiner.sampleLoad(after: request.last)))
     } catch {
       answer(.failure(ShellError(any: error)))
     }
@@ -84,8 +84,8 @@ private func showLoad(every interval: Duration, _ invocation: Invocation) async 
 }
 
 extension Examiner {
-  /// - Throws: the reason if no member answers.
-  fileprivate func load(after earlier: Observation?) async throws(EtcdError) -> Observation {
+  /// Samples the load on each member. If no member responds, throws the first member's error.
+  fileprivate func sampleLoad(after earlier: Observation?) async throws(EtcdError) -> Observation {
     let cluster = await observe(.statusOnly, after: earlier)
     if Task.isCancelled { throw .cancelled }
     if cluster.reached.isEmpty, let failure = cluster.probes.first?.failure { throw failure }

@@ -87,15 +87,15 @@ extension Command {
       details: details, examples: examples, output: .list, place: .lab
     ) { invocation in
       let control = LabControl(invocation: invocation)
-      // A member that was added by another client gets its name when it is started.
-      let isNaming = verb == "start"
-      if isNaming, try control.meansAllNodes { return try await control.startAll() }
+      let isStart = verb == "start"
+      if isStart, try control.meansAllNodes { return try await control.startAll() }
       var names: [String] = []
-      for word in invocation.words { names.append(isNaming ? word.text : try await control.node(word)) }
-      // A node that is already running must not keep the others down, so its error comes last.
-      let running = isNaming ? try control.names(.up) : []
-      let steps = Array(zip(names, invocation.words))
-      for (name, word) in steps.filter({ !running.contains($0.0) }) + steps.filter({ running.contains($0.0) }) {
+      // `lab start` accepts unknown names, because a member that another client added is named when it starts.
+      for word in invocation.words { names.append(isStart ? word.text : try await control.node(word)) }
+      // Starting a running node is an error. Handle such nodes last, so that the others are still started.
+      let running = isStart ? try control.names(.up) : []
+      let nodes = zip(names, invocation.words).map { (name: $0, word: $1) }
+      for (name, word) in nodes.filter({ !running.contains($0.name) }) + nodes.filter({ running.contains($0.name) }) {
         try await control.perform(action(name), ["node": .text(name)], at: word)
       }
     }
@@ -210,7 +210,7 @@ extension Command {
   }
 }
 
-/// Reads the nodes that a line names, and acts on them.
+/// Resolves the node arguments of a `lab` command, and performs actions on those nodes.
 private struct LabControl {
   let invocation: Invocation
   private var words: [Word] { invocation.words }
@@ -235,7 +235,7 @@ private struct LabControl {
       var failure = ShellError(
         error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
         at: word)
-      // Nobody wants to add a member named 2 or all.
+      // For an unknown node, the default remedy is `member add`. Replace it if the name looks like a mistake.
       let names = lab.members.map(\.name).filter { !$0.isEmpty }
       if error.code == .notFound, let name = word?.text, name == "all" || Int(name) != nil {
         failure.remedy = "specify the nodes by name: \(names.joined(separator: ", "))"
@@ -248,15 +248,14 @@ private struct LabControl {
       }
       throw failure
     }
-    invocation.report(
-      invocation.sentence(action.text, plainly: action.plainText), fields)
+    invocation.report(invocation.sentence(action.text, plainly: action.plainText), fields)
   }
 
-  /// In a script, `all` may also be the name for a member that another client has added.
+  /// True if the argument is the keyword `all`. In a script, `all` may instead be the name for a new, unnamed member.
   var meansAllNodes: Bool {
     get throws(ShellError) {
       guard words.map(\.text) == ["all"] else { return false }
-      return try !lab.members.contains { $0.name == "all" || $0.name.isEmpty && !invocation.session.isAttended }
+      return try !lab.members.contains { $0.name == "all" || ($0.name.isEmpty && !invocation.session.isAttended) }
     }
   }
 
@@ -302,7 +301,7 @@ private struct LabControl {
     return (try? await invocation.etcd.call(RPCs.range, request, at: name)) != nil
   }
 
-  /// Checks that a word names a node, and returns the name. `leader` stands for the node that leads.
+  /// Checks that a word names a node, and returns the name. `leader` stands for the current leader.
   func node(_ word: Word, _ name: String? = nil) async throws -> String {
     let name = name ?? word.text
     let names = try lab.members.map(\.name).filter { !$0.isEmpty }
@@ -315,7 +314,7 @@ private struct LabControl {
         ?? "the nodes are \(names.joined(separator: ", "))", at: word)
   }
 
-  /// Waits for an election that is under way, as a write would.
+  /// Returns the leader's name. If an election is in progress, waits for its result.
   private func leader(at word: Word) async throws -> String {
     let end = ContinuousClock.now + (CommandTimeout.current ?? .seconds(5))
     while true {
@@ -347,7 +346,7 @@ private struct LabControl {
     var nodes = groups[0][...]
     let listsAllNodes = members.allSatisfy { $0.condition == .unstarted || nodes.contains($0.name) }
     let sizes = groupSizesBetweenSpaces
-    if listsAllNodes || invocation.session.isAttended && sizes.contains(where: { $0 > 1 }) {
+    if listsAllNodes || (invocation.session.isAttended && sizes.contains(where: { $0 > 1 })) {
       groups = sizes.map { size in (0..<size).compactMap { _ in nodes.popFirst() } }
     }
     guard groups[0].count < members.count else {
@@ -359,7 +358,7 @@ private struct LabControl {
     return groups
   }
 
-  /// `[2, 3]` for `a,b c,d,e`, and also for `a, b c, d, e`.
+  /// The sizes of the space-separated groups: `[2, 3]` for `a,b c,d,e`, and also for `a, b c, d, e`.
   private var groupSizesBetweenSpaces: [Int] {
     let text = words.flatMap { $0.text.split(separator: " ") }.joined(separator: " ")
     let groups = text.replacing(", ", with: ",").replacing(" ,", with: ",").split(separator: " ")

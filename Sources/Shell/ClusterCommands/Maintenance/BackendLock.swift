@@ -8,7 +8,7 @@ import ShellLanguage
 final class BackendLock: Sendable {
   private let descriptor: Int32
 
-  /// Waits until no other process holds the lock. A missing file needs none.
+  /// Acquires the lock, waiting while another process holds it. Does nothing if the file cannot be opened.
   ///
   /// - Parameters:
   ///   - isShared: true for reading, which several processes may do at once.
@@ -24,14 +24,14 @@ final class BackendLock: Sendable {
 
   deinit {
     if descriptor < 0 { return }
-    // A program that is just being started has a copy of the descriptor, which would keep the lock for a moment.
+    // Unlock explicitly: a child process has a copy of the descriptor until it calls exec, which would keep the lock.
     flock(descriptor, LOCK_UN)
     close(descriptor)
   }
 }
 
 extension Invocation {
-  /// When to give up waiting for a lock; nil for never. Without `--timeout` only etcdutl waits.
+  /// The deadline for acquiring a lock, or nil for no limit. Without `--timeout`, etch waits only when run as etcdutl.
   var lockDeadline: ContinuousClock.Instant? {
     guard let limit = given(GlobalFlags.lockTimeout) ?? session.conventions.lockTimeout else { return .now }
     return limit == .zero ? nil : .now + limit

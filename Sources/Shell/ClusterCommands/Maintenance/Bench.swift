@@ -14,7 +14,7 @@ extension Command {
   ) { options, invocation in
     let bench = Benchmark(options: options, invocation: invocation)
     try await bench.run("puts") { prefix in
-      { etcd, number async throws(EtcdError) in
+      return { etcd, number async throws(EtcdError) in
         _ = try await etcd.put(
           .with {
             $0.key = prefix.key(number)
@@ -64,7 +64,7 @@ extension Command {
   ) { options, invocation in
     let bench = Benchmark(options: options, invocation: invocation)
     try await bench.run("transactions") { prefix in
-      { etcd, number async throws(EtcdError) in
+      return { etcd, number async throws(EtcdError) in
         let one = prefix.key(number)
         let other = prefix.key(number + 1)
         func operations(writing key: Data) -> [RequestOp] {
@@ -133,7 +133,7 @@ struct BenchPrefix: Sendable {
 
   let prefix: Data
 
-  /// The offset gives all keys the same length.
+  /// The key for a request number. Adding `keyCount` gives all keys the same number of digits.
   func key(_ number: Int) -> Data { prefix + Data(String(Self.keyCount + number % Self.keyCount).utf8) }
 }
 
@@ -160,13 +160,8 @@ private struct Benchmark: Sendable {
   let options: BenchOptions
   let invocation: Invocation
 
-  /// Runs the calls that `prepare` returns, and shows how long they took.
-  func run(
-    _ noun: String,
-    _ prepare:
-      @escaping @Sendable (BenchPrefix) async throws ->
-      @Sendable (any Etcd, Int) async throws(EtcdError) -> Void
-  ) async throws {
+  /// Runs the benchmark and prints the latencies. `prepare` runs once, and returns the call to measure.
+  func run(_ noun: String, _ prepare: @escaping @Sendable (BenchPrefix) async throws -> Load.Call) async throws {
     let test = try await LoadTest(invocation, under: BenchFlags.prefix)
     try await test.confirm("\(options.total) requests")
     let etcd = invocation.etcd

@@ -32,6 +32,7 @@ extension Command {
       count += page.count
       size += page.reduce(0) { $0 + $1.key.count + $1.value.count }
       largest = Array((largest + sizes).sorted { $0.size > $1.size }.prefix(limit))
+      // Only the sizes are needed, so release the values.
       for index in largest.indices { largest[index].kv.value = Data() }
     }
     try invocation.show(

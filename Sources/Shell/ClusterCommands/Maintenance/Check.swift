@@ -126,7 +126,7 @@ struct LoadTest: Sendable {
   let prefix: Data
   private var etcd: any Etcd { invocation.etcd }
 
-  /// Throws if any key has the flag's prefix already.
+  /// Throws if any key already has the flag's prefix. `quote` encloses the command that the error message suggests.
   init(_ invocation: Invocation, under flag: TypedFlag<Data>, quote: String = "'") async throws {
     self.invocation = invocation
     prefix = invocation[flag]
@@ -186,7 +186,7 @@ struct LoadTest: Sendable {
     } catch {
       return invocation.reportRow("FAIL: Cleanup failed during key deletion: ERROR(\(error.message))")
     }
-    // `bench` cleans up here as well, and doesn't have these flags.
+    // Read the flags through `invocation.flags`, because `bench` shares this code and doesn't declare them.
     if invocation.flags[CheckFlags.compacts] {
       let revision = deleted.header.revision
       invocation.announce("Compacting with revision \(revision)")
@@ -217,19 +217,20 @@ struct LoadTest: Sendable {
   fileprivate func evaluate(_ figures: LoadCheck.Figures, limit: Int) throws {
     var passes = figures.errors.isEmpty
     if !passes { _ = printErrors(figures) }
-    func line(_ isGood: Bool, _ good: String, _ bad: String) {
+    func reportCriterion(_ isGood: Bool, _ good: String, _ bad: String) {
       invocation.reportRow(isGood ? "PASS: \(good)" : bad)
       passes = passes && isGood
     }
     // The rounding and the thresholds are etcdctl's.
     let rate = Int(figures.perSecond) + 1
-    line(
+    reportCriterion(
       figures.perSecond / Double(limit) > 0.9, "Throughput is \(rate) writes/s",
       "FAIL: Throughput too low: \(rate) writes/s")
     let slowest = decimal(figures.slowest, places: 6)
-    line(figures.slowest <= 0.5, "Slowest request took \(slowest)s", "Slowest request took too long: \(slowest)s")
+    reportCriterion(
+      figures.slowest <= 0.5, "Slowest request took \(slowest)s", "Slowest request took too long: \(slowest)s")
     let deviation = decimal(figures.deviation, places: 6)
-    line(figures.deviation <= 0.1, "Stddev is \(deviation)s", "Stddev too high: \(deviation)s")
+    reportCriterion(figures.deviation <= 0.1, "Stddev is \(deviation)s", "Stddev too high: \(deviation)s")
     invocation.report(
       passes ? "PASS" : "FAIL",
       [

@@ -33,7 +33,7 @@ extension Command {
           $0.physical = invocation[isPhysical]
         })
     } catch {
-      // A ``ShellError`` isn't explained further. An `EtcdError` would get a remedy that only makes sense for reads.
+      // Wrap the error in a `ShellError`. For a bare `EtcdError`, the shell would add advice that is meant for reads.
       guard error.is(.futureRevision), let current = try? await invocation.etcd.currentRevision() else {
         throw ShellError(error)
       }

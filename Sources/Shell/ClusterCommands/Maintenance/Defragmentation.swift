@@ -18,8 +18,7 @@ extension Command {
     "defrag", group: .maintenance, summary: "Defragments databases to release unused disk space",
     flags: [
       rolling, RollingOperation.dryRun, Confirmation.yes, EndpointFlags.cluster, offlineDirectory,
-      GlobalFlags.lockTimeout,
-      MetricsURLs.flag,
+      GlobalFlags.lockTimeout, MetricsURLs.flag,
     ],
     details: """
       Defragmentation shrinks a member's database file after a compaction. The member does not respond while it is
@@ -91,7 +90,8 @@ private struct DefragOptions: CommandOptions {
     } else if let isRolling = arguments.given(Command.rolling) {
       mode = isRolling ? .rolling : .endpoints
     } else {
-      mode = arguments.isAttended && arguments.conventions.helpsWithMembers ? .rollingIfSeveralMembers : .endpoints
+      let prefersRolling = arguments.isAttended && arguments.conventions.helpsWithMembers
+      mode = prefersRolling ? .rollingIfSeveralMembers : .endpoints
     }
     isDryRun = arguments[RollingOperation.dryRun]
     if isDryRun, mode == .endpoints { throw Self.dryRunRefusal(arguments) }

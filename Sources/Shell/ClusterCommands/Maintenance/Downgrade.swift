@@ -58,7 +58,8 @@ private func downgrade(_ action: DowngradeRequest.DowngradeAction, _ invocation:
   try await invocation.show(.downgrade(action, response))
 }
 
-/// etcd approves a downgrade without asking the other members, and it never begins if one of them runs etch.
+/// Throws if any member runs the etch server, which cannot be downgraded. etcd would accept the request without
+/// asking the other members, and the downgrade would then never begin.
 private func checkMembers(forDowngradeTo version: String, _ invocation: Invocation) async throws {
   let etcd = invocation.etcd
   let members = try await etcd.memberList(MemberListRequest()).members

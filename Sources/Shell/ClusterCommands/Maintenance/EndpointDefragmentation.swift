@@ -16,7 +16,7 @@ struct EndpointDefragmentation {
   let endpoints: [String]
   let invocation: Invocation
 
-  /// Moving on after a timeout can block a majority of the members at the same time.
+  /// Whether to wait for a member after a timeout. Continuing at once could block a majority of the members.
   private var waitsAfterTimeout: Bool {
     invocation[EndpointFlags.cluster] && invocation.session.conventions.helpsWithMembers
   }
@@ -29,20 +29,20 @@ struct EndpointDefragmentation {
   func run() async throws {
     var failures: [(endpoint: String, error: EtcdError)] = []
     for (index, endpoint) in endpoints.enumerated() {
-      guard let error = await failureToDefragment(endpoint) else { continue }
+      guard let error = await defragment(endpoint) else { continue }
       failures.append((endpoint, error))
-      if error.isTimeoutAfterDelivery, waitsAfterTimeout, let silence = try await waitForStatus(of: endpoint) {
+      if error.isTimeoutAfterDelivery, waitsAfterTimeout, let statusError = try await waitForStatus(of: endpoint) {
         let remaining = Array(endpoints[(index + 1)...])
-        throw stop(at: endpoint, after: silence, leaving: remaining, failureCount: failures.count)
+        throw abortError(at: endpoint, after: statusError, leaving: remaining, failureCount: failures.count)
       }
     }
     if !failures.isEmpty { throw summary(of: failures) }
   }
 
-  private func stop(at endpoint: String, after silence: EtcdError, leaving remaining: [String], failureCount: Int)
+  private func abortError(at endpoint: String, after error: EtcdError, leaving remaining: [String], failureCount: Int)
     -> ShellError
   {
-    var cause = "\(endpoint) may still be defragmenting, or may have failed: \(silence.reason)"
+    var cause = "\(endpoint) may still be defragmenting, or may have failed: \(error.reason)"
     if !remaining.isEmpty {
       cause += ". To keep quorum, etch did not continue with \(remaining.joined(separator: ", "))"
     }
@@ -72,8 +72,8 @@ struct EndpointDefragmentation {
     "\(count) of \(endpoints.count) members could not be defragmented"
   }
 
-  /// Prints the result, and returns nil for a success.
-  private func failureToDefragment(_ endpoint: String) async -> EtcdError? {
+  /// Defragments one endpoint and prints the result. Returns the error, or nil on success.
+  private func defragment(_ endpoint: String) async -> EtcdError? {
     let start = ContinuousClock.now
     do throws(EtcdError) {
       _ = try await invocation.etcd.defragment(DefragmentRequest(), at: endpoint)
@@ -86,7 +86,7 @@ struct EndpointDefragmentation {
     return nil
   }
 
-  /// Unlike the member list, the status needs the database, so etcd sends it only after the defragmentation.
+  /// Waits for a defragmentation to end, by sending a status request, which etcd answers only afterwards.
   ///
   /// - Returns: nil if the member has responded, and otherwise the error.
   private func waitForStatus(of endpoint: String) async throws(CancellationError) -> EtcdError? {
@@ -104,6 +104,6 @@ struct EndpointDefragmentation {
 }
 
 extension EtcdError {
-  /// An endpoint that can't be reached fails with another code.
+  /// True if the request was sent and then timed out. An unreachable endpoint fails with a different code.
   var isTimeoutAfterDelivery: Bool { code == .deadlineExceeded && !isLoginTimeout }
 }

@@ -52,7 +52,7 @@ private struct SpaceFix {
     cluster.contents = try? await Contents(of: etcd)
     let repair = try SpaceRepair(Diagnosis(cluster))
     let objection = repair.defragmentation.members.compactMap(cluster.objection(toStopping:)).first
-    // During the alarm, writes fail already, so a pause is the lesser harm.
+    // Refuse to interrupt the quorum, unless the alarm already blocks writes or the cluster is too small to avoid it.
     if let objection, !cluster.isRaised(.nospace), !cluster.needsEveryVoter {
       var refusal = RollingOperation.refusal(to: "make room", because: objection, cluster)
       refusal.plainMessage = "cannot safely free database space now"
@@ -65,7 +65,7 @@ private struct SpaceFix {
     if cluster.isRaised(.nospace) { plan.steps.append(Self.disarming) }
     if pauses, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
     plan.stoppedMembers = repair.defragmentation.members
-    plan.loss = lossOfUndo
+    plan.loss = undoWarning
     try await RollingOperation.run(plan, for: invocation, after: cluster) { [cluster] operation in
       try await reclaimSpace(repair, defragmentation, on: operation)
       operation.resumePoint = nil
@@ -73,8 +73,8 @@ private struct SpaceFix {
     }
   }
 
-  /// Nil unless undoing the last write needs the history that the compaction discards.
-  private var lossOfUndo: String? {
+  /// A warning that the compaction will prevent undoing the last write, or nil if `undo` is not affected.
+  private var undoWarning: String? {
     let session = invocation.session
     let lastWrite = session.withWriteLog { $0.journal.last(wholeLine: true) }
     guard let lastWrite, lastWrite.needsHistory, let revision = lastWrite.revisionBefore else { return nil }
@@ -113,7 +113,7 @@ private struct SpaceFix {
     if let advice = before.compactionAdvice, !invocation.session.node.isEmbedded {
       invocation.inform("note: \(advice)")
     }
-    var last = try await lookOnceDisarmed()
+    var last = try await observeUntilDisarmed()
     last.contents = before.contents
     let diagnosis = Diagnosis(last)
     invocation.report(
@@ -174,7 +174,7 @@ private struct SpaceFix {
   }
 
   private func disarm(through etcd: any Etcd) async throws {
-    // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
+    // Disarm only NOSPACE, because a CORRUPT alarm may have been raised in the meantime.
     let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms.filter { $0.alarm == .nospace }
     if alarms.isEmpty { return }
     try await invocation.show(.alarm(try await etcd.disarm(alarms)), saying: "disarmed the NOSPACE alarm")
@@ -204,8 +204,8 @@ private struct SpaceFix {
     }
   }
 
-  /// Some members learn a moment later that the alarm is gone.
-  private func lookOnceDisarmed() async throws -> Observation {
+  /// Polls the cluster until no member reports the alarm, because some members apply the change later than others.
+  private func observeUntilDisarmed() async throws -> Observation {
     let maxAttempts = 20
     for _ in 0..<maxAttempts {
       let cluster = await examiner.observe()
@@ -219,7 +219,7 @@ private struct SpaceFix {
 }
 
 extension Observation {
-  /// Excludes partitioned and stalled members, which were not defragmented.
+  /// The serving members. Partitioned and stalled members are excluded, because they were not defragmented.
   fileprivate var working: [Probe] { reached.filter { condition(of: $0) == .serving } }
   fileprivate var fullest: Probe? { working.max { ($0.quotaUsage ?? 0) < ($1.quotaUsage ?? 0) } }
   fileprivate var largestDatabase: Int64 { working.compactMap(\.size).max() ?? 0 }

@@ -4,8 +4,8 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 
-// `snapshot restore --move-old-data`
 extension GuidedRestore {
+  /// Implements `snapshot restore --move-old-data`: moves the member's data aside, and restores in its place.
   func replaceOldData() async throws {
     try data.checkIsControllable(advice: \.restoreAdvice)
     try checkOwner()
@@ -34,7 +34,8 @@ extension GuidedRestore {
     invocation.inform("to see the remaining steps, add --dry-run to this command")
   }
 
-  /// The ID in the WAL decides. Only if it is unknown, as after a change of address, the configuration does.
+  /// Throws unless the data directory belongs to the member being restored. The member ID in the WAL identifies the
+  /// owner. If the ID is inconclusive, as after a change of address, this machine's etcd configuration is used.
   private func checkOwner() throws(ShellError) {
     let urls = ownMember?.peerURLs ?? []
     func refusal(_ cause: String) -> ShellError {
@@ -50,12 +51,13 @@ extension GuidedRestore {
     let owner = nodes.storedMembers(in: data.databasePath).first { $0.id == id } ?? inSnapshot
     if let owner {
       let sharedURLs = owner.peerUrls.filter(urls.contains)
-      // Every machine has the loopback addresses, so these need the name too.
+      // A matching peer URL proves ownership, unless it is a loopback address, which every machine has.
       if !sharedURLs.allSatisfy(ClusterIdentity.isLocal) { return }
-      if [restore.name, ""].contains(owner.name), !sharedURLs.isEmpty || inSnapshot?.name == restore.name { return }
+      let hasCompatibleName = owner.name == restore.name || owner.name.isEmpty
+      if hasCompatibleName, !sharedURLs.isEmpty || inSnapshot?.name == restore.name { return }
     }
     let isOfOtherMember = restore.initialMembers.contains { $0 != ownMember && $0.peerURLs == owner?.peerUrls }
-    if !isOfOtherMember, data.installation?.hasAddress(among: urls) == true { return }
+    if !isOfOtherMember, let configured = data.installation, configured.hasAddress(among: urls) { return }
     if missingSettings != nil {
       throw data.refusal(
         "this machine is not configured with the peer URL of \(restore.name)",

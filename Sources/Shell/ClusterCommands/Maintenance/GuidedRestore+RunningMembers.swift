@@ -7,8 +7,8 @@ import ShellFlags
 import ShellLanguage
 
 extension GuidedRestore {
-  /// Says what the restore would discard, if the old cluster still answers. Only a member's machine can ask it.
-  func noteRunningMembers() async throws(ShellError) {
+  /// Warns if the old cluster is still running, and says what a restore would discard. Runs only on a member's machine.
+  func warnOfRunningMembers() async throws(ShellError) {
     guard let installation, missingSettings == nil else { return }
     let session = invocation.session
     var stored = session.localNodes.storedMembers(in: restore.snapshot)

@@ -4,13 +4,13 @@ import DiskIO
 import EtcdAPI
 import Platform
 
-// The procedure that a guided restore prints. The other members are presumably installed like this one.
+// The procedure that a guided restore prints. It assumes that all members are installed in the same way.
 extension GuidedRestore {
   /// - Parameter isRestored: false in a dry run, or if this member's old data has prevented its restore.
   func showProcedure(isRestored: Bool, hasAlarm: Bool) {
     if installation?.distribution != nil { return }
     if hasBeenUsed {
-      // The final check would pass without any restore.
+      // The usual steps would mislead: the cluster already has the restored ID, so their final check would always pass.
       return invocation.inform(
         """
         \(restore.name) has already been restored from this snapshot, and clients have written since. To finish that \
@@ -20,7 +20,8 @@ extension GuidedRestore {
     for note in dataNotes + memberNotes { invocation.inform(note) }
     invocation.inform(
       isRestored ? "Remaining steps (skip those that you have done):" : "Nothing was changed. To restore the cluster:")
-    var steps = isRestored && installedDirectory == nil ? stepsForNewDirectories : stepsInPlace
+    let usesNewDirectories = isRestored && installedDirectory == nil
+    var steps = usesNewDirectories ? stepsForNewDirectories : stepsInPlace
     if hasAlarm { steps.append(ManualStep(text: "Clear the snapshot's alarm, as described in the warning above.")) }
     invocation.show(steps + finalSteps)
   }
@@ -33,7 +34,8 @@ extension GuidedRestore {
   private var installedDirectory: String? {
     invocation[RestoreFlags.walDirectory].isEmpty ? installation?.dataDirectory : nil
   }
-  /// Nil unless the member needs an address on the network, and this machine still has a package's default settings.
+
+  /// The settings to add if the member needs a network address but this machine configures no peer URL; otherwise nil.
   var missingSettings: JoinSettings? {
     guard let installation, let ownMember, !ownMember.peerURLs.allSatisfy(ClusterIdentity.isLocal),
       installation.settings["listen-peer-urls"] == nil, installation.settings["initial-advertise-peer-urls"] == nil
@@ -54,7 +56,7 @@ extension GuidedRestore {
     if restore.revisionBump > 0 {
       return notes + ["The revision jumps to \(revision), so that clients reload their caches."]
     }
-    // An earlier restore leaves no trace in the snapshot. A larger bump gives a new cluster ID as well.
+    // The snapshot doesn't show whether it was restored before. A second restore would get the same cluster ID.
     if installation == nil, !invocation.isGiven(RestoreFlags.clusterToken) {
       notes.append(
         "If a cluster has already run from this snapshot, keep its members out with a new --initial-cluster-token.")
@@ -78,7 +80,8 @@ extension GuidedRestore {
     return omitted + ["If a member below is lost or its URL is out of date, use --initial-cluster."]
   }
 
-  /// Apart from missing settings, the steps are the same on every machine, and however many of them have been done.
+  /// The steps to restore into the existing data directories. Apart from missing settings, every machine prints the
+  /// same list, including the steps that are already done.
   private var stepsInPlace: [ManualStep] {
     var steps: [ManualStep] = []
     if let missingSettings { steps.append(missingSettings.step(on: restore.name)) }
@@ -152,11 +155,11 @@ extension GuidedRestore {
     return steps + [ManualStep(text: "Take a new backup.\(addition)")]
   }
 
-  /// The command that was just run, for any member.
+  /// The current `snapshot restore` command, adapted to the member `name`.
   ///
   /// - Parameter directory: empty for the default.
   private func command(restoring name: String, into directory: String, movesOldData: Bool = false) -> SuggestedCommand {
-    // A survivor's command is the longest, and its --initial-cluster already has the name.
+    // To keep the command short, omit --member if --initial-cluster lists only this member.
     let isNameImplied = movesOldData && members == nil && otherMembers.isEmpty
     var arguments = isNameImplied ? [] : ["--member", name]
     let wal = path(invocation[RestoreFlags.walDirectory], for: name)
@@ -164,8 +167,8 @@ extension GuidedRestore {
     where !value.isEmpty {
       arguments += [flag.spelling, value]
     }
-
-    if members?.areSameEverywhere != true {
+    let isClusterImplied = members?.areSameEverywhere ?? false
+    if !isClusterImplied {
       arguments += [RestoreFlags.cluster.spelling, restore.initialMembers.flagValue]
     }
     if let token = invocation.given(RestoreFlags.clusterToken) {
@@ -181,7 +184,7 @@ extension GuidedRestore {
     return "snapshot restore \(file) \(arguments: arguments)"
   }
 
-  /// A directory that is named after this member is presumably named after the other member on its machine.
+  /// Guesses another member's path, by replacing this member's name in `ownPath` with `name`.
   private func path(_ ownPath: String, for name: String) -> String {
     let renamed = [restore.name: name, "\(restore.name).etcd": "\(name).etcd"]
     let components = ownPath.split(separator: "/", omittingEmptySubsequences: false).map(String.init)

@@ -4,7 +4,7 @@ import EtcdAPI
 import ShellCore
 import ShellLanguage
 
-/// `snapshot restore --member`, which takes from the snapshot whatever the flags leave open.
+/// Implements `snapshot restore --member`. Settings that no flag specifies are derived from the snapshot.
 struct GuidedRestore {
   /// The amount that etcd's recovery guide recommends. It covers a week of 1,500 writes per second.
   static let kubernetesRevisionBump: Int64 = 1_000_000_000
@@ -13,9 +13,9 @@ struct GuidedRestore {
   private(set) var restore: SnapshotRestore
   let contents: SnapshotFile.KubernetesContents?
   let snapshotRevision: Int64
-  /// Nil if `--initial-cluster` lists the members.
+  /// The members found in the snapshot, or nil if `--initial-cluster` lists the members.
   private(set) var members: RestoredMembers?
-  /// Nil unless this machine's configuration is for the member that is being restored.
+  /// This machine's etcd installation, if it is configured for the member being restored.
   private(set) var installation: Installation?
   /// The directory to restore into.
   let data: MemberData
@@ -41,10 +41,11 @@ struct GuidedRestore {
       setRevisionBump(given.revisionBump, fingerprint)
       return
     }
-    // The steps repeat the amount for every member. Once data is written, the others may already use the default.
     setRevisionBump(Self.kubernetesRevisionBump, fingerprint)
+    // All members need the same bump. A larger one is chosen only for the printed steps, which pass it to every
+    // member. A run that writes data keeps the default, which other members may already have used.
     guard data.hasEverExisted, !invocation[RestoreFlags.movesOldData] || invocation[RestoreFlags.dryRun] else { return }
-    // If this member has already followed the steps, they must stay the same for the others.
+    // Try the previous bump first. If this member was restored with it, the remaining members must use it too.
     let required = requiredRevisionBump
     setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)
     if !isAlreadyRestored { setRevisionBump(required, fingerprint) }
@@ -67,12 +68,13 @@ struct GuidedRestore {
 
   var isAlreadyRestored: Bool { hasChangedSinceRestore(data) != nil }
 
-  /// True if a cluster from this very restore has accepted writes. A second one with its IDs would mix with it.
+  /// True if an identical restore was made before, and its cluster has accepted writes. Repeating the restore would
+  /// create members with the same IDs but different data.
   var hasBeenUsed: Bool {
     ([data, configuredData] + configuredData.oldCopies).contains { hasChangedSinceRestore($0) == true }
   }
 
-  /// Nil unless this very restore has been made in the directory.
+  /// Whether keys, users or roles have changed since the restore; nil if `data` is not from an identical restore.
   private func hasChangedSinceRestore(_ data: MemberData) -> Bool? {
     let database = SnapshotFile(path: data.databasePath)
     guard data.header?.clusterID == clusterID, !invocation.session.localNodes.reusesIDs(restore),
@@ -90,7 +92,7 @@ struct GuidedRestore {
     return [RestoreFlags.revisionBump.spelling, "\(requiredRevisionBump)", RestoreFlags.marksCompacted.spelling]
   }
 
-  /// Issues the warnings that belong before the restore.
+  /// Warns about omitted voters, a changed peer URL, and a revision bump that is too small.
   func warn() throws(ShellError) {
     let session = invocation.session
     if let distribution = installation?.distribution { invocation.inform("note: \(distribution.restoreAdvice)") }
@@ -122,7 +124,7 @@ struct GuidedRestore {
 
   var ownMember: InitialMember? { restore.initialMembers.first { $0.name == restore.name } }
 
-  /// Throws if the command was meant for another machine.
+  /// Whether the installation is for the member being restored. Throws if the command was meant for another machine.
   private func appliesToMember(_ configured: Installation) throws(ShellError) -> Bool {
     if configured.describes(name: restore.name, peerURLs: ownMember?.peerURLs ?? []) { return true }
     if configured.hasDataDirectory(restore.folder),
@@ -140,10 +142,11 @@ struct GuidedRestore {
     try? SnapshotFile(path: configuredData.databasePath).revision()
   }
 
-  /// One more step than the earlier restores have taken since the snapshot.
+  /// A bump that exceeds the bumps of all earlier restores since the snapshot by `kubernetesRevisionBump`.
   private var requiredRevisionBump: Int64 {
     let step = Self.kubernetesRevisionBump
-    let lead = max(0, (configuredRevision ?? 0) - snapshotRevision)
-    return ((lead + step / 2) / step + 1) * step
+    let revisionsSinceSnapshot = max(0, (configuredRevision ?? 0) - snapshotRevision)
+    let earlierBumpCount = (revisionsSinceSnapshot + step / 2) / step
+    return (earlierBumpCount + 1) * step
   }
 }

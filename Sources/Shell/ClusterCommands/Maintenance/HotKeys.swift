@@ -27,8 +27,9 @@ extension Command {
     effects: .readsKeys, output: .records
   ) { invocation in
     let limit = Int(clamping: try invocation.count(listedKeys))
-    let depth = try invocation.count(revisionCount)
-    let history = try await RecentChanges.read(depth, upTo: invocation.viewpoint.revision, from: invocation.etcd)
+    let revisionCount = try invocation.count(revisionCount)
+    let history = try await RecentChanges.read(
+      revisionCount, upTo: invocation.viewpoint.revision, from: invocation.etcd)
     let prefix = invocation.prefix(at: 0)
     let filter = invocation.filter
     let levels = try invocation.count(levels)
@@ -38,9 +39,8 @@ extension Command {
       sums[HashedKey(name), default: (0, 0)].count += change.count
       sums[name]!.size += change.size
     }
-    let changes = invocation[order].sorted(sums.map { (key: $0.key.data, value: $0.value) }) {
-      ($0.key, $0.value.size, $0.value.count)
-    }
+    let entries = sums.map { (key: $0.key.data, value: $0.value) }
+    let changes = invocation[order].sorted(entries) { ($0.key, $0.value.size, $0.value.count) }
     try invocation.show(
       Records(
         ["key", "changes", "written"],
@@ -63,13 +63,14 @@ struct RecentChanges {
   /// key, nothing would mark the end.
   ///
   /// - Parameter revision: the last one to read; 0 for the newest.
-  static func read(_ depth: Int64, upTo revision: Int64, from etcd: any Etcd) async throws -> RecentChanges {
-    // etcd refuses a revision that is compacted, or hasn't happened yet.
+  static func read(_ revisionCount: Int64, upTo revision: Int64, from etcd: any Etcd) async throws -> RecentChanges {
+    // This read also validates `revision`: etcd rejects a compacted or future revision.
     let request = RangeRequest(KeyRange.all, at: revision) { $0.countOnly = true }
     let newest = try await etcd.range(request).header.revision
     let last = revision == 0 ? newest : revision
+    let firstWriteRevision: Int64 = 2
     // Reads at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.
-    var history = RecentChanges(first: max(2, last - max(2, depth) + 1), last: last)
+    var history = RecentChanges(first: max(firstWriteRevision, last - max(2, revisionCount) + 1), last: last)
     while history.first <= history.last, let oldest = try await history.replay(from: etcd) {
       history.first = oldest
       if oldest >= history.last { break }
@@ -77,7 +78,7 @@ struct RecentChanges {
     return history
   }
 
-  /// - Returns: the oldest revision that is left, if the first one was compacted.
+  /// Counts the changes from `first` to `last`. If `first` was compacted, returns the oldest remaining revision.
   private mutating func replay(from etcd: any Etcd) async throws -> Int64? {
     let end = try await Replay(range: .all, etcd: etcd, known: last, last: last).run(from: first) { entry in
       let key = Array(entry.kv.key)

@@ -11,7 +11,7 @@ import ShellOutput
 ///       5.00 ms  ================================            3900
 struct LatencyReport {
   private let figures: Load.Figures
-  /// In ascending order.
+  /// The latencies in seconds, in ascending order.
   private let sorted: [Double]
 
   private static let width = 40
@@ -21,10 +21,11 @@ struct LatencyReport {
     sorted = figures.latencies.sorted()
   }
 
-  /// The time within which this many of a thousand calls were answered.
+  /// A latency percentile, specified in thousandths: 990 is the 99th percentile.
   func latency(at thousandth: Int) -> Double {
     if sorted.isEmpty { return 0 }
-    return sorted[min(sorted.count - 1, max(0, (sorted.count * thousandth + 999) / 1000 - 1))]
+    let rankRoundedUp = (sorted.count * thousandth + 999) / 1000
+    return sorted[min(sorted.count - 1, max(0, rankRoundedUp - 1))]
   }
 
   func text(_ noun: String, clients: Int) -> String {
@@ -48,8 +49,8 @@ struct LatencyReport {
     return text
   }
 
-  /// The number of calls that took up to 1, 2, 5, 10, 20, 50 … microseconds and longer than the step before. Starts and
-  /// ends with the first and last step that has any.
+  /// The number of calls in each bucket. The buckets have upper limits of 1, 2, 5, 10, 20, 50 … microseconds. Empty
+  /// buckets at either end are omitted.
   var histogram: [(limit: Double, count: Int)] {
     var bars: [(limit: Double, count: Int)] = []
     var position = 0

@@ -4,6 +4,9 @@ import Synchronization
 
 /// Makes calls from many clients, at a steady rate or as fast as possible, and measures how long each took.
 struct Load: Sendable {
+  /// Sends one request. `number` counts the calls of all clients, from 0.
+  typealias Call = @Sendable (_ etcd: any Etcd, _ number: Int) async throws(EtcdError) -> Void
+
   /// The number of calls that may run at once.
   var clients: Int
   /// Calls per second; nil for no limit.
@@ -12,8 +15,7 @@ struct Load: Sendable {
   var duration: Duration?
   /// The number of calls; nil for no limit.
   var count: Int?
-  /// Makes the call with this number.
-  var call: @Sendable (_ etcd: any Etcd, _ number: Int) async throws(EtcdError) -> Void
+  var call: Call
 
   struct Figures: Sendable {
     /// The latencies of the answered calls, in seconds.

@@ -1,9 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// The load of `check`: puts with random keys.
+/// The workload of `check perf` and `check datascale`: a ``Load`` that writes random keys.
 struct LoadCheck: Sendable {
-  /// See ``Load``.
   var clients: Int
   var rate: Int?
   var duration: Duration?

@@ -78,7 +78,7 @@ private func openDestination(at endpoints: [String], _ invocation: Invocation) a
   return destination
 }
 
-/// A revision from an earlier mirror may belong to a history that no longer exists.
+/// Tells the user if `--rev` is ahead of the source, which suggests that the source was wiped or restored.
 private func noteIfSourceIsBehind(_ start: Int64, _ invocation: Invocation) async throws {
   guard start > 1, let revision = try? await invocation.etcd.currentRevision(), revision + 1 < start else { return }
   try invocation.session.notePossibleMistake(
@@ -109,9 +109,9 @@ private func follow(_ mirror: Mirror, _ invocation: Invocation) async throws {
   }
 }
 
-/// A mirror that finds its destination wiped or restored no longer offers a revision to resume from.
+/// Checks the destination a last time. The check clears the resume revision if the destination was wiped or restored.
 private func forgetResumePointIfDestinationWasReset(of mirror: Mirror) async {
   guard mirror.count > 0 else { return }
-  // In its own task, because this one may have been cancelled.
+  // Use a new task, because the current task may have been cancelled.
   await Task { await CommandTimeout.$current.withValue(.seconds(1)) { _ = try? await mirror.checkDestination() } }.value
 }

@@ -14,19 +14,19 @@ extension Invocation {
   func show(_ steps: [ManualStep]) {
     for (index, step) in steps.enumerated() {
       inform("  \(index + 1).  \(step.text)")
-      // Only sentences may be wrapped.
+      // `inform` wraps long lines, so file contents and commands are written directly.
       for line in step.lines { console.writeError("      \(line)\n") }
       for remark in step.remarks { inform("    \(remark)") }
       for command in step.commands { console.writeError("      \(session.formatted(command))\n") }
     }
   }
 
-  /// A command of etch's, for the system shell on a member's machine.
+  /// A command line that runs etch as root with the given arguments.
   func etchAsRoot(_ arguments: SuggestedCommand) -> SuggestedCommand {
     .asRoot("\(session.executablePath) \(arguments)")
   }
 
-  /// For every command that changes the members, before it does so.
+  /// Prints a note if a distribution such as k3s manages the members. Call this before changing the membership.
   func noteIfDistributionManagesMembers() {
     guard let distribution = session.connection.localConfiguration?.installation?.distribution else { return }
     inform("note: \(distribution.membersAdvice)")

@@ -18,24 +18,22 @@ struct MemberData {
   static let flagName = "move-old-data"
   /// The kubelet looks at its manifests every 20 seconds, and then gives a pod 30 seconds to exit.
   private static let podExitTime = Duration.seconds(60)
-  /// Long enough for a member that keeps crashing to crash again.
+  /// How long to wait for any other member to exit. This is long enough for a member in a crash loop.
   private static let exitTime = Duration.seconds(5)
 
   let path: String
-  /// Nil unless this machine's configuration uses the directory.
+  /// This machine's etcd installation, if it is configured with this directory.
   let installation: Installation?
 
   init(at path: String, on configured: Installation?) {
     self.path = path
-    installation = configured?.hasDataDirectory(path) == true ? configured : nil
+    installation = if let configured, configured.hasDataDirectory(path) { configured } else { nil }
   }
 
-  /// - Parameter remedy: how to name the directory.
+  /// Returns the installation's data directory. If there is none, throws an error with `remedy`.
   static func configuredPath(in installation: Installation?, remedy: String) throws(ShellError) -> String {
     if let path = installation?.dataDirectory { return path }
-    throw .badArguments(
-      "found no data directory in this machine's etcd configuration",
-      remedy: "run this command as root on the member's machine, or \(remedy)")
+    throw .badArguments("found no data directory in this machine's etcd configuration", remedy: remedy)
   }
 
   private var memberPath: String { "\(path)/member" }
@@ -49,7 +47,7 @@ struct MemberData {
     return names.filter { $0.hasPrefix(Installation.oldDataPrefix) }.map { MemberData(at: "\(path)/\($0)", on: nil) }
   }
 
-  /// Debian's package keeps the data in /var/lib/etcd/default, but people name /var/lib/etcd.
+  /// Whether `directory` is the parent of `path`. Users often type /var/lib/etcd for Debian's /var/lib/etcd/default.
   func isInside(_ directory: String) -> Bool {
     PosixDisk.folder(of: PosixDisk.withoutLinks(path)) == PosixDisk.withoutLinks(directory)
   }
@@ -58,13 +56,13 @@ struct MemberData {
     "\(path.hasSuffix("/") ? path : path + "/")\(Installation.oldDataPrefix)\(number)"
   }
 
-  /// Nil if the WAL is missing or damaged.
+  /// The member and cluster IDs from the WAL, or nil if the WAL is missing or damaged.
   var header: WALHeader? {
     let names = ((try? PosixDisk().list("\(memberPath)/wal")) ?? []).filter { $0.hasSuffix(".wal") }
     return names.lazy.compactMap { WALHeader(path: "\(memberPath)/wal/\($0)") }.first
   }
 
-  /// A server's locks don't show it if its files have been moved.
+  /// Whether a server uses the directory. Processes are checked too, because the locked files may have been moved.
   var isInUse: Bool {
     FileLockProbe.lockedFile(inMemberDirectory: memberPath) != nil
       || ProcessDirectory.hasMember(using: PosixDisk.withoutLinks(path), named: installation?.name)
@@ -74,7 +72,7 @@ struct MemberData {
     ShellError("the data in \(path) was not moved", cause: cause, remedy: remedy, run: commands)
   }
 
-  /// Throws if something other than etch's steps decides what runs on this data.
+  /// Throws if the directory is inaccessible, or if a distribution or a second pod manifest controls the member.
   ///
   /// - Parameter advice: what to do instead, if a distribution manages the member.
   func checkIsControllable(advice: KeyPath<Installation.Distribution, String>) throws(ShellError) {

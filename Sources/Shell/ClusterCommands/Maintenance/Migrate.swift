@@ -71,7 +71,7 @@ private struct StorageMigration {
 
   let meta: [String: [UInt8]]
 
-  /// The bucket's pairs for a release; nil if it has them already.
+  /// The contents of the `meta` bucket after a migration to `target`, or nil if the data already has that version.
   func meta(of target: MinorVersion, isForced: Bool) throws(ShellError) -> [String: [UInt8]]? {
     if try release() == target { return nil }
     guard target <= Self.newest || isForced else {

@@ -13,7 +13,7 @@ import Synchronization
 /// Changes of one revision are written in one transaction, up to the number of operations that the destination allows.
 /// Leases are not copied.
 final class Mirror: Sendable {
-  /// A failed write, whose remedy must not be taken for the source's.
+  /// Wraps an error from the destination, to distinguish it from errors of the source.
   struct DestinationError: Error {
     let reason: EtcdError
   }
@@ -24,7 +24,7 @@ final class Mirror: Sendable {
   let destination: any Etcd
   let prefix: Data
   let destinationPrefix: Data
-  /// The first revision to copy; 0 to begin with the existing keys.
+  /// The first revision to copy; 0 or 1 to begin with a copy of the existing keys.
   let start: Int64
   let operationsMax: Int
   private let sourceOutage: Outage
@@ -36,14 +36,15 @@ final class Mirror: Sendable {
     var resumeRevision: Int64?
     /// The newest revision that the destination has reported.
     var destinationRevision: Int64 = 0
-    /// The most that its revision can have been before the current write, going by the answers.
+    /// An upper bound for the destination's revision before the current write, derived from its responses.
     var revisionBeforeWrite = Int64.max
     /// The batches of the current write that the destination has confirmed.
     var confirmed: [[ChangeSet.Step]] = []
     var isWriting = false
   }
 
-  /// The outages are told while the mirror waits for a cluster. After the first copy, the source's watch reports its own.
+  /// `sourceOutage` and `destinationOutage` receive the errors while the mirror waits for an unavailable cluster.
+  /// Once the watch on the source is open, it reports the source's outages itself.
   init(
     from source: any Etcd, _ prefix: Data, startingAt start: Int64 = 0, to destination: any Etcd,
     _ destinationPrefix: Data, operationsMax: Int = ChangeWriter.defaultOperationsMax,
@@ -62,17 +63,16 @@ final class Mirror: Sendable {
   /// The number of keys and changes copied so far.
   var count: Int { progress.withLock { $0.count } }
 
-  /// The revision from which another mirror can continue; nil if that has to copy all keys again.
+  /// The revision from which another mirror can continue; nil if all keys must be copied again.
   var resumeRevision: Int64? { progress.withLock { $0.resumeRevision } }
 
   /// Runs until the caller is cancelled.
   func run() async throws {
-    // Before revision 1 there is nothing.
     if start > 1 { progress.withLock { $0.resumeRevision = start } }
     try await checkDestination()
     var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
       // A put always makes a new revision, but a deletion may find nothing to delete.
-      let hasPut = steps.contains { $0.changes.contains { $0.new != nil } }
+      let hasPut = steps.contains { step in step.changes.contains { $0.new != nil } }
       progress.withLock { progress in
         progress.revisionBeforeWrite = min(progress.revisionBeforeWrite, hasPut ? revision - 1 : revision)
         progress.confirmed.append(steps)
@@ -88,9 +88,9 @@ final class Mirror: Sendable {
     }
   }
 
-  /// Throws if the destination was wiped or restored, which only the next write would show otherwise.
+  /// Throws if the destination's revision has decreased, which means that it was wiped or restored.
   func checkDestination() async throws(EtcdError) {
-    // A write makes this check itself. Behind its upload, a request would time out and close the connection.
+    // `write` makes the same check. A request queued behind a large write could time out and close the connection.
     if progress.withLock({ $0.isWriting }) { return }
     let known = progress.withLock { $0.destinationRevision }
     guard let revision = try? await destination.currentRevision() else { return }
@@ -126,7 +126,7 @@ final class Mirror: Sendable {
       try await source.watchInParts(WatchCreateRequest(KeyRange(prefix: prefix), from: first))
     }
     defer { watch.cancel() }
-    // The watch knows only the history that it has seen itself, and the copy may have waited for a long time.
+    // The source may have been restored during the initial copy, which a new watch cannot detect by itself.
     let revision = try await watch.next().header.revision
     if start <= 1, revision < first - 1, try await source.currentRevision() < first - 1 {
       throw EtcdError.historyWentBack
@@ -136,7 +136,7 @@ final class Mirror: Sendable {
       do {
         events = try await watch.next().events[...]
       } catch {
-        // While no key changes, the watch advances by itself, which keeps it ahead of compaction.
+        // Resume from the watch's position. It advances even without events, so it is less likely to be compacted.
         if let next = watch.remote?.nextRevision { progress.withLock { $0.resumeRevision? = next } }
         throw error
       }
@@ -184,7 +184,7 @@ final class Mirror: Sendable {
     return rest
   }
 
-  /// Waits for a cluster that is unavailable, but only if it has answered before, because its address may be wrong.
+  /// Retries `call` while the cluster is unavailable. Fails at once unless `hasAnswered`, as the address may be wrong.
   private func retrying<Value>(
     if hasAnswered: Bool, reportingTo outage: Outage, _ call: () async throws -> Value
   ) async throws -> Value {
@@ -210,7 +210,7 @@ final class Mirror: Sendable {
 }
 
 extension EtcdError {
-  /// etcd's answer while its leader hands over.
+  /// The error that etcd returns during a leadership transfer.
   fileprivate static let proposalDropped = EtcdError(.unknown, "raft proposal dropped")
   fileprivate static let destinationWentBack = EtcdError(
     .aborted, "the destination's history went back", cause: "it was wiped or restored, and lacks keys that were copied")

@@ -13,7 +13,7 @@ struct MirrorEnding {
     // The error of an interrupted command isn't shown, so it can't carry the advice.
     if let failure, !Task.isCancelled { throw explained(failure) }
     if let advice {
-      // The terminal has echoed ^C.
+      // Start a new line after the ^C that the terminal has echoed.
       let lineBreak = invocation.audience.hasPerson ? "\n" : ""
       invocation.inform(lineBreak + advice.text, run: advice.commands)
     }
@@ -32,7 +32,7 @@ struct MirrorEnding {
     return error
   }
 
-  /// Replaces the usual remedy for an error of the destination, if its flags and commands would apply to the source.
+  /// Describes an error from the destination. Standard remedies that refer to the source's connection are replaced.
   private func explained(atDestination reason: EtcdError) -> ShellError {
     var error = ShellError(reason)
     let problem = "cannot write to the destination \(invocation.words[0].shown)"
@@ -53,7 +53,7 @@ struct MirrorEnding {
     return error
   }
 
-  /// How to continue; nil if the same command will do.
+  /// Advice on how to continue mirroring, or nil if the user can simply repeat the command.
   private var advice: (text: String, commands: [SuggestedCommand])? {
     if invocation.audience == .etcdctl { return nil }
     if let revision = mirror.resumeRevision {
@@ -83,7 +83,7 @@ struct MirrorEnding {
       if let path = invocation.given(flag) { command = "\(command) \(syntax: flag.spelling) \(path)" }
     }
     if let limit = invocation.given(MirrorFlags.operationsMax) { command = "\(command) --max-txn-ops \(limit)" }
-    // Without the password, the command asks for it.
+    // Never print the password. The resumed command prompts for it.
     if let user = invocation.given(MirrorFlags.user) { command = "\(command) --dest-user \(user.prefix { $0 != ":" })" }
     return command
   }

@@ -11,7 +11,7 @@ struct MirrorOptions: CommandOptions {
   let prefix: Data
   /// Replaces `prefix` in the copied keys.
   let destinationPrefix: Data
-  /// 0 to begin with a copy of all keys.
+  /// The first revision to mirror, or 0 to begin with a copy of all keys.
   let startRevision: Int64
   let operationsMax: Int
   let endpoints: [String]
@@ -25,7 +25,6 @@ struct MirrorOptions: CommandOptions {
         "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one",
         at: arguments.word(of: MirrorFlags.noDestinationPrefix))
     }
-    // With --no-dest-prefix, the empty replacement applies.
     let keepsPrefix = replacement.isEmpty && !removesPrefix
     destinationPrefix = keepsPrefix ? prefix : replacement
     startRevision = try arguments.count(MirrorFlags.revision)

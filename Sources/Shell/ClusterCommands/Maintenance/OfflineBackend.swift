@@ -5,7 +5,7 @@ import DiskIO
 final class OfflineBackend: Sendable {
   private let path: String
   private let disk = PosixDisk()
-  /// etch's nodes lock a file of their own while they have the directory open.
+  /// The lock on `member/lock`, which an etch server holds while it runs; nil if that file doesn't exist.
   private let directoryLock: (any DiskFile)?
   private let fileLock: BackendLock
 
@@ -35,7 +35,7 @@ final class OfflineBackend: Sendable {
     return pairs
   }
 
-  /// Replaces the file by a copy without the space that deleted pairs left, once the copy is complete.
+  /// Atomically replaces the file with a defragmented copy.
   ///
   /// - Parameter newMeta: the pairs of the `meta` bucket; nil to keep them.
   /// - Returns: the size before and after.
@@ -55,8 +55,9 @@ final class OfflineBackend: Sendable {
     for bucket in reader.buckets {
       try writer.beginBucket(bucket)
       if let newMeta, bucket == Self.metaBucket {
-        let pairs = newMeta.map { (Array($0.key.utf8), $0.value) }
-        for (key, value) in pairs.sorted(by: { $0.0.lexicographicallyPrecedes($1.0) }) { try writer.add(key, value) }
+        let pairs = newMeta.map { (key: Array($0.key.utf8), value: $0.value) }
+        let sortedPairs = pairs.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+        for (key, value) in sortedPairs { try writer.add(key, value) }
       } else {
         try reader.forEach(in: bucket) { key, value in
           try Task.checkCancellation()

@@ -3,7 +3,7 @@ import EtcdAPI
 import ShellCore
 import ShellLanguage
 
-/// The members of a restored cluster, as far as the snapshot and this machine's configuration tell.
+/// The members of a restored cluster, derived from the snapshot and this machine's etcd configuration.
 struct RestoredMembers {
   private static let listMembers = "list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`"
 
@@ -12,7 +12,7 @@ struct RestoredMembers {
   private(set) var omitted: [Member] = []
   /// True if the snapshot lacks the name of one of the voters.
   private var hasAssumedNames = false
-  /// False if the restore of another member might choose other voters. Their assumed names may differ in any case.
+  /// True if restoring any member from this snapshot selects the same voters, though perhaps under other assumed names.
   private(set) var areSameEverywhere = true
   /// The voters including those without a name; nil unless such a voter was omitted.
   private(set) var allVoters: [InitialMember]?
@@ -22,7 +22,8 @@ struct RestoredMembers {
       (member: member, name: Self.name(of: member, among: list.members, restoring: restore.name, installation))
     }
     let unnamed = candidates.filter(\.member.name.isEmpty)
-    // Restoring a member without a name shows that it did start, and so may the others have.
+    // An unnamed member has normally never started, and is omitted. But if the list is outdated, or the user is
+    // restoring an unnamed member, a missing name proves nothing, so all voters are included.
     hasAssumedNames = !unnamed.isEmpty && (list.isOutdated || unnamed.contains { $0.name == restore.name })
     areSameEverywhere = list.isOutdated || !hasAssumedNames
     let included = candidates.filter { hasAssumedNames || !$0.member.name.isEmpty }
@@ -32,7 +33,8 @@ struct RestoredMembers {
     try check(for: restore, isLearner: omitted.contains { $0.name == restore.name })
   }
 
-  /// A member's ID doesn't depend on its name, and the member publishes its real name when it starts.
+  /// Chooses a name for a member. A wrong guess is harmless: the member ID doesn't depend on the name, and the member
+  /// publishes its real name when it starts.
   private static func name(
     of member: Member, among members: [Member], restoring restoredName: String, _ installation: Installation?
   ) -> String {
@@ -42,7 +44,7 @@ struct RestoredMembers {
       return restoredName
     }
     if !member.name.isEmpty { return member.name }
-    // The machine that printed the steps may have known this member only by its address.
+    // Use the name from the configured initial cluster, unless the user referred to this member by its host.
     if member.host != restoredName,
       let listed = installation?.initialMembers.first(where: { $0.peerURLs == member.peerUrls.sorted() }),
       !members.contains(where: { $0.name == listed.name })
@@ -52,7 +54,7 @@ struct RestoredMembers {
     return members.count { $0.host == member.host } == 1 ? member.host : memberText(member.id)
   }
 
-  /// After a restore by etcdctl 3.4, each member is listed under its old and its new ID.
+  /// Sorts the members and removes duplicates. After a restore by etcdctl 3.4, each is listed under two IDs.
   private static func initialMembers(_ members: [(member: Member, name: String)]) -> [InitialMember] {
     var result: [InitialMember] = []
     for (member, name) in members.sorted(by: { $0.name < $1.name }) {
@@ -78,7 +80,7 @@ struct RestoredMembers {
     let choices = (allVoters ?? voters).map(\.name).joined(separator: ", ")
     throw ShellError(
       "\(restore.snapshot) has no voting member named \(Quoting.quoted(restore.name.utf8))", cause: cause,
-      remedy: "choose from \(choices), or \(Self.listMembers)")
+      remedy: "choose from \(choices), or list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`")
   }
 }
 

@@ -12,12 +12,13 @@ extension SnapshotFile {
     let file = try disk.open(path, .read)
     defer { file.close() }
     let size = try file.size()
-    if size % Self.sectorSize == Self.digestSize { return try file.read(Self.digestSize, at: size - Self.digestSize) }
+    let endsWithDigest = size % Self.sectorSize == Self.digestSize
+    if endsWithDigest { return try file.read(Self.digestSize, at: size - Self.digestSize) }
     let checksum = try BoltReader(file).checksum { _, _, _ in try Task.checkCancellation() }
     return Array(String(checksum).utf8)
   }
 
-  /// The revision at which a server starts with this file. A compaction may have removed the newest record.
+  /// The revision at which a server starts with this file: that of the newest record or of the last compaction.
   func revision() throws -> Int64 {
     let file = try disk.open(path, .read)
     defer { file.close() }
@@ -34,7 +35,7 @@ extension SnapshotFile {
     return latest
   }
 
-  /// Increases with each change to users and roles.
+  /// The auth revision, which increases with each change to users and roles.
   func authRevision() throws -> Int64 {
     let file = try disk.open(path, .read)
     defer { file.close() }
@@ -58,23 +59,23 @@ extension SnapshotFile {
   }
 
   struct KubernetesContents {
-    /// The namespaces that Kubernetes would delete again.
+    /// The namespaces that are marked for deletion, which Kubernetes would delete again after a restore.
     var deletions: [PendingDeletion]
   }
 
-  /// Nil unless the snapshot has a namespace that every API server creates. The prefix `/registry/` would prove
-  /// nothing: it can be changed, and service registries use it too.
+  /// Scans the snapshot's Kubernetes data. Returns nil if there is no `kube-system` namespace. The prefix `/registry/`
+  /// is not a reliable sign of Kubernetes: it can be changed, and service registries use it too.
   func kubernetesContents() throws -> KubernetesContents? {
     let file = try disk.open(path, .read)
     defer { file.close() }
     let systemNamespace = Data("/namespaces/kube-system".utf8)
-    var isFound = false
+    var hasSystemNamespace = false
     var deletions: [Data: PendingDeletion] = [:]
     var unmarkedKeys: Set<Data> = []
     try BoltReader(file).forEach(in: "key") { _, value in
       try Task.checkCancellation()
       let kv = try KeyValue(serializedBytes: Array(value))
-      if kv.key.suffix(systemNamespace.count) == systemNamespace { isFound = true }
+      if kv.key.suffix(systemNamespace.count) == systemNamespace { hasSystemNamespace = true }
       guard kv.key.split(separator: DirectoryPath.separator).dropLast().last == Data("namespaces".utf8) else { return }
       guard var deletion = PendingDeletion(kv) else {
         deletions[kv.key] = nil
@@ -84,7 +85,7 @@ extension SnapshotFile {
       if unmarkedKeys.contains(kv.key) { deletion.lastRevisionWithoutMark = kv.modRevision - 1 }
       deletions[kv.key] = deletions[kv.key] ?? deletion
     }
-    return isFound
-      ? KubernetesContents(deletions: deletions.values.sorted { $0.key.lexicographicallyPrecedes($1.key) }) : nil
+    guard hasSystemNamespace else { return nil }
+    return KubernetesContents(deletions: deletions.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })
   }
 }

@@ -35,7 +35,7 @@ struct SnapshotFile {
     }
   }
 
-  /// Passes on the stream's bytes. Throws at the end if they don't match their SHA-256.
+  /// Passes the stream's bytes to `write`. Throws at the end if they don't match their SHA-256.
   ///
   /// - Returns: the version of the server; empty before etcd 3.6.
   static func receive(
@@ -106,6 +106,7 @@ extension SnapshotFile {
       // Keys in the key bucket start with their revision, so the last one is the newest.
       guard bucket == "key", key.count >= 8 else { return }
       status.revision = Int64(bigEndian: key.loadUnaligned(as: Int64.self))
+      // Before etcd 3.6, the total counts all records. Since then, it counts only the keys that currently exist.
       if version.isEmpty { return }
       let name = try KeyValue(serializedBytes: Array(value)).key
       if key.count == Self.tombstoneKeySize { keys.remove(HashedKey(name)) } else { keys.insert(HashedKey(name)) }
@@ -138,7 +139,7 @@ extension SnapshotFile {
         "\(path) is not a snapshot of etcd", plainly: "\(path) is not an etcd snapshot",
         remedy: "specify a file that was created by `snapshot save`")
     }
-    // The file in a data directory consists of whole pages.
+    // The hash is missing. Distinguish a truncated snapshot from an intact file that was copied from a data directory.
     let message = "snapshot missing hash but --skip-hash-check=false"
     guard size % SnapshotFile.sectorSize == 0 else {
       throw ShellError(
@@ -171,7 +172,8 @@ extension SnapshotFile {
           remedy: "save the snapshot to a file first, or open the pipe with `etch --from-snapshot`")
       }
       let database = "\(path)/member/snap/db"
-      guard (try? disk.open(database, .read))?.close() != nil else { throw error }
+      guard let databaseFile = try? disk.open(database, .read) else { throw error }
+      databaseFile.close()
       throw ShellError(
         "\(path) is a data folder, and not a snapshot", plainly: "\(path) is a data directory, not a snapshot file",
         remedy: "create a snapshot from it first, with `etch --from-snapshot DATA-DIR snapshot save NEW-FILE`")
@@ -180,7 +182,7 @@ extension SnapshotFile {
     if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }
   }
 
-  /// Checks the SHA-256, if there is one. A file copied from a data directory has none.
+  /// Whether the file ends with a SHA-256, which a copy from a data directory doesn't. Throws if the SHA-256 is wrong.
   private func hasDigest(_ file: any DiskFile) throws -> Bool {
     let digest = try SnapshotDigest(of: file)
     guard digest != .wrong else {

@@ -73,20 +73,18 @@ enum RestoreFlags {
 
   static let all = Flag.list(
     member, dataDirectory, dryRun, movesOldData, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash,
-    revisionBump,
-    marksCompacted,
-    mapSize
-  )
+    revisionBump, marksCompacted, mapSize)
 }
 
 private func restoreSnapshot(on installation: Installation?, _ invocation: Invocation) async throws {
   invocation.informOfMoveToEtcdutl("Deprecated: Use `etcdutl snapshot restore` instead.")
-  // Read only now, because the notice also precedes a usage error.
+  // The options are parsed here, because the deprecation notice must be printed before any usage error.
   let options = try RestoreOptions(invocation)
   var restoration = options.restoration
   let isDryRun = invocation[RestoreFlags.dryRun]
   if options.movesOldData || isDryRun, options.isGuided, !invocation.isGiven(RestoreFlags.dataDirectory) {
-    restoration.folder = try MemberData.configuredPath(in: installation, remedy: "pass --data-dir")
+    restoration.folder = try MemberData.configuredPath(
+      in: installation, remedy: "run this command as root on the member's machine, or pass --data-dir")
   }
   let file = SnapshotFile(path: restoration.snapshot)
   do {
@@ -102,7 +100,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     // An unreadable alarm must not prevent the restore.
     let alarms = (try? file.alarms()) ?? []
     for warning in warnings(about: alarms) { try invocation.warn(warning) }
-    try await guide?.noteRunningMembers()
+    try await guide?.warnOfRunningMembers()
     if isDryRun {
       invocation.report(["folder": .text(restoration.folder)]) {}
       guard let guide else { return invocation.inform("nothing was changed; add `--member NAME` to see the steps") }
@@ -115,13 +113,13 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     do {
       invocation.report(restoration, as: try invocation.session.localNodes.restore(restoration))
     } catch {
+      // If old data is in the way, print the steps that move it aside.
       guard let guide, data.hasEverExisted || guide.configuredData.isInside(data.path),
-        guide.installation?.distribution == nil,
-        !invocation.isGiven(RestoreFlags.walDirectory)
+        guide.installation?.distribution == nil, !invocation.isGiven(RestoreFlags.walDirectory)
       else { throw error }
-      // A person has asked for the steps, but a script must learn that nothing was restored.
       var refusal = ShellError(any: error)
       guide.showProcedure(isRestored: false, hasAlarm: !alarms.isEmpty)
+      // The steps are enough for a person. A script also gets an error message.
       if invocation.audience.hasPerson { throw ExitAfterReport(status: refusal.status, summary: refusal) }
       refusal.remedy = "follow the steps above"
       refusal.commands = []
@@ -145,7 +143,7 @@ private func noteNewerWAL(than file: String, in session: Session) throws(ShellEr
       run: [.system("etch --from-snapshot \(directory) snapshot save latest.db")]))
 }
 
-/// The restore itself finds a member by the locks on its files, but those may have been moved aside.
+/// Throws if a member is still running although its files were moved away, which the restore's lock check would miss.
 private func checkNoMemberUses(_ data: MemberData) throws(ShellError) {
   guard !data.exists, data.isInUse else { return }
   throw ShellError(
@@ -174,7 +172,7 @@ private func warnings(about alarms: Set<AlarmType>) -> [String] {
   return warnings
 }
 
-/// The harm that etcdutl's defaults may do. It is not an error, because scripts rely on these defaults.
+/// A warning if etcdutl's defaults give an unreachable peer URL or reuse the old IDs. Scripts rely on these defaults.
 private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -> String? {
   let defaultURL = RestoreFlags.defaultPeerURL
   if restore.initialMembers.flatMap(\.peerURLs) == [defaultURL] {
@@ -248,11 +246,11 @@ private func initialMembers(_ name: String, _ arguments: some Arguments) throws(
     }
     if !arguments.isGiven(RestoreFlags.cluster) { return [] }
   }
-  var checked = RestoreFlags.peerURLs
+  var flagBeingChecked = RestoreFlags.peerURLs
   do throws(EtcdError) {
     let advertised = arguments[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
     var own = try EtcdURL.ofMember(advertised)
-    checked = RestoreFlags.cluster
+    flagBeingChecked = RestoreFlags.cluster
     let cluster = try InitialCluster(arguments[RestoreFlags.cluster])
     if isGuided, let member = cluster.initialMembers.first(where: { $0.name == name }) {
       own = try EtcdURL.ofMember(member.peerURLs)
@@ -262,12 +260,12 @@ private func initialMembers(_ name: String, _ arguments: some Arguments) throws(
   } catch {
     throw ShellError(
       error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands,
-      at: arguments.word(of: checked))
+      at: arguments.word(of: flagBeingChecked))
   }
 }
 
 extension Arguments {
-  /// The value of `--member`, which `--move-old-data` doesn't need if `--initial-cluster` has only one member.
+  /// The member to restore: the value of `--member` or, with `--move-old-data`, the only member in `--initial-cluster`.
   fileprivate var restoredMember: String? {
     if let name = given(RestoreFlags.member) { return name }
     guard self[RestoreFlags.movesOldData], !isGiven(RestoreFlags.name), !isGiven(RestoreFlags.peerURLs),

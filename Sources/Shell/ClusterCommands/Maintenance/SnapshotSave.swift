@@ -34,7 +34,7 @@ extension Command {
     }
     let revision = invocation.viewpoint.revision
     if revision != 0, try await revision != invocation.etcd.currentRevision() {
-      // Reverting every key is for a copy, not for a cluster in use.
+      // Suggest reverting all keys only for an in-memory node, never for a live cluster.
       let isCopy = invocation.session.node.isInMemory
       let remedy =
         isCopy
@@ -79,7 +79,7 @@ extension Command {
       throw await invocation.downloadFailure(error)
     }
     if isStandardOutput { return }
-    // This reads the file again, so it is left to the formats that print it.
+    // Computing the fields reads the whole file again. `report` evaluates them only for formats that print them.
     func fields() -> Record {
       let status = try? saved?.status()
       return [
@@ -100,7 +100,7 @@ extension Invocation {
     return failure
   }
 
-  /// Warns if the snapshot should not take the place of an older backup.
+  /// Warns if a snapshot from this endpoint may be stale, corrupt or empty.
   fileprivate func checkSnapshotSource(_ endpoint: String) async throws(ShellError) {
     let status: StatusResponse
     do throws(EtcdError) {
@@ -140,7 +140,8 @@ extension Etcd {
   /// The endpoint of the leader, or else of the member that has applied most of the log; nil if none answers.
   fileprivate func mostRecentEndpoint() async -> String? {
     let answers = await askAll(endpoints) { try? await status(StatusRequest(), at: $0) }
-    let nodes = zip(endpoints, answers).compactMap { endpoint, status in status.map { (endpoint: endpoint, status: $0) }
+    let nodes = zip(endpoints, answers).compactMap { endpoint, status in
+      status.map { (endpoint: endpoint, status: $0) }
     }
     // A leader that was cut off may still consider itself the leader, but in an older term.
     let leaders = nodes.filter { $0.status.leader == $0.status.header.memberID }

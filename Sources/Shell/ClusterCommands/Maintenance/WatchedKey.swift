@@ -42,6 +42,6 @@ final class WatchedKeys: Sendable {
 
   func add(_ watch: WatchedKey) { free.withLock { $0.append(watch) } }
 
-  /// The pool must hold as many keys as there are callers.
+  /// Removes a key from the pool, which must have as many keys as there are callers.
   func take() -> WatchedKey { free.withLock { $0.removeLast() } }
 }

@@ -16,13 +16,13 @@ struct MemberAddition {
     let name = invocation.words[0].text
     invocation.noteIfDistributionManagesMembers()
     let members = try await currentMembers()
-    // A cluster that loses quorum through the addition can't update a peer URL afterwards.
+    // Check the peer URLs first. If the addition loses quorum, a wrong URL can no longer be corrected.
     let urlWarnings = session.node.isEmbedded ? [] : PeerURLWarning.all(forAdding: urls, to: members)
     try invocation.warn(of: urlWarnings)
-    // With its default settings, etcd refuses every other addition that would cause quorum loss.
+    // Adding a second voter loses quorum until it starts. By default, this is the only such addition that etcd allows.
     let isSecondVoter = !options.isLearner && members.count { !$0.isLearner } == 1
-    let isTypedForLab = session.isAttended && session.node.lab != nil
-    if session.canGrow || isTypedForLab { try checkIsNewName(name, among: members) }
+    let isInteractiveLab = session.isAttended && session.node.lab != nil
+    if session.canGrow || isInteractiveLab { try checkIsNewName(name, among: members) }
     if isSecondVoter, session.canGrow {
       if !session.jobs.all.isEmpty {
         invocation.note(
@@ -47,7 +47,7 @@ struct MemberAddition {
     if !isSecondVoter { warnOfLostQuorum(response, added: name) }
   }
 
-  /// Empty if there is nothing to check, or if the cluster doesn't tell.
+  /// The members to check the addition against. Empty if no checks apply, or if the member list is unavailable.
   private func currentMembers() async throws(EtcdError) -> [Member] {
     let takesMembers = !session.node.isEmbedded || session.node.lab != nil || session.canGrow
     guard session.conventions.helpsWithMembers, takesMembers else { return [] }
@@ -60,7 +60,7 @@ struct MemberAddition {
     }
   }
 
-  /// `lab start` selects a node by its name. If it couldn't start the new member, the keys would stay out of reach.
+  /// Rejects an empty or duplicate name. `lab start` could not start such a member, so quorum might never return.
   private func checkIsNewName(_ name: String, among members: [Member]) throws(ShellError) {
     let word = invocation.words[0]
     if name.isEmpty { throw .badArguments("the name of the member is empty", at: word) }
@@ -79,7 +79,7 @@ struct MemberAddition {
     console.writeLine("")
     let settings = StartSettings(name: name, peerURLs: isV2Style ? nil : urls, cluster: cluster)
     settings.lines(for: invocation.audience).forEach(console.writeLine)
-    // The embedded cluster of a single command ends with that command.
+    // In one-shot mode, the embedded cluster stops after this command, so the hint would be useless.
     if session.node.lab != nil, session.mode != .oneShot {
       console.writeErrorLine("to start the new member in the embedded cluster:")
       console.writeErrorLine("  " + session.formatted("lab start \(operands: [name.utf8])"))
@@ -95,7 +95,7 @@ struct MemberAddition {
       do throws(EtcdError) {
         return try await invocation.etcd.memberAdd(request)
       } catch {
-        // A standalone node reports any other problem with the request first, so an invalid one changes nothing.
+        // A standalone node returns `unimplemented` only for a valid request. Convert the node to a cluster and retry.
         if error.code == .unimplemented, session.canGrow {
           try await session.growIntoCluster()
           continue
@@ -132,13 +132,15 @@ struct MemberAddition {
     }
   }
 
-  /// At a prompt, the user has yet to start them, unless the lab knows better.
+  /// Whether previously added members may be starting. At the prompt, this is assumed only after `lab start`.
   private var mayMembersBeStarting: Bool {
-    session.mode != .prompt || session.node.lab?.members.allSatisfy { $0.condition != .unstarted } == true
+    guard session.mode == .prompt else { return true }
+    guard let lab = session.node.lab else { return false }
+    return lab.members.allSatisfy { $0.condition != .unstarted }
   }
 
-  /// A member counts toward quorum as soon as it is added. With `--strict-reconfig-check=false`, etcd accepts that in a
-  /// cluster of any size.
+  /// Warns if the cluster has no quorum until the new member starts. With `--strict-reconfig-check=false`, etcd allows
+  /// such an addition in a cluster of any size.
   private func warnOfLostQuorum(_ response: MemberAddResponse, added name: String) {
     let voters = response.members.filter { !$0.isLearner }
     let started = voters.count { !$0.name.isEmpty && $0.id != response.member.id }

@@ -44,9 +44,10 @@ struct MemberRemoval {
     if let endpoint = cluster.endpointForChange(avoiding: id) {
       return try await invocation.etcd.call(RPCs.memberRemove, request, at: endpoint)
     }
+    // None of the user's endpoints is suitable, so try the client URLs that the other members advertise.
     let client = try await ClusterClient(for: invocation, after: cluster)
-    let endpoint = cluster.serving.filter { $0.member?.id != id }.map(\.endpoint).first(
-      where: client.discovered.contains)
+    let otherEndpoints = cluster.serving.filter { $0.member?.id != id }.map(\.endpoint)
+    let endpoint = otherEndpoints.first(where: client.discovered.contains)
     let etcd = endpoint == nil ? invocation.etcd : client.etcd
     let result = await outcome { () async throws(EtcdError) in
       try await etcd.call(RPCs.memberRemove, request, at: endpoint)

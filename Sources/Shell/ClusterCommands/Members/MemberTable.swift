@@ -20,7 +20,7 @@ extension Observation {
 
   private func status(of member: Member) -> Records.Field {
     var condition = condition(of: member)
-    // The list doesn't wait for the evidence that tells these two apart.
+    // `member list` probes too briefly to distinguish `unknown` from `unreachable`.
     if condition == .unknown { condition = .unreachable }
     if member.name.isEmpty, !condition.isResponding {
       return .problem(member.isLearner ? "unstarted learner" : "unstarted")

@@ -29,7 +29,7 @@ extension Command {
     let etcd = invocation.etcd
     let isSerializable = invocation[Consistency.flag] == .serializable
     var response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
-    // Scripts get what the member has recorded, as they would from etcd.
+    // A person sees the URLs at which an embedded node really listens. Scripts get the recorded URLs, as from etcd.
     if invocation.audience == .person { response.members = invocation.withTrueAddresses(response.members) }
     if invocation.audience == .person, invocation.format == .simple, !invocation.isHex {
       let session = invocation.session
@@ -172,8 +172,8 @@ private struct MemberUpdateOptions: CommandOptions {
 }
 
 extension Etcd {
-  /// Returns the list of members that a majority has agreed on. Without a leader, returns the one that a single member
-  /// has: to find out what is wrong, an operator needs it most when there is no quorum.
+  /// Returns the member list from a linearizable read. Without a leader, falls back to one member's local copy,
+  /// because an operator needs the list to diagnose the loss of quorum.
   func currentMembers() async throws(EtcdError) -> MemberListResponse {
     do throws(EtcdError) {
       return try await memberList(.with { $0.linearizable = true })
@@ -206,7 +206,7 @@ extension Etcd {
 }
 
 extension Invocation {
-  /// A single embedded node records etcd's default URLs, but listens only at `--listen` and has no peer port.
+  /// Corrects the URLs of a single embedded node, which records etcd's defaults but listens only at `--listen`.
   func withTrueAddresses(_ members: [Member]) -> [Member] {
     let node = session.node
     guard node.isEmbedded, node.lab == nil, members.count == 1 else { return members }
@@ -229,24 +229,23 @@ extension Invocation {
 
   /// Finds the member that the word at `index` names, by ID or by name.
   package func member(at index: Int) async throws -> UInt64 {
-    let text = words[index].text
+    let word = words[index]
     // Without quorum the list may be unavailable; an ID works without it.
     let list = await outcome { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()).members }
     let members = try? list.get()
-    let id = UInt64(text, radix: 16)
+    let id = UInt64(word.text, radix: 16)
     if let id, members?.contains(where: { $0.id == id }) ?? true { return id }
-    let named = members?.filter { session.name(of: $0) == text } ?? []
+    let named = members?.filter { session.name(of: $0) == word.text } ?? []
     if named.count == 1 { return named[0].id }
     if named.count > 1 {
       throw ShellError.badArguments(
-        "\(named.count) members are named \(words[index].shown)",
-        remedy: "specify the member by ID: \(named.map { memberText($0.id) }.joined(separator: ", "))", at: words[index]
-      )
+        "\(named.count) members are named \(word.shown)",
+        remedy: "specify the member by ID: \(named.map { memberText($0.id) }.joined(separator: ", "))", at: word)
     }
     if let id { return id }
     var error = ShellError.badArguments(
-      "bad member ID arg (strconv.ParseUint: parsing \"\(words[index].shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(words[index].shown) is not a valid member ID", at: words[index])
+      "bad member ID arg (strconv.ParseUint: parsing \"\(word.shown)\": invalid syntax), expecting ID in Hex",
+      plainly: "\(word.shown) is not a valid member ID", at: word)
     switch list {
     case .success(let members):
       let choices = members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", ")
@@ -254,7 +253,7 @@ extension Invocation {
       error.remedy = "specify one of these members: \(choices)"
     case .failure(let failure):
       error.otherWordings = error.wordings
-      error.plainMessage = "cannot look up the member \(words[index].shown)"
+      error.plainMessage = "cannot look up the member \(word.shown)"
       error.cause = "the member list is unavailable: \(failure.cause ?? failure.message)"
       error.remedy = failure.remedy
     }

@@ -5,7 +5,6 @@ import ShellCore
 
 /// The environment variables with which a new member joins its cluster.
 struct StartSettings {
-
   private(set) var variables: [(name: String, value: String)] = []
 
   /// - Parameters:
@@ -20,7 +19,7 @@ struct StartSettings {
     variables.append(("ETCD_INITIAL_CLUSTER_STATE", "existing"))
   }
 
-  /// For a learner that has been added to the cluster.
+  /// The settings for a learner that has been added to the cluster.
   init(for new: Member, named name: String, in cluster: Observation) {
     // The names in the initial cluster only have to be unique: etcd matches the entries to members by peer URL.
     func uniqueName(of member: Member) -> String {
@@ -44,6 +43,6 @@ struct StartSettings {
     value.unicodeScalars.allSatisfy { $0.isPrintable && !"$`!".unicodeScalars.contains($0) }
   }
 
-  /// Without quotes, as `env` takes them.
+  /// The variables as `NAME=value` without quotes, as `env` takes them.
   var assignments: [String] { variables.map { "\($0)=\($1)" } }
 }

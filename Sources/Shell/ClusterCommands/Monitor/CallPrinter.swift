@@ -9,7 +9,7 @@ import ShellOutput
 ///
 ///     15:24:07.312 127.0.0.1:52344 Range /app/prot -> not found (41 µs)
 struct CallPrinter: Sendable {
-  /// At a terminal. More would keep the user from typing.
+  /// The maximum output rate at a terminal. Faster output would keep the user from typing.
   static let linesPerSecond = 200
 
   private let invocation: Invocation
@@ -27,7 +27,7 @@ struct CallPrinter: Sendable {
 
   var queueCapacity: Int { isForPerson ? Self.linesPerSecond : 10_000 }
 
-  /// Prints calls until the task is cancelled, and then those that still wait.
+  /// Prints calls until the task is cancelled, and then prints any calls left in the queue.
   func follow(_ queue: CallQueue) async {
     for await _ in queue.arrivals {
       while invocation.console.isBackedUp, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
@@ -52,10 +52,10 @@ struct CallPrinter: Sendable {
 
   private func line(for call: ClientCall) -> String {
     let milliseconds = Int(call.time.timeIntervalSince1970 * 1000)
-    let fraction = String(1000 + milliseconds % 1000).dropFirst()
+    let zeroPaddedFraction = String(1000 + milliseconds % 1000).dropFirst()
     // Most clients are local, and without their host most lines fit in 80 columns.
     let client = isForPerson ? call.client.replacing("127.0.0.1:", with: ":") : call.client
-    var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(fraction)", client]
+    var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(zeroPaddedFraction)", client]
     if invocation.session.node.lab != nil { words.append(call.node) }
     words.append(call.method)
     if call.keys.count > 1, !call.clauses.isEmpty {
@@ -68,7 +68,7 @@ struct CallPrinter: Sendable {
     return words.joined(separator: " ")
   }
 
-  /// `if(/a version=7)`, `then(put /b, del /c)`
+  /// Formats a transaction clause, such as `if(/a version=7)` or `then(put /b, del /c)`.
   private func textWithKeys(of clause: ClientCall.Clause) -> String {
     clause.text { step in
       guard let keys = step.keys?.text else { return step.text }

@@ -10,10 +10,10 @@ final class CallQueue: Sendable {
     fileprivate var keyBytes = 0
   }
 
-  /// A single key can have a megabyte.
+  /// Limits the memory for queued keys. A limit on calls is not enough, because one key can be a megabyte long.
   private static let keyBytesLimit = 16 << 20
 
-  /// Has an element when there is something to take.
+  /// Yields whenever the queue becomes non-empty.
   let arrivals: AsyncStream<Void>
   private let notifier: AsyncStream<Void>.Continuation
   private let capacity: Int

@@ -7,9 +7,10 @@ import ShellOutput
 extension ClientCall.Keys {
   private var range: KeyRange { KeyRange(key: key, end: rangeEnd) }
 
-  /// True if the range includes any key with this prefix. A filter can only rule out a single key.
+  /// True if the range includes any key with this prefix. The filter applies only if the range is a single key.
   func overlaps(prefix: Data, _ filter: KeyFilter) -> Bool {
-    (key.starts(with: prefix) || range.contains(prefix)) && (!range.isSingleKey || filter.contains(key))
+    guard key.starts(with: prefix) || range.contains(prefix) else { return false }
+    return !range.isSingleKey || filter.contains(key)
   }
 
   /// `/app/port`, `/app/*` for a prefix, `/a../c` for a range, and `/a..` for a range without an end.

@@ -37,7 +37,7 @@ extension Command {
     }
     let printer = try CallPrinter(invocation)
     let monitor = try invocation.callMonitor(for: prefix, waits: !invocation.isBackground)
-    // Subscribes before the next line of a script can start a client.
+    // Subscribe before starting the background job, so that no call is missed if the next command starts a client.
     let queue = CallQueue(capacity: printer.queueCapacity)
     let subscription = monitor.subscribe { call in
       let isUnrestricted = prefix.isEmpty && (filter.isEmpty || call.keys.isEmpty)
@@ -71,7 +71,7 @@ extension Invocation {
     let message = "there is nothing to monitor, because no client can connect to this node"
     let remedy = "start etch with `--listen 2379`, or use `watch` to see this session's writes"
     if waits { throw .badArguments(message, remedy: remedy) }
-    // A seed script may run both with and without clients.
+    // Only warn, because the same script may be run with or without --listen.
     try session.warn(Warning(message, remedy: remedy, refusal: .strictOrTyped, repetition: .limited))
     return CallMonitor()
   }

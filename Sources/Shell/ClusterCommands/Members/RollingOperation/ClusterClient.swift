@@ -21,7 +21,7 @@ struct ClusterClient: Sendable {
       try self.init(invocation, given: [], discovered: [])
       return
     }
-    // Through a load balancer, a step that is meant for one member would hit another.
+    // Exclude load balancers, which could forward a request that is meant for one member to another member.
     let responding = cluster.probes.filter { $0.isGiven && $0.status != nil }.map(\.endpoint)
     let balancers = await responding.filterConcurrently {
       await remote.isLoadBalancer(at: $0, memberCount: cluster.members.count)

@@ -22,7 +22,8 @@ struct JoinAdvice {
   mutating func update(for member: Member, in cluster: Observation) {
     if cluster.hasJoined(member) { return }
     let foreignEndpoints = cluster.probes.filter { cluster.condition(of: $0) == .foreign }.map(\.endpoint)
-    for endpoint in foreignEndpoints where reportedEndpoints.insert(endpoint).inserted {
+    for endpoint in foreignEndpoints where !reportedEndpoints.contains(endpoint) {
+      reportedEndpoints.insert(endpoint)
       invocation.session.warnAfterwards(
         Warning(
           """

@@ -6,7 +6,7 @@ import ShellLanguage
 
 /// Everything that a member's configuration needs for joining, even on a newly installed machine.
 ///
-/// Only the peer URL is known. The other URLs follow the example of a member that is presumably installed alike.
+/// Only the peer URL is known. The other URLs are derived from those of an existing member, by replacing the host.
 struct JoinSettings {
   private typealias Setting = (flag: String, value: String)
   static let reload = SuggestedCommand.asRoot("systemctl daemon-reload")
@@ -21,19 +21,19 @@ struct JoinSettings {
     settings = StartSettings(for: new, named: name, in: cluster).variables.map {
       ($0.name.trimmingPrefix("ETCD_").lowercased().replacing("_", with: "-"), $0.value)
     }
-    if installation?.isKubeadm == true {
-      // kubeadm has written the rest.
+    if let installation, installation.isKubeadm {
+      // kubeadm has already written all other settings to the manifest.
       settings.removeAll { !$0.flag.hasPrefix("initial-cluster") }
       return
     }
-    // Members that share a machine have ports of their own, which no example reveals.
+    // Members that share a machine use different ports, so their URLs cannot be derived from another member's.
     guard let peer = cluster.serving.first?.member, cluster.members.count(where: { $0.host == new.host }) == 1,
       !new.peerUrls.allSatisfy(ClusterIdentity.isLocal)
     else { return }
     addURLs(of: new, like: peer.clientUrls, memberHosts: cluster.members.map(\.host))
   }
 
-  /// For a restored member, whose data already lists its cluster.
+  /// The settings for a restored member. It needs only URLs, because its data already contains the member list.
   init(forRestored member: InitialMember, from oldMembers: [Member], on installation: Installation) {
     self.installation = installation
     settings = [("initial-advertise-peer-urls", member.peerURLs.joined(separator: ","))]
@@ -49,7 +49,7 @@ struct JoinSettings {
       "listen-peer-urls": new.peerUrls, "listen-client-urls": clientURLs + loopback,
       "advertise-client-urls": clientURLs,
     ]
-    // etcd listens only at IP addresses, and a wildcard could expose it.
+    // A listen URL needs an IP address. For a host name, print a placeholder, because 0.0.0.0 could expose etcd.
     let isIPAddress = new.host.contains(":") || new.host.allSatisfy { $0.isNumber || $0 == "." }
     for (flag, fallback) in examples {
       let configured = try? EtcdURL.list(installation?.settings[flag] ?? "")
@@ -62,7 +62,7 @@ struct JoinSettings {
     }
   }
 
-  /// True if the installation lacks a URL for which etcd's default, on localhost, would not do.
+  /// True if a URL flag needs a network address but is not configured, so that etcd would default to localhost.
   var isMissingURL: Bool {
     urls.contains { flag, value in
       installation?.settings[flag] == nil
@@ -72,24 +72,23 @@ struct JoinSettings {
 
   func step(on host: String) -> ManualStep {
     let commands = installation?.settingsFile?.needsReload == true ? [Self.reload] : []
-    return ManualStep(text: "On \(host), \(instruction)", lines: lines, remarks: remarks, commands: commands)
+    let text = "On \(host), add or replace these settings in \(location):"
+    return ManualStep(text: text, lines: lines, remarks: remarks, commands: commands)
   }
 
-  /// Completes "On HOST, …".
-  var instruction: String {
-    "add or replace these settings in \(installation?.settingsFile?.path ?? "etcd's environment or flags"):"
-  }
+  /// Where the user has to put the settings.
+  var location: String { installation?.settingsFile?.path ?? "etcd's environment or flags" }
 
   /// The settings as they are written in the file.
-  var lines: [String] { (settings + urls).filter { !isElsewhere($0) }.map(line) }
+  var lines: [String] { (settings + urls).filter { !isSetOutsideFile($0) }.map(line) }
 
-  /// What to watch out for, in whole sentences.
+  /// Advice to print below the settings.
   var remarks: [String] {
     var remarks: [String] = []
     if installation?.settingsFile?.syntax == .flags {
       remarks.append("The command's last line must have no backslash.")
     }
-    let elsewhere = (settings + urls).filter(isElsewhere).map { "\($0.flag) is \(Self.quoted($0.value))" }
+    let elsewhere = (settings + urls).filter(isSetOutsideFile).map { "\($0.flag) is \(Self.quoted($0.value))" }
     if !elsewhere.isEmpty {
       remarks.append("Where the other settings are made, make sure that \(elsewhere.joined(separator: ", ")).")
     }
@@ -102,7 +101,7 @@ struct JoinSettings {
     return remarks
   }
 
-  private func isElsewhere(_ setting: Setting) -> Bool {
+  private func isSetOutsideFile(_ setting: Setting) -> Bool {
     installation?.settingsElsewhere.contains(setting.flag) == true
   }
 

@@ -17,10 +17,10 @@ struct MemberRejoin {
   let name: String
   let invocation: Invocation
 
-  /// Empty if a distribution manages the members.
+  /// The steps to perform on the new member's machine. Empty if a distribution such as k3s manages the members.
   func steps(for new: Member, in cluster: Observation) -> [ManualStep] {
     let connection = invocation.session.connection
-    // The members of a cluster are presumably installed alike.
+    // Assume that the new member is installed in the same way as the member that etch is connected to.
     let installation = connection.localConfiguration?.installation
     guard installation?.distribution == nil, let peer = cluster.serving.first else { return [] }
     let place = "On \(new.host)"
@@ -29,7 +29,7 @@ struct MemberRejoin {
     let flag = Self.movesOldData.spelling + (installation?.dataDirectory == nil ? "=DATA-DIR" : "")
     let move = invocation.etchAsRoot(
       "\(arguments: connection.argumentsOnMember(reaching: endpoint)) member replace \(name) \(syntax: flag)")
-    if installation?.isKeptRunning == true {
+    if let installation, installation.isKeptRunning {
       steps.append(
         ManualStep(text: "\(place), move any old data aside. The kubelet then starts etcd.", commands: [move]))
     } else {
@@ -56,7 +56,7 @@ struct MemberRejoin {
     if !data.exists { invocation.inform("\(data.path) has no data to move") }
     if invocation[RollingOperation.dryRun] { return invocation.inform("all checks have passed; nothing was changed") }
     try await data.replace(for: invocation)
-    if data.installation?.isKeptRunning == true {
+    if let installation = data.installation, installation.isKeptRunning {
       invocation.inform("the kubelet will start \(name) at its next attempt, within five minutes")
     } else {
       invocation.inform("now start \(name)", run: data.installation?.startCommands ?? [])
@@ -73,7 +73,9 @@ struct MemberRejoin {
     let installation = await session.connection.installationOnThisMachine()
     var path = invocation[Self.movesOldData]
     if path == Self.movesOldData.flag.valueIfOmitted {
-      path = try MemberData.configuredPath(in: installation, remedy: "pass \(Self.movesOldData.spelling)=DIR")
+      path = try MemberData.configuredPath(
+        in: installation,
+        remedy: "run this command as root on the member's machine, or pass \(Self.movesOldData.spelling)=DIR")
     }
     let data = MemberData(at: path, on: installation)
     guard data.installation != nil || data.hasEverExisted else {
@@ -90,9 +92,11 @@ struct MemberRejoin {
     let owner = stored.first { $0.id == header?.memberID }
     // All members that first started with the default peer URL share an ID. Their present URLs tell them apart.
     let isUnconfigured = stored.count == 1 && owner?.peerUrls == [RestoreFlags.defaultPeerURL]
+    func hasOwnersURL(_ member: Member) -> Bool {
+      member.peerUrls == owner?.peerUrls || data.installation?.hasAddress(among: member.peerUrls) == true
+    }
     if let current = cluster.members.first(where: { $0.id == header?.memberID }),
-      !isUnconfigured || current.peerUrls == owner?.peerUrls
-        || data.installation?.hasAddress(among: current.peerUrls) == true
+      !isUnconfigured || hasOwnersURL(current)
     {
       let remedy = "if \(name) has not been replaced yet, first run this command without \(Self.movesOldData.spelling)"
       throw data.refusal(
@@ -103,13 +107,10 @@ struct MemberRejoin {
       throw data.refusal("it is the data directory of \(other), not of \(name)", remedy: elsewhere)
     }
     let urls = data.installation?.peerURLs ?? owner?.peerUrls ?? []
-    // A member that has learned of its removal no longer lists itself.
+    // A member that has learned of its removal no longer stores its own URL, so a matching cluster ID is enough.
     let fitsAnyURL = header?.clusterID == cluster.clusterID || (urls.isEmpty && !data.exists)
-    guard
-      let new = cluster.members.first(where: {
-        $0.name.isEmpty && (fitsAnyURL || $0.peerUrls.contains(where: urls.contains))
-      })
-    else {
+    let unstarted = cluster.members.filter(\.name.isEmpty)
+    guard let new = unstarted.first(where: { fitsAnyURL || $0.peerUrls.contains(where: urls.contains) }) else {
       throw data.refusal(
         "the cluster is not waiting for a new member with this directory's peer URL",
         remedy:
@@ -132,7 +133,7 @@ struct MemberRejoin {
     if isReady || installation.settingsFile == nil { return }
     var refusal = data.refusal(
       "\(name) lacks the settings for joining, so it would fail or form a separate, empty cluster",
-      remedy: "before you repeat this command, \(settings.instruction)")
+      remedy: "before you repeat this command, add or replace these settings in \(settings.location):")
     refusal.footnote = (settings.lines.map { "    \($0)" } + settings.remarks.map { "  \($0)" }).joined(separator: "\n")
     throw refusal
   }

@@ -49,26 +49,28 @@ struct MemberReplacement {
   private var console: Console { invocation.console }
 
   static func replace(for invocation: Invocation) async throws {
-    let words = invocation.words
+    let member = invocation.words[0].text
+    let urlArgument = invocation.words.dropFirst().first
     if invocation.isGiven(MemberRejoin.movesOldData) {
-      return try await MemberRejoin(name: words[0].text, invocation: invocation).moveOldData()
+      return try await MemberRejoin(name: member, invocation: invocation).moveOldData()
     }
-    let urls = words.count > 1 ? try normalized(invocation.peerURLs(words[1].text, from: words[1])) : nil
+    let urls = try urlArgument.map { try normalized(invocation.peerURLs($0.text, from: $0)) }
     let cluster = try await RollingOperation.preflight(for: invocation, to: "replace a member")
     try invocation.checkHasMemberProcesses()
     // Two embedded nodes can't share a name, so the new one is named after its host.
     var name: String?
     if invocation.session.node.lab != nil, let urls { name = try EtcdURL(urls[0]).host }
-    let replacement = try Replacement(of: words[0].text, at: urls, named: name, in: cluster)
+    let replacement = try Replacement(of: member, at: urls, named: name, in: cluster)
     if let name, !replacement.removesFirst, replacement.new == nil, cluster.members.contains(where: { $0.name == name })
     {
       throw ShellError.badArguments(
         "a node named \(name) already exists",
-        remedy: "embedded nodes are named after their host, so use a peer URL with a different host name", at: words[1])
+        remedy: "embedded nodes are named after their host, so use a peer URL with a different host name",
+        at: urlArgument)
     }
     // Resume by name if possible, because the replacement gets a new ID.
-    let word = replacement.old.map(cluster.commandArgument(for:)) ?? words[0].text
-    let original = ResumeCommand(command: .memberReplace, arguments: [word] + words.dropFirst().map(\.text))
+    let word = replacement.old.map(cluster.commandArgument(for:)) ?? member
+    let original = ResumeCommand(command: .memberReplace, arguments: [word] + invocation.words.dropFirst().map(\.text))
     try await MemberReplacement(invocation: invocation, replacement: replacement, original: original).run(
       after: cluster)
   }
@@ -121,7 +123,7 @@ struct MemberReplacement {
     guard replacement.needsStarting else { return preflight }
     let cluster = await invocation.examiner(through: invocation.etcd).comparingData(in: preflight)
     try Task.checkCancellation()
-    // A learner that was already added gets the data whether or not etch waits for it, so a warning has to do.
+    // A learner that was already added gets the data whether or not etch waits for it, so refusing would not help.
     guard replacement.new == nil, let hazard = Diagnosis(cluster).hazard(before: .add(replacing: replacement.old))
     else { return cluster }
     throw ShellError(
@@ -191,7 +193,7 @@ struct MemberReplacement {
     operation.resumePoint = RollingOperation.ResumePoint(command: original)
     if let old = replacement.old, replacement.removesFirst { try await prepare(for: .remove(old), on: operation) }
     if replacement.new == nil { try await prepare(for: .add(replacing: replacement.old), on: operation) }
-    // Between the removal and the addition, the cluster has no record of the member's name or URL.
+    // Don't stop between the removal and the addition, when the cluster has no record of the member's name or URL.
     return try await withoutInterruption { interruption in
       if let old = replacement.old, replacement.removesFirst {
         try await remove(old, on: operation, unless: interruption)
@@ -214,7 +216,7 @@ struct MemberReplacement {
     if let old = replacement.old, replacement.removesFirst { changes.append("removed the old \(old.title)") }
     if replacement.new == nil { changes.append("added the new \(name) as a learner") }
     let isRemovalPending = replacement.old != nil && !replacement.removesFirst
-    // If the promotion has succeeded by then, `member replace` would start over, whereas `member add` just finishes.
+    // Prefer to resume with `member add`. If the member is already promoted, `member replace` would replace it again.
     return RollingOperation.ResumePoint(
       done: changes.isEmpty ? nil : changes.joined(separator: " and "),
       command: isRemovalPending ? original : replacement.addition)
@@ -233,14 +235,14 @@ struct MemberReplacement {
   }
 
   private func remove(_ old: Member, on operation: RollingOperation, unless interruption: Latch) async throws {
-    try await changeMembership(on: operation, avoiding: old.id, unless: interruption) {
-      !$0.members.contains { $0.id == old.id }
+    try await changeMembership(on: operation, avoiding: old.id, unless: interruption) { cluster in
+      !cluster.members.contains { $0.id == old.id }
     } by: { endpoint in
       _ = try await operation.etcd.call(RPCs.memberRemove, .with { $0.id = old.id }, at: endpoint)
     }
     operation.report("removed \(old.title) with ID \(memberText(old.id))", ["removed": .text(memberText(old.id))])
     guard let lab = operation.lab else { return }
-    // A node that is paused or cut off doesn't learn of its removal.
+    // A node that is paused or cut off doesn't learn of its removal, so it has to be killed.
     let killDeadline = ContinuousClock.now + .seconds(1)
     while let node = lab.members.first(where: { $0.id == old.id }) {
       if node.condition == .paused || .now > killDeadline { try? await lab.perform(.kill(node.name)) }
@@ -276,7 +278,7 @@ struct MemberReplacement {
         return cluster.unavailableVotersText() ?? "no member is responding"
       }
       if isApplied(cluster) { return nil }
-      if !isAccepted, interruption?.isSet == true { throw CancellationError() }
+      if !isAccepted, let interruption, interruption.isSet { throw CancellationError() }
       do {
         if !isAccepted { try await call(endpoint) }
         isAccepted = true
@@ -327,7 +329,7 @@ struct MemberReplacement {
     console.writeErrorLine("start \(name) on \(new.host) with an empty data directory and these settings:")
     let lines = settings.lines(for: invocation.audience)
     invocation.reportRow(["settings": .texts(settings.assignments)]) { lines.forEach(console.writeLine) }
-    // With -w json, the document ends only after the member has started. `writeErrorLine` would wrap these lines.
+    // JSON output is complete only after the member has started, so also print the settings, unwrapped, to stderr.
     if invocation.format == .json { for line in lines { console.writeError(line + "\n") } }
     console.flush()
   }

@@ -43,6 +43,7 @@ extension Command {
 }
 
 private struct RestartOptions: CommandOptions {
+  /// The number of member arguments before `--`.
   let nameCount: Int
   let program: [String]
 
@@ -89,14 +90,15 @@ private struct MemberRestart {
       } step: { member, now in
         let remaining = members.filter { $0 != member && !done.contains($0) }
         let before = done.isEmpty ? "" : "restarted \(done.titles); "
+        let isManual = program.isEmpty && operation.lab == nil
         let progress =
-          program.isEmpty && operation.lab == nil
+          isManual
           ? "asked you to restart \(member.title); no completed restart was seen"
           : "began restarting \(member.title), which may still be down"
         operation.resumePoint?.done = before + progress
         let recovery = try await restart(member, after: now, isLast: remaining.isEmpty, on: operation)
         done.append(member)
-        // Restarting a member that is down risks nothing, so that repair is not delayed.
+        // Skip the stability checks if another member is down, because restarting that member risks nothing.
         guard let recovery, remaining.allSatisfy(recovery.works) else { return }
         operation.resumePoint?.done = "restarted \(done.titles)"
         do {
@@ -123,7 +125,7 @@ private struct MemberRestart {
     return invocation[Self.watchTime]
   }
 
-  /// Nil if no member remains, because a command without members would restart all of them.
+  /// How to resume with the remaining members. Nil if none remain, because a bare `member restart` restarts them all.
   private func resumePoint(done: [Member], remaining: [Member], _ cluster: Observation) -> RollingOperation.ResumePoint?
   {
     if remaining.isEmpty { return nil }
@@ -254,7 +256,7 @@ private struct MemberRestart {
     }
     let recovered = try await operation.wait(for: member) { now in
       guard now.isBack(member) else { return "\(member.title) \(now.state(of: member))" }
-      // Nil if the metrics are unavailable.
+      // `hasNewStartTime` is nil if the metrics are unavailable.
       let hasNewStartTime = before.flatMap { now.probe(of: member)?.isRestarted(since: $0) }
       if hasNewStartTime ?? wasDown.isSet { return nil }
       var reason = "\(member.title) has not restarted"
@@ -347,7 +349,7 @@ private struct MemberRestart {
 }
 
 extension Member {
-  /// Client URLs are often `localhost`, but a peer URL has to work from other machines.
+  /// The host in the member's peer URL. Client URLs are not used, because they are often `localhost`.
   var host: String { peerUrls.lazy.compactMap { try? EtcdURL($0).host }.first ?? "" }
 }
 

@@ -42,7 +42,7 @@ struct ResumeCommand {
 
   private func inheritedGlobalFlags(from invocation: Invocation) -> [String] {
     var words: [String] = []
-    // The session adds its own timeout together with the connection flags.
+    // Omit the session's timeout, which is added with the connection flags when the suggestion is printed.
     let sessionTimeout = invocation.session.connection.commandTimeout
     if let timeout = invocation.given(GlobalFlags.commandTimeout), timeout != sessionTimeout {
       words += [GlobalFlags.commandTimeout.spelling, GoValue.text(timeout)]

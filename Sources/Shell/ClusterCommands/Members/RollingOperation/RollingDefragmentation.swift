@@ -12,6 +12,7 @@ struct RollingDefragmentation {
     "the cluster needs every member for quorum, so it will be unavailable during each defragmentation"
 
   private let plan: DefragmentationPlan
+  /// True if the cluster may be unavailable while a member is being defragmented.
   private let acceptsPause: Bool
 
   init(_ plan: DefragmentationPlan, acceptsPause: Bool) {
@@ -43,7 +44,7 @@ struct RollingDefragmentation {
     try checkIsComplete(plan, cluster)
   }
 
-  /// Exit status 0 means that every member was defragmented, except for learners, which etcd can't defragment.
+  /// Throws if a voting member was skipped. Learners don't count, because etcd can't defragment them.
   private static func checkIsComplete(_ plan: DefragmentationPlan, _ cluster: Observation) throws(ShellError) {
     let missed = plan.skippedMembers.filter { !$0.isLearner }
     if missed.isEmpty { return }
@@ -118,7 +119,7 @@ struct RollingDefragmentation {
       plan.members, action: RollingStep.defragment, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() },
       step: step)
 
-    // Members that seemed to need no defragmentation can now be compared with one that has just had it.
+    // Some members seemed to be defragmented already. Verify this against the size of a freshly defragmented member.
     let cluster = await operation.observe()
     let larger = plan.probablyDefragmented.filter {
       !DefragmentationPlan.isAsSmall(cluster.probe(of: $0)?.size ?? .max, as: defragmentedSize)

@@ -46,8 +46,8 @@ extension RollingOperation {
     }
   }
 
-  /// Any user can begin an operation, for example by compacting, but only root can finish it. HashKV also requires
-  /// root, and for a future revision it returns without doing any work.
+  /// Throws unless the user has the root role, so that an operation doesn't fail halfway. The test is a HashKV request,
+  /// which requires that role and does no work for a future revision.
   static func checkIsRoot(_ invocation: Invocation, to action: String, at endpoint: String? = nil) async throws {
     do throws(EtcdError) {
       _ = try await invocation.etcd.call(RPCs.hashKV, .with { $0.revision = .max }, at: endpoint)
@@ -83,14 +83,13 @@ extension RollingOperation {
   static func refusal(to action: String, because obstacle: String, _ cluster: Observation) -> ShellError {
     var cause = obstacle
     if let absences = cluster.unavailableVotersText() { cause += ": \(absences)" }
-    return ShellError(
-      "cannot \(action) now", cause: cause,
-      remedy: remedyForUnhealthyCluster)
+    return ShellError("cannot \(action) now", cause: cause, remedy: remedyForUnhealthyCluster)
   }
 }
 
 extension Invocation {
-  /// Precedes the question that a person is asked. A correct script may work through one follower, so it is a note.
+  /// Tells the user if etch cannot verify that the cluster keeps quorum without one of the members. This is a note
+  /// instead of a warning, because a script may deliberately connect to just one follower.
   func noteUnverifiedQuorum(without members: [Member], in cluster: Observation) throws(ShellError) {
     guard let doubt = members.compactMap(cluster.doubt(aboutStopping:)).first else { return }
     try session.notePossibleMistake(Warning(doubt, remedy: "to check, add the leader's address to --endpoints"))

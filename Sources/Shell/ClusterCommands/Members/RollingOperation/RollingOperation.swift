@@ -42,7 +42,7 @@ final class RollingOperation: Sendable {
     var client: ClusterClient
     /// The members whose failure stops the operation: those that worked at the start, and those already processed.
     var requiredMembers: [Member]
-    /// Preferred as the next leader, so that leadership moves only once.
+    /// The members already processed. They are preferred as the next leader, so that leadership moves only once.
     var processedIDs: Set<UInt64> = []
     var resumePoint: ResumePoint?
     var lastObservation: Observation
@@ -136,18 +136,18 @@ final class RollingOperation: Sendable {
     }
     if let done = resumePoint?.done {
       if session.mode == .script, session.settings.showsFrames {
-        // A frame has no field for the progress, so programs read it from `cause`.
+        // The machine-readable result has no field for the progress, so the progress goes into `cause`.
         failure = ShellError(any: invocation.failure(failure, leaving: done))
       } else {
         failure.footnote = "  done:   \(done)"
       }
     }
-    // Only a script prints the error of an interrupted command.
+    // Outside scripts, the shell doesn't print the error of an interrupted command, so print it here.
     if Task.isCancelled, session.mode != .script { invocation.console.writeErrorLine("\n" + session.describe(failure)) }
     return failure
   }
 
-  /// Empty if one of the user's endpoints belongs to a working voter that the operation is not taking down.
+  /// The endpoints for the resume command. Empty if the user's own endpoints still reach a voter that stays up.
   private var endpointsForResuming: [String] {
     let state = state.withLock { $0 }
     if state.client.discovered.isEmpty { return [] }
@@ -194,19 +194,19 @@ final class RollingOperation: Sendable {
   {
     state.withLock { $0.currentMemberID = step.member?.id }
     let start = ContinuousClock.now
-    let patience = min(timeLimit, Self.settlingTime)
-    var deadline = start + patience
+    let gracePeriod = min(timeLimit, Self.settlingTime)
+    var deadline = start + gracePeriod
     var progress = WaitProgress(on: invocation.console)
     while true {
       let cluster = try await examine(before: step)
       let diagnosis = Diagnosis(cluster)
       if let reason = try reasonToDelay(step, diagnosis, waited: .now - start) {
-        deadline = .now + patience
+        deadline = .now + gracePeriod
         try await progress.pause(showing: reason)
         continue
       }
       let processedIDs = state.withLock { $0.processedIDs }
-      // Once a member has been processed, the failure of the next one may be a consequence, so it counts too.
+      // Only the first member may be down before its step. A later failure may have been caused by the operation.
       let exempt = processedIDs.isEmpty ? step.member : nil
       let failures = describeFailures(in: cluster, except: exempt) { !cluster.works($0) }
       var reasonToWait: String
@@ -241,7 +241,7 @@ final class RollingOperation: Sendable {
     return cluster.withHashes(from: initialObservation)
   }
 
-  /// Nil if the diagnosis allows the step now. Throws if waiting any longer is pointless.
+  /// Returns why the step has to wait, or nil if it may run now. Throws if waiting any longer is pointless.
   private func reasonToDelay(_ step: RollingStep, _ diagnosis: Diagnosis, waited: Duration) throws(ShellError)
     -> String?
   {
@@ -340,7 +340,9 @@ final class RollingOperation: Sendable {
   }
 
   /// Allows a member to go down without stopping the operation.
-  func stopRequiring(_ member: Member) { state.withLock { $0.requiredMembers.removeAll { $0.id == member.id } } }
+  func stopRequiring(_ member: Member) {
+    state.withLock { state in state.requiredMembers.removeAll { $0.id == member.id } }
+  }
 
   /// Waits until all required members work. Otherwise, a failure during the last step would go unnoticed.
   func waitForRequiredMembers() async throws {

@@ -15,7 +15,7 @@ struct WaitProgress {
   init(on console: Console) { self.console = console }
 
   mutating func pause(showing reason: String) async throws {
-    // A reason that lasts for only one poll isn't worth a line. Its numbers, such as a lag, may change meanwhile.
+    // Print a reason only if it lasts for two polls. The comparison ignores numbers, such as a changing lag.
     let reasonWithoutNumbers = reason.filter { !$0.isNumber }
     let persists = reasonWithoutNumbers == previousReasonWithoutNumbers
     previousReasonWithoutNumbers = reasonWithoutNumbers
