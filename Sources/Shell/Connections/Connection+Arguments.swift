@@ -2,7 +2,7 @@ import GoText
 import ShellFlags
 
 extension Connection {
-  /// The command-line arguments with which another process makes the same connection. They contain no password or token.
+  /// The command-line arguments with which another process makes the same connection, without any password or token.
   ///
   /// - Parameter otherEndpoints: empty to keep this connection's endpoints.
   package func arguments(replacingEndpointsWith otherEndpoints: [String] = []) -> [String] {
@@ -17,7 +17,7 @@ extension Connection {
     return contextArguments + flags.joined()
   }
 
-  /// The same for a process on a member's machine, which needs no SSH and has none of this user's contexts.
+  /// The connection arguments for a process on a member's machine, which needs no SSH and lacks this user's contexts.
   package func argumentsOnMember(reaching endpoint: String) -> [String] {
     var connection = self
     connection.sshDestination = nil

@@ -9,8 +9,8 @@ extension Connection {
   /// The cluster ID is not known yet, so a certificate from the configured CA has to identify the member.
   ///
   /// - Parameters:
-  ///   - onlyChecksHealth: if true, any failure of the host's member counts, and it is enough that the other member
-  ///     lists one of the configured members.
+  ///   - onlyChecksHealth: if true, falls back after any failure of the host's member. An unverified member is then
+  ///     accepted too, if its member list includes one of the configured members.
   ///   - storedMembers: lists the members in a database file.
   package mutating func fallBackToAnotherMember(
     onlyChecksHealth: Bool = false, storedMembers: (String) -> [Member], reportingTo console: Console
@@ -41,7 +41,7 @@ extension Connection {
       localConfiguration?.fallbackEndpoints = endpoints
       return
     }
-    // In a longer session, these results would become outdated.
+    // Cache the failures only for a single health check. In a longer session, they would become outdated.
     guard onlyChecksHealth else { return }
     for case (let other, .down(let failure)) in zip(others, results) {
       localConfiguration?.failedGuesses[other] = failure
@@ -54,7 +54,7 @@ extension Connection {
     case unknown
   }
 
-  /// Sends no password or token.
+  /// Checks whether a member responds. The endpoint may be a wrong guess, so no password or token is sent.
   private func probe(_ endpoint: String, _ console: Console) async -> ProbeResult {
     var connection = self
     connection.endpoints = [endpoint]

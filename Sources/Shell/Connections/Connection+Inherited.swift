@@ -15,7 +15,7 @@ private struct InheritedFlags: SocketMessage {
 extension Connection {
   package static let inheritedVariable = "ETCH_CONNECTION"
 
-  /// Serves the flags for this connection, including its password. Returns nil if the endpoints are all that it needs.
+  /// Opens a socket that serves this connection's flags and password. Returns nil if the child needs only endpoints.
   package func makeSocket(endpoints: [String]) throws(ShellError) -> PrivateSocket? {
     // The program may change its working directory. Links are kept, because certificates are rotated through them.
     func absolute(_ path: String) -> String {
@@ -47,7 +47,7 @@ extension Connection {
       inherited.all(GlobalFlags.endpoints) == flags.all(GlobalFlags.endpoints)
     else { return }
     try apply(inherited)
-    // The parent's user would take precedence over the one that the certificate names.
+    // If the child has its own certificate, drop the parent's user, which would override the certificate's user.
     if let certificate = flags.given(GlobalFlags.certificateFile),
       PosixDisk.withoutLinks(certificate) != certificateFile.map(PosixDisk.withoutLinks)
     {

@@ -14,7 +14,7 @@ extension Connection {
     localSource != nil && (endpoints.isEmpty || endpoints == localConfiguration?.endpoints)
   }
 
-  /// Empty if the endpoints lead elsewhere, because members of different clusters can have the same ID.
+  /// The configured metrics URLs. Empty if the endpoints belong to another cluster, which may reuse the member IDs.
   package var metricsURLs: [String] {
     guard let localConfiguration,
       ClusterIdentity(addresses: endpoints).mayBe(ClusterIdentity(addresses: localConfiguration.urls))
@@ -38,7 +38,7 @@ extension Connection {
       "--local and the file name must be joined by an equals sign", remedy: "use `--local=\(word.shown)`", at: word)
   }
 
-  /// Discards the endpoints and certificates from environment variables, a context or the previous cluster.
+  /// Applies `--local`. Discards any endpoints and certificates from variables, a context or the previous cluster.
   mutating func setLocalSource(_ value: String) throws(ShellError) {
     if value.isEmpty {
       throw .badArguments(
@@ -57,7 +57,7 @@ extension Connection {
     impliedFlags.removeAll { $0.first != "--\(GlobalFlags.ssh.flag.name)" }
   }
 
-  /// Fills in what the flags have left open, and says which files were used.
+  /// Reads the configuration for `--local`, fills in the settings that no flag specifies, and prints the files used.
   mutating func readLocalConfiguration(reportingTo console: Console) async throws {
     guard let source = expandedLocalSource, localConfiguration == nil else { return }
     var search = ConfigurationSearch(reader: LocalFileReader(), root: localRoot)
@@ -86,14 +86,15 @@ extension Connection {
     if given != (user, password) { credentialSource = .configuration }
   }
 
-  /// Shells don't expand a tilde after `--local=`. Commands on an SSH host start in the home directory.
+  /// `localSource` with a leading tilde expanded, which shells don't do after `--local=`. For an SSH host, the tilde
+  /// becomes `.`, because remote commands start in the home directory.
   private var expandedLocalSource: LocalConfiguration.Source? {
     guard case .file(let path) = localSource, path.hasPrefix("~/") else { return localSource }
     let localPath = String(decoding: HomePath.expanded(Array(path.utf8)), as: UTF8.self)
     return .file(sshDestination == nil ? localPath : "." + path.dropFirst())
   }
 
-  /// Only what tells a command on files how this machine's member is installed.
+  /// A connection for offline commands, with only the settings that locate this machine's etcd configuration.
   package var forCommandOnFiles: Connection {
     var connection = Connection()
     connection.localRoot = localRoot
@@ -110,7 +111,7 @@ extension Connection {
     return try? await search.cluster(in: source ?? .knownLocations)
   }
 
-  /// Briefly asks the members in this machine's configuration, and some others, without sending a password.
+  /// Probes `members` and the members in this machine's configuration, with a short timeout and without a password.
   package func serversOfThisMachine(including members: [Member], reportingTo console: Console) async -> [ServerSummary]
   {
     var connection = Connection()
@@ -130,7 +131,7 @@ extension Connection {
     usesConfiguredEndpoints && endpoints.count == 1 && localConfiguration?.storedMembers.count != 1
   }
 
-  /// The machine of `--local`; nil if the endpoints may lead to another cluster.
+  /// Describes the machine whose configuration `--local` has read; nil if the endpoints may lead to another cluster.
   ///
   /// - Parameter storedMembers: lists the members in a database file.
   package func localHost(storedMembers: @escaping @Sendable (String) -> [Member]) -> LocalHost? {

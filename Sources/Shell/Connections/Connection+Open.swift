@@ -9,7 +9,7 @@ import ShellTerminal
 extension RemoteEtcd: RemoteReader {}
 
 extension Connection {
-  /// Returns the same connection with its user's password, which is read if it wasn't given, as etcdctl does.
+  /// Returns a copy that has the user's password. Like etcdctl, prompts for the password if none was given.
   ///
   /// - Parameter isInputTaken: whether standard input belongs to the command, so that only a terminal can be asked.
   package func withPassword(isInputTaken: Bool) throws(ShellError) -> Connection {
@@ -76,7 +76,8 @@ extension Connection {
     if isDialTimeoutExplicit, !followsEtcdctl { configuration.startupDeadline = .now + dialTimeout }
     if reportsProblems {
       configuration.waitObserver = RemoteEtcd.WaitObserver { failure in
-        console.writeErrorLine(failure.map { "waiting: \($0.message): \($0.cause ?? "")" } ?? "connected")
+        guard let failure else { return console.writeErrorLine("connected") }
+        console.writeErrorLine("waiting: \(failure.message): \(failure.cause ?? "")")
       }
       configuration.userIsIgnored = { [followsEtcdctl] in
         console.writeErrorLine(followsEtcdctl ? Self.etcdctlWarning() : Connection.authenticationIsDisabled)

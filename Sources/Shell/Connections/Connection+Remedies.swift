@@ -26,16 +26,19 @@ extension Connection {
   }
 
   private func remedyForStoppedMember(at endpoint: String) -> String? {
-    let start = "start etcd on \(hostName) after checking its log and that its unit or manifest is in place"
+    let alternative: String
     if let url = localConfiguration?.otherMemberURLs().first {
       let action = isAtPrompt ? "type `connect \(url)`" : "add `--endpoints \(url)`"
-      return "\(start), or \(action) to try another member"
+      alternative = "\(action) to try another member"
+    } else {
+      guard ClusterIdentity.isLocal(endpoint) else { return nil }
+      alternative = "use --local on another node of the cluster"
     }
-    guard ClusterIdentity.isLocal(endpoint) else { return nil }
-    return "\(start), or use --local on another node of the cluster"
+    return
+      "start etcd on \(hostName) after checking its log and that its unit or manifest is in place, or \(alternative)"
   }
 
-  /// With `--ssh`, people pass the paths that they would use on the host.
+  /// Explains a common mistake with `--ssh`: passing TLS file paths that exist only on the remote host.
   func explainMissingTLSFile(in error: inout ShellError) {
     let files = [caFile, certificateFile, keyFile].compactMap(\.self)
     guard let sshHost, let missing = files.first(where: { !$0.isEmpty && !LocalFileReader.mayExist($0) }) else {

@@ -9,7 +9,7 @@ extension Connection {
   /// The value of `--ssh` that selects a direct connection, like `ProxyJump none` in ssh's own configuration.
   static let noSSH = "none"
 
-  /// The destination without its user, who makes no difference to which cluster is reached.
+  /// The SSH destination without the user name, which doesn't affect which cluster is reached.
   package var sshHost: String? {
     sshDestination?.trimmingPrefix("ssh://").split(separator: "@").last.map(String.init)
   }
@@ -30,7 +30,7 @@ extension Connection {
     if credentialSource == .configuration { dropCredentials() }
   }
 
-  /// - Parameter newEndpoints: empty for the host's own etcd, which `--local` then looks up again.
+  /// Replaces the endpoints. An empty list selects the host's own etcd, which `--local` then looks up again.
   package mutating func retarget(to newEndpoints: [String]) {
     endpoints = newEndpoints
     guard endpoints.isEmpty else { return }
@@ -54,7 +54,7 @@ extension Connection {
   /// What is known about the cluster without contacting it.
   package var clusterIdentity: ClusterIdentity {
     let authorities = localConfiguration?.authorities ?? []
-    // A read-only context must still be recognised.
+    // After a fallback to another member, keep the original endpoints too, so that a read-only context still matches.
     if let localConfiguration, endpoints == localConfiguration.fallbackEndpoints {
       return ClusterIdentity(
         addresses: localConfiguration.endpoints + endpoints, sshHost: sshHost, configuration: localArgument,

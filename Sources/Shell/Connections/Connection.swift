@@ -7,32 +7,32 @@ import ShellLanguage
 package struct Connection: Sendable, Equatable {
   /// Empty if neither the flag nor the variable was given.
   package var endpoints: [String] = [] { didSet { if endpoints != oldValue { roster = nil } } }
-  /// The members to fail over to when these endpoints fail. Only a prompt has one.
+  /// The members to fail over to when these endpoints fail. Set only for an interactive session.
   package var roster: MemberRoster?
-  /// Decides whether a remedy names a command or a flag.
+  /// True in an interactive session, where remedies suggest commands instead of flags.
   package private(set) var isAtPrompt = false
-  /// The name of the `context` that the endpoints come from, and what marks its cluster.
+  /// The name of the context (a saved set of connection settings) that the endpoints come from.
   package var context: String? { didSet { if context == nil { color = nil } } }
   /// The context that this connection began with, even if its endpoints have been replaced since.
   private(set) var baseContext: String?
   /// The flags that a suggested command needn't repeat, because the context or a default supplies them.
   var impliedFlags: [[String]] = []
-  /// The name of the context, if sessions on its cluster begin read-only. `--endpoints` beside `--context` leaves it.
+  /// The name of the context, if it is read-only. Unlike `context`, this is kept when `--endpoints` overrides it.
   package var readOnlyContext: String?
-  /// The background of the cluster's name at the prompt.
+  /// The background color of the cluster's name at the prompt.
   package var color: ClusterColor?
   /// Where to look up the endpoints, if they aren't given.
   package var discovery = ServiceDiscovery()
   var acceptsPlaintextDiscovery = true
   /// The value of `--ssh`.
   package internal(set) var sshDestination: String?
-  /// Nil until the connection is used, so that the definition of a context doesn't keep ssh running.
+  /// The SSH tunnel. It is opened on first use, so that merely defining a context doesn't keep ssh running.
   package internal(set) var tunnel: SSHTunnel?
   /// The value of `--local`.
   package var localSource: LocalConfiguration.Source?
-  /// Nil until the configuration has been read.
+  /// The settings that `--local` has found; nil until they have been read.
   package internal(set) var localConfiguration: LocalConfiguration?
-  /// The directory that stands for `/` in the paths that `--local` reads. Nothing is found until the program sets it.
+  /// The root directory for the paths that `--local` reads. With the default value, no file is found.
   package var localRoot = "/dev/null"
   package var caFile: String?
   package var certificateFile: String?
@@ -57,8 +57,8 @@ package struct Connection: Sendable, Equatable {
   package var isDebugging = false
   /// True if the program runs under the name etcdctl. The first command then waits for a server to start.
   package var followsEtcdctl = false
-  /// Reports on standard error if a command waits for a connection, or if the server ignores the user. The prompt
-  /// reports the first anyway, and `login` the second.
+  /// Whether to report on standard error that a command is waiting for a connection, or that authentication is
+  /// disabled. The prompt and `login` have their own messages for these cases.
   package var reportsProblems = false
 
   package enum CredentialSource: Sendable, Equatable {
@@ -111,15 +111,15 @@ package struct Connection: Sendable, Equatable {
 
   /// Splits a list of endpoints at its commas. Ignores spaces and quotes around each.
   package static func endpoints(in text: String) -> [String] {
-    let isAround: (Character) -> Bool = { $0.isWhitespace || $0 == "\"" || $0 == "'" }
+    let isPadding: (Character) -> Bool = { $0.isWhitespace || $0 == "\"" || $0 == "'" }
     return text.split(separator: ",").compactMap { part in
-      guard let first = part.firstIndex(where: { !isAround($0) }), let last = part.lastIndex(where: { !isAround($0) })
+      guard let first = part.firstIndex(where: { !isPadding($0) }), let last = part.lastIndex(where: { !isPadding($0) })
       else { return nil }
       return String(part[first...last])
     }
   }
 
-  /// The same connection for a prompt, with an empty roster.
+  /// Returns a copy for an interactive session, which tracks the cluster's members so that it can fail over.
   package func followingMembers() -> Connection {
     var connection = self
     connection.roster = MemberRoster()
@@ -131,8 +131,8 @@ package struct Connection: Sendable, Equatable {
     !endpoints.isEmpty || !discovery.domain.isEmpty || localSource != nil || sshDestination != nil
   }
 
-  /// Returns the same connection with the endpoints looked up, if it has a domain for that. They replace those given,
-  /// as in etcdctl.
+  /// Returns a copy with the endpoints from the SRV records of the discovery domain, if one is set. As in etcdctl,
+  /// they replace any endpoints that were given.
   package func withDiscoveredEndpoints() async throws -> Connection {
     if discovery.domain.isEmpty { return self }
     var found = self
@@ -152,7 +152,7 @@ package struct Connection: Sendable, Equatable {
     return found
   }
 
-  /// Only the timeouts, without the endpoints and everything that identifies this client.
+  /// Returns a copy with only the timeouts and reporting options: no endpoints, certificates or credentials.
   package func withoutCredentials() -> Connection {
     var connection = Connection()
     connection.dialTimeout = dialTimeout
@@ -166,7 +166,7 @@ package struct Connection: Sendable, Equatable {
     return connection
   }
 
-  /// Reads etcdctl's notation, in which the password may follow the first colon.
+  /// Sets the user from etcdctl's notation, `NAME` or `NAME:PASSWORD`.
   package mutating func setUser(_ text: String) {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     if parts[0] != user, isPasswordOfUser { password = nil }
@@ -179,8 +179,8 @@ package struct Connection: Sendable, Equatable {
     }
   }
 
-  /// Adds the password from the variables if the context has none, unless it belongs to another user. A context uses
-  /// nothing else from the variables, because their endpoints, certificates and users belong to other nodes.
+  /// Copies the password from the ETCDCTL_ variables if this connection has none, unless they name a different user.
+  /// Nothing else is copied, because the variables may describe another cluster.
   package mutating func takePassword(from variables: Connection) {
     guard password == nil, let user, variables.user == nil || variables.user == user else { return }
     password = variables.password

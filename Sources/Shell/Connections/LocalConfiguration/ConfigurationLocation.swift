@@ -2,17 +2,17 @@ import Diagnosis
 
 /// A file in which a distribution keeps etcd's settings.
 struct ConfigurationLocation {
-  /// Nil for a file that only the user has named.
+  /// The distribution's name, for messages; nil for a non-standard path from `--local=FILE`.
   var distribution: String?
   var path: String
-  /// The settings of a distribution that stores none. The file then only shows that the distribution is installed.
+  /// Built-in settings for a distribution without a settings file. `path` then only shows that it is installed.
   var fixedFlags: [String: String]?
   var mounts: [Mount] = []
-  /// True if a service reads the file, which may set nothing. It stands for itself only if no unit takes its place.
+  /// True for a service's environment file. It may be empty, and a systemd unit takes precedence over it.
   var isEnvironmentFile = false
-  /// True if the file stays behind when the machine moves to another configuration.
+  /// True if the file may be left over from an earlier setup of the machine.
   var mayBeStale = false
-  /// Nil if the file says nothing about a member on this machine.
+  /// What starts and stops the member, if the location alone determines that.
   var manager: Installation.Manager?
   /// For the manifest of a stopped pod, its path while the pod runs.
   var runningPath: String?
@@ -72,7 +72,7 @@ struct ConfigurationLocation {
     Self(distribution: "Debian package", path: "/etc/default/etcd", isEnvironmentFile: true),
   ]
 
-  /// The places of a unit, in order of precedence.
+  /// The possible locations of a systemd unit, in order of precedence.
   static func units(named name: String = etcdUnit, under root: String) -> [Self] {
     SystemdUnit.searchPath.map { Self(distribution: "systemd", path: "\(root)\($0)/\(name)") }
   }

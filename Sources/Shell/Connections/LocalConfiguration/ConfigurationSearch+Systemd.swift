@@ -9,15 +9,15 @@ extension ConfigurationSearch {
     }
   }
 
-  /// Nil if there is no unit, or if it is masked by an empty file or a link to /dev/null.
+  /// Reads the configuration of etcd.service or etch.service. Returns nil if the unit is missing or masked.
   ///
   /// - Parameter files: the contents of ``unitLocations``.
   mutating func service(in files: [HostFile]) async throws -> ConfiguredCluster? {
     func unit(named name: String) -> (ConfigurationLocation, HostFile)? {
-      guard let found = zip(unitLocations, files).first(where: { $0.path.hasSuffix(name) && !$1.isMissing }),
-        case .regular(let bytes, _) = found.1, !bytes.isEmpty
+      guard let (location, file) = zip(unitLocations, files).first(where: { $0.path.hasSuffix(name) && !$1.isMissing }),
+        case .regular(let bytes, _) = file, !bytes.isEmpty
       else { return nil }
-      return found
+      return (location, file)
     }
     var chosen = unit(named: ConfigurationLocation.etcdUnit)
     if let etch = unit(named: ConfigurationLocation.etchUnit), try await isEtchInUse(besideEtcd: chosen != nil) {
@@ -27,12 +27,13 @@ extension ConfigurationSearch {
     return try await cluster(at: location, in: file)
   }
 
-  /// etch's package always has the unit, but systemd creates its data directory only when it first starts.
+  /// Whether the machine runs etch.service. The package always installs that unit, so it must also be enabled or have
+  /// a data directory. If etcd.service exists too, etch.service must be the only enabled one.
   private func isEtchInUse(besideEtcd: Bool) async throws -> Bool {
-    let signs = try await reader.paths(matching: [
+    let evidence = try await reader.paths(matching: [
       "\(root)/etc/systemd/system/*.wants/etc[dh].service", "\(root)/var/lib/etch",
     ])
-    let names = signs.map(Self.fileName)
+    let names = evidence.map(Self.fileName)
     guard besideEtcd else { return names.contains { $0 != ConfigurationLocation.etcdUnit } }
     return names.contains(ConfigurationLocation.etchUnit) && !names.contains(ConfigurationLocation.etcdUnit)
   }
@@ -70,10 +71,10 @@ extension ConfigurationSearch {
     return file
   }
 
-  /// They apply in order of name, whatever their directory. Of two with one name, the first in the search path wins.
+  /// The unit's drop-in files, sorted by file name. If two have the same name, the first in the search path wins.
   private func dropIns(ofUnitAt path: String) async throws -> [String] {
     let directories = SystemdUnit.searchPath.map { root + $0 } + [PosixDisk.folder(of: path)]
-    // Those in service.d apply to all services.
+    // Drop-ins in service.d apply to all services.
     let patterns = [Self.fileName(of: path), "service"].flatMap { name in directories.map { "\($0)/\(name).d/*.conf" } }
     let paths = try await reader.paths(matching: patterns)
     return Dictionary(grouping: paths, by: Self.fileName).sorted { $0.key < $1.key }.map { $0.value[0] }

@@ -33,12 +33,14 @@ struct ConfigurationSearch {
     do { service = try await self.service(in: files.suffix(unitLocations.count)) } catch { unitFailure = error }
     let runsEtch = service?.installation?.manager == .systemd(unit: ConfigurationLocation.etchUnit)
     var clusters: [ConfiguredCluster] = []
-    for (location, file) in found where !found.contains(where: { $0.0.path == location.runningPath }) {
+    for (location, file) in found {
+      let hasRunningManifest = found.contains { other, _ in other.path == location.runningPath }
+      if hasRunningManifest { continue }
       if runsEtch, location.isEnvironmentFile { continue }
       let isReadBySystemd = location.isEnvironmentFile && service?.files.contains(location.path) == true
       clusters.append(try await cluster(at: location, in: file, isReadBySystemd: isReadBySystemd))
     }
-    // A unit that can't be read must not hide a file that leads to a cluster.
+    // An unreadable unit is an error only if no other file describes a cluster.
     if let unitFailure, clusters.allSatisfy(\.isFallback) { throw unitFailure }
     service?.add(to: &clusters)
     if !clusters.allSatisfy(\.isFallback) { clusters.removeAll(where: \.isFallback) }
@@ -62,7 +64,8 @@ struct ConfigurationSearch {
     return cluster
   }
 
-  /// The kubelet reads every file in its directory, even a backup. Over SSH, the search would delay each connection.
+  /// Finds other manifests for the same member, such as backup copies, which the kubelet would also run. The search is
+  /// skipped over SSH, where it would delay each connection.
   private mutating func duplicateManifests(of installation: Installation?) async -> [String] {
     guard case .staticPod(let manifest?) = installation?.manager, reader.sshDestination == nil else { return [] }
     var duplicates: [String] = []
@@ -75,8 +78,7 @@ struct ConfigurationSearch {
   }
 
   mutating func cluster(at location: ConfigurationLocation, in found: HostFile, isReadBySystemd: Bool = false)
-    async throws
-    -> ConfiguredCluster
+    async throws -> ConfiguredCluster
   {
     var path = location.path
     do {
@@ -98,9 +100,8 @@ struct ConfigurationSearch {
       guard file.mentionsEtcd || location.isEnvironmentFile || file.unit != nil else {
         throw Document.Flaw("the file contains no settings for etcd, etcdctl or kube-apiserver")
       }
-      if let yamlPath = try ConfigurationValues(file: file, path: path, root: root).hostPath(
-        file[etcdFlag: "config-file"])
-      {
+      let values = ConfigurationValues(file: file, path: path, root: root)
+      if let yamlPath = try values.hostPath(file[etcdFlag: "config-file"]) {
         path = yamlPath
         file.sources.append(path)
         file.settingsPath = path

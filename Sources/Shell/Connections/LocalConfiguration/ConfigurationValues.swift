@@ -44,7 +44,7 @@ struct ConfigurationValues {
     }
   }
 
-  /// A relative path starts at the directory of the configuration file.
+  /// Converts a configured path to a path on the host. A relative path starts at the configuration file's directory.
   func hostPath(_ value: String?) throws(Document.Flaw) -> String? {
     guard let value = try literal(value) else { return nil }
     if value.hasPrefix("/") { return hostPath(ofAbsolute: value) }

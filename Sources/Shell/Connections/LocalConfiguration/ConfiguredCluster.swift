@@ -49,7 +49,8 @@ struct ConfiguredCluster {
     memberURLs = try values.listenURLs(file[etcdFlag: "listen-client-urls"])
     // etch can connect without these two settings, so an unknown variable in them is not an error.
     memberURLs += (try? values.listenURLs(file[etcdFlag: "advertise-client-urls"])) ?? []
-    metricsURLs = Array(((try? values.listenURLs(file[etcdFlag: "listen-metrics-urls"])) ?? []).prefix(1))
+    let allMetricsURLs = (try? values.listenURLs(file[etcdFlag: "listen-metrics-urls"])) ?? []
+    metricsURLs = Array(allMetricsURLs.prefix(1))
     if clientEndpoints.isEmpty, memberURLs.isEmpty { clientEndpoints = Connection.defaultEndpoints }
 
     let trustedCA = file[etcdFlag: "trusted-ca-file"]
@@ -68,7 +69,7 @@ struct ConfiguredCluster {
 
   var urls: [String] { clientEndpoints + memberURLs }
 
-  /// Adds the configuration of a systemd service, in place of the environment files that it reads or leaves unused.
+  /// Adds this systemd service's configuration to `clusters`, and removes the environment files that it supersedes.
   func add(to clusters: inout [Self]) {
     func isReplaced(_ other: Self) -> Bool {
       let isUnused = other.isFallback || (other.installation != nil && !memberURLs.isEmpty)
@@ -78,7 +79,7 @@ struct ConfiguredCluster {
     clusters.removeAll(where: isReplaced)
     var service = self
     if inUse.isEmpty {
-      // People install the package just to get etcdctl.
+      // A service without client URLs may be unused, because people install etcd's package just to get etcdctl.
       service.isFallback = memberURLs.isEmpty
     } else if let apiServer = inUse.first(where: { $0.isAPIServer && $0.isClient(of: self) }) {
       if !inUse.contains(where: isReplaced) { service.clientEndpoints = apiServer.clientEndpoints }
@@ -109,7 +110,7 @@ struct ConfiguredCluster {
     return clusters
   }
 
-  /// The address is not enough, because nearly every distribution uses 127.0.0.1:2379.
+  /// Whether this API server uses `other`. The CA must match too, because most distributions use 127.0.0.1:2379.
   private func isClient(of other: Self) -> Bool {
     caFile == other.caFile && ClusterIdentity(addresses: urls).mayBe(ClusterIdentity(addresses: other.urls))
   }

@@ -7,19 +7,14 @@ extension Installation {
     "cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file",
   ]
 
-  /// Nil if the file configures only a client. etch can connect without these settings, so it skips any that it can't
-  /// evaluate.
+  /// Describes the member that a file configures. Returns nil if the file configures only a client. Settings that
+  /// can't be evaluated are skipped, because etch can connect without them.
   init?(_ values: ConfigurationValues, at location: ConfigurationLocation) {
     let file = values.file
-    let configuresMember =
-      file.unit != nil
-      || ["listen-client-urls", "advertise-client-urls", "data-dir"].contains {
-        file[etcdFlag: $0] != nil
-      }
-    guard let manager = location.manager ?? (configuresMember ? Self.manager(of: file, at: location) : nil) else {
-      return nil
-    }
-    self.init(manager)
+    let memberFlags = ["listen-client-urls", "advertise-client-urls", "data-dir"]
+    let configuresMember = file.unit != nil || memberFlags.contains { file[etcdFlag: $0] != nil }
+    guard location.manager != nil || configuresMember else { return nil }
+    self.init(location.manager ?? Self.manager(of: file, at: location))
     func urls(_ flag: String) -> [String] {
       ((try? values.endpoints(file[etcdFlag: flag])) ?? []).compactMap { try? EtcdURL($0).text }
     }
@@ -34,7 +29,7 @@ extension Installation {
     forcesNewCluster = file[etcdFlag: "force-new-cluster"].flatMap(GoValue.bool) == true
     disablesGateway = file[etcdFlag: "enable-grpc-gateway"].flatMap(GoValue.bool) == false
     name = try? values.literal(file[etcdFlag: "name"])
-    // Another unit may run a script that passes the name.
+    // Assume the default name only for etch's own unit. Any other unit may run a wrapper script that passes --name.
     if file.unit?.name == ConfigurationLocation.etchUnit, settings["name"] == nil { name = "default" }
     if var path = file[etcdFlag: "data-dir"], file[etcdFlag: "wal-dir"] == nil {
       if !path.hasPrefix("/"), let unit = file.unit { path = "\(unit.workingDirectory)/\(path)" }
@@ -42,8 +37,8 @@ extension Installation {
     }
     peerURLs = urls("initial-advertise-peer-urls")
     listenURLs = ["listen-client-urls", "listen-peer-urls", "listen-metrics-urls"].flatMap(urls)
-    initialMembers =
-      (try? InitialCluster(values.literal(file[etcdFlag: "initial-cluster"]) ?? ""))?.initialMembers ?? []
+    let initialCluster = try? InitialCluster(values.literal(file[etcdFlag: "initial-cluster"]) ?? "")
+    initialMembers = initialCluster?.initialMembers ?? []
     tlsFiles = Set(Self.tlsFlags.compactMap { try? values.hostPath(file[etcdFlag: $0]) }).sorted()
   }
 

@@ -29,11 +29,11 @@ package struct LocalConfiguration: Sendable, Equatable {
   /// The endpoints, and the other URLs of the member on the host.
   package let urls: [String]
   package let metricsURLs: [String]
-  /// Nil if no member is configured on the host.
+  /// How the host's member is installed; nil if no member is configured on the host.
   package let installation: Installation?
   /// True if the files could be read only through sudo.
   private(set) var usesSudo: Bool
-  /// The members in the host's data directory, once they are needed. The first member's flags name no others.
+  /// The members in the host's database, loaded on demand. `--initial-cluster` lacks any that were added later.
   var storedMembers: [Member] = []
   /// The other member that etch has chosen because the host's own is down.
   var fallbackEndpoints: [String]?
@@ -52,14 +52,13 @@ package struct LocalConfiguration: Sendable, Equatable {
     return members.filter { !installation.describes(name: $0.name, peerURLs: $0.peerURLs) }
   }
 
-  /// Guessed from the other members' peer URLs and this member's client URL, so each has to be verified.
+  /// Guesses the other members' client URLs from their peer hosts and this member's port. Callers must verify them.
   func otherMemberURLs(including known: [Member] = []) -> [String] {
     guard let own = try? EtcdURL(urls.last ?? ""), let port = own.port else { return [] }
     var others: [String] = []
     for member in otherMembers(including: known) {
       guard let peer = try? EtcdURL(member.peerURLs.first ?? ""), peer.port != nil, peer.host != own.host,
-        peer.host != "localhost",
-        let colon = peer.address.lastIndex(of: ":")
+        peer.host != "localhost", let colon = peer.address.lastIndex(of: ":")
       else { continue }
       let url = "\(own.scheme.rawValue)://\(peer.address[..<colon]):\(port)"
       if !others.contains(url) { others.append(url) }
@@ -99,6 +98,7 @@ package struct LocalConfiguration: Sendable, Equatable {
       let url = cluster.memberURLs.first { Self.isPlaintext($0) || server.names((try? EtcdURL($0).host) ?? "") }
       if let url { endpoints = [url] }
     }
+    // Select the first key pair that allows client authentication. If it has expired, look for a valid replacement.
     for pair in keyPairs {
       if let expired = certificate {
         // If no other pair can be used, the connection's error explains the expiry.

@@ -15,7 +15,7 @@ package final class PrivateSocket: Sendable {
   private let isRemoved = Atomic(false)
 
   /// - Parameters:
-  ///   - purpose: completes "the socket for".
+  ///   - purpose: what the socket is for, as a noun phrase for error messages.
   ///   - serve: called on a new thread for each connection, which it must close.
   package init(for purpose: String, serve: @escaping @Sendable (Int32) -> Void) throws(ShellError) {
     // A client that leaves early must not end this process.
@@ -37,7 +37,7 @@ package final class PrivateSocket: Sendable {
     thread.submit { [self] in acceptConnections(from: listener, serve) }
   }
 
-  /// Must be called exactly once.
+  /// Stops accepting connections, and deletes the socket and its directory. Must be called exactly once.
   package func remove() {
     isRemoved.store(true, ordering: .sequentiallyConsistent)
     // Wakes the accepting thread.
@@ -58,7 +58,7 @@ package final class PrivateSocket: Sendable {
       if connection >= 0 {
         do { try startDedicatedThread { serve(connection) } } catch { close(connection) }
       } else {
-        // A node's clients may be using all file descriptors for a moment.
+        // Retry after a pause, because the process may be temporarily out of file descriptors.
         usleep(10_000)
       }
     }
@@ -74,7 +74,7 @@ package final class PrivateSocket: Sendable {
       var status = stat()
       guard fstat(directory, &status) == 0, status.st_uid == geteuid(), flock(directory, LOCK_EX | LOCK_NB) == 0
       else { continue }
-      // A directory without a socket may be so new that its process hasn't locked it yet.
+      // Keep a directory that has no socket: its process may have just created it, and not locked it yet.
       if unlinkat(directory, fileName, 0) == 0 { rmdir("\(parent)/\(name)") }
     }
   }

@@ -1,7 +1,7 @@
 import Essentials
 import Platform
 
-/// A JSON document on a ``PrivateSocket``. A side sends at most one, and then closes its direction of the connection.
+/// A JSON document on a ``PrivateSocket``. Each peer sends at most one message, and then shuts down its write side.
 package protocol SocketMessage: Codable, Sendable {}
 
 extension SocketMessage {
@@ -16,7 +16,7 @@ extension SocketMessage {
     return nil
   }
 
-  /// The receiver notices a failure, because it gets no complete message.
+  /// Sends the message. Errors are ignored, because the receiver detects an incomplete message.
   package func send(to socket: Int32) {
     if let data = try? JSONEncoder().encode(self) { SystemCalls.write(Array(data), to: socket) }
     shutdown(socket, Int32(SHUT_WR))

@@ -8,7 +8,7 @@ enum HostFile {
   /// A directory, socket or device.
   case special
   case failed(reason: String)
-  /// Has more bytes than ``sizeLimit`` if the file is too large.
+  /// A regular file. An oversized file is truncated to one byte more than ``sizeLimit``.
   case regular([UInt8], Permissions)
 
   static let sizeLimit = SizeLimit.small
@@ -31,7 +31,9 @@ enum HostFile {
     var isWritableByOthers: Bool {
       // Many systems give each user a private group, and make new files writable for that group.
       let isGroupShared = group != owner
-      return mode & 0o002 != 0 || (mode & 0o020 != 0 && isGroupShared)
+      let isWorldWritable = mode & 0o002 != 0
+      let isGroupWritable = mode & 0o020 != 0
+      return isWorldWritable || (isGroupWritable && isGroupShared)
     }
   }
 }

@@ -2,7 +2,7 @@ import ShellLanguage
 
 /// Reads files on the machine whose configuration `--local` uses.
 protocol HostFileReader {
-  /// Nil for this machine.
+  /// The SSH host that has the files, or nil for this machine.
   var sshDestination: String? { get }
   var usesSudo: Bool { get }
 
@@ -20,7 +20,7 @@ extension HostFileReader {
   /// The path for messages, in scp's notation if the file is on another machine.
   func name(of path: String) -> String { sshDestination.map { "\($0):\(path)" } ?? path }
 
-  /// The contents of a file that no other user can have written.
+  /// Returns a file's contents. Throws if the file is unreadable, or if an untrusted user could have modified it.
   ///
   /// - Parameter remedy: what to do if the path doesn't lead to a usable file.
   func trustedContents(of file: HostFile, at path: String, remedy: String) throws(ShellError) -> [UInt8] {

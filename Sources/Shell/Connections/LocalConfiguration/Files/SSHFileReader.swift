@@ -21,8 +21,10 @@ struct SSHFileReader: HostFileReader {
   /// Separates the script's output from whatever the user's login scripts print.
   private static let marker = "etch-file:"
 
-  /// Prints one line for each argument. The second `stat` is BSD's. The script is a single line without `!`, so that it
-  /// passes through any login shell.
+  /// A shell script that prints one line for each file argument: the marker, followed by `missing`, `denied`,
+  /// `special` or `regular:MODE:OWNER:GROUP:USER:SUDO_USER:BASE64`.
+  ///
+  /// It tries GNU `stat`, then BSD `stat`. It is a single line without `!`, so that it passes through any login shell.
   private static let script = """
     echo; user=$(id -un); for file; do printf \(marker); \
     if [ -f "$file" ] && [ -r "$file" ]; then { \

@@ -11,9 +11,13 @@ extension ConfigurationFile {
       let place = Document.Place(line: reader.line, column: 1)
       guard let command = try reader.nextCommand(variables: variables) else { break }
       let words = Array(command.drop { $0 == "export" || $0 == "exec" })
-      guard let first = words.first, first != "set", !(first.hasPrefix("[") && first.hasSuffix("]")) else { continue }
-      let isFlagValue = words.count == 1 && arguments.last.map { $0.hasPrefix("-") && !$0.contains("=") } == true
-      if addAssignments(words) || command.first == "export" { continue }
+      guard let first = words.first, first != "set" else { continue }
+      let isSectionHeader = first.hasPrefix("[") && first.hasSuffix("]")
+      if isSectionHeader { continue }
+      let hasAssignments = addAssignments(words)
+      if hasAssignments || command.first == "export" { continue }
+      let previous = arguments.last ?? ""
+      let isFlagValue = words.count == 1 && previous.hasPrefix("-") && !previous.contains("=")
       guard first.hasPrefix("-") || isFlagValue || first.split(separator: "/").last == "etcd" else {
         // Skipping a line such as `if` or `source` could select the wrong cluster.
         throw Document.Flaw("expected NAME=VALUE or a flag; etch does not run shell commands", at: place)
@@ -26,7 +30,7 @@ extension ConfigurationFile {
     addFlags(in: arguments)
   }
 
-  /// Returns false if the words don't begin with an assignment.
+  /// Stores the `NAME=VALUE` assignments in a line. Returns false if the line doesn't begin with an assignment.
   private mutating func addAssignments(_ line: [String]) -> Bool {
     var words = line
     // Unlike a shell, systemd allows spaces around the equals sign and in an unquoted value.
@@ -35,7 +39,7 @@ extension ConfigurationFile {
     var currentName: String?
     for word in words {
       let name = String(word.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
-      if !name.isEmpty, word.dropFirst(name.count).hasPrefix("="), !continuesFlags(of: currentName) {
+      if !name.isEmpty, word.dropFirst(name.count).hasPrefix("="), !holdsFlags(currentName) {
         variables[name] = String(word.dropFirst(name.count + 1))
         currentName = name
       } else if let currentName {
@@ -48,8 +52,8 @@ extension ConfigurationFile {
     return true
   }
 
-  /// In `ExecStart=etcd --initial-cluster a=URL`, the last word is not an assignment.
-  private func continuesFlags(of name: String?) -> Bool {
-    name.map(Self.variablesWithFlags.contains) == true
+  /// Whether the variable holds a command line, in which a word such as `a=URL` is an argument and not an assignment.
+  private func holdsFlags(_ name: String?) -> Bool {
+    Self.variablesWithFlags.contains { $0 == name }
   }
 }

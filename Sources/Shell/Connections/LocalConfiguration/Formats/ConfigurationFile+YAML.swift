@@ -25,7 +25,7 @@ extension ConfigurationFile {
 
   private mutating func readPod(_ pod: Document) throws(Document.Flaw) {
     let containers = pod["containers"]?.items ?? []
-    // A sidecar, such as a backup agent, may have flags of the same names.
+    // Use the first container with etcd settings. Try the main container first, because a sidecar may have such flags.
     let main = containers.filter { ["etcd", "kube-apiserver"].contains($0["name"]?.string) }
     for container in main + containers where !mentionsEtcd {
       self = ConfigurationFile()
@@ -37,20 +37,22 @@ extension ConfigurationFile {
   private mutating func readContainer(_ container: Document) throws(Document.Flaw) {
     for variable in container["env"]?.items ?? [] {
       guard let name = variable["name"]?.string else { continue }
-      // Only the kubelet can resolve `valueFrom`.
+      // Only the kubelet can resolve `valueFrom`, so keep such a variable as an unexpanded reference.
       let fallback = variable["valueFrom"] == nil ? "" : "$(\(name))"
       variables[name] = expanded(variable["value"]?.string ?? fallback)
     }
     var words = ["command", "args"].flatMap { container[$0]?.items ?? [] }.compactMap(\.string).map(expanded)
-    if words.first?.hasSuffix("sh") == true, words.count > 2, words[1].wholeMatch(of: /-[a-z]*c[a-z]*/) != nil {
+    // Unwrap a command of the form `sh -c SCRIPT`.
+    if words.count > 2, words[0].hasSuffix("sh"), words[1].wholeMatch(of: /-[a-z]*c[a-z]*/) != nil {
       words = try ShellWordReader.words(in: words[2], variables: variables)
     }
     addFlags(in: words)
   }
 
+  /// Expands Kubernetes' `$(NAME)` references. Unknown variables are left as they are.
   private func expanded(_ text: String) -> String {
     guard text.contains("$") else { return text }
-    return text.replacing(/\$\((\w+)\)/) { variables[String($0.1)] ?? String($0.0) }
+    return text.replacing(/\$\((?<name>\w+)\)/) { variables[String($0.name)] ?? String(text[$0.range]) }
   }
 
   private mutating func readMounts(of container: Document, volumes: [Document]) {

@@ -4,17 +4,17 @@ import ShellInput
 
 /// The flags and environment variables that a file sets, whatever its format.
 struct ConfigurationFile {
-  /// By name, without the dashes.
+  /// The flag values, keyed by flag name without the dashes.
   var flags: [String: String] = [:]
   var variables: [String: String] = [:]
   var mounts: [ConfigurationLocation.Mount] = []
   var isPod = false
   var isYAML = false
-  /// A unit's settings are known only once its environment files have been read.
+  /// The systemd unit, if the file is one. Its settings are incomplete until its environment files have been read.
   var unit: SystemdUnit?
   /// The files that were read for these settings, in order.
   var sources: [String] = []
-  /// The last of them that has, or could have, the effective `--initial-cluster`.
+  /// The file in `sources` that the user has to edit to change `--initial-cluster`.
   var settingsPath: String?
 
   /// The value of one of etcd's flags, which can also come from an environment variable.
@@ -48,7 +48,7 @@ struct ConfigurationFile {
 }
 
 extension ConfigurationFile {
-  /// Recognises the format by the first line that is not a comment.
+  /// Parses a systemd unit, a YAML file or an environment file. YAML starts with `---`, `%YAML`, `{` or `key:`.
   init(_ contents: [UInt8]) throws(Document.Flaw) {
     self.init()
     var reader = TextFileReader(isFile: true)

@@ -43,7 +43,7 @@ struct ShellWordReader {
     return rest.popFirst()
   }
 
-  /// Nil for a backslash that continues the line.
+  /// Reads the next part of a word. Returns nil for a backslash that continues the line.
   private mutating func text(
     startingWith character: Character, _ variables: [String: String]
   ) throws(Document.Flaw) -> String? {
@@ -74,8 +74,9 @@ struct ShellWordReader {
     throw Document.Flaw("a quote is never closed", at: start)
   }
 
+  /// Expands the `{NAME}` or `NAME` after a dollar sign. For an unknown variable, returns just the dollar sign.
   private mutating func expansion(_ variables: [String: String]) -> String {
-    guard let match = rest.prefixMatch(of: /\{(\w+)\}|(\w+)/), let name = match.1 ?? match.2,
+    guard let match = rest.prefixMatch(of: /\{(?<braced>\w+)\}|(?<bare>\w+)/), let name = match.braced ?? match.bare,
       let value = variables[String(name)]
     else { return "$" }
     rest = rest[match.range.upperBound...]

@@ -23,7 +23,7 @@ struct SystemdEnvironment {
     }
   }
 
-  /// etcdctl gets its variables when people source the file, so these follow the rules of a shell.
+  /// Parses an ETCDCTL_ assignment with shell syntax, because users load these variables by sourcing the file.
   private mutating func readClientSettings(in line: Substring) {
     guard line.starts(with: /(export\s+)?ETCDCTL_/) else { return }
     var file = ConfigurationFile(variables: variables)
@@ -44,7 +44,8 @@ struct SystemdEnvironment {
     var text = ""
     while let character = rest.popFirst(), character != quote {
       if character == "\\", quote == "\"", let next = rest.first, "\"\\`$\n".contains(next) {
-        if rest.removeFirst() != "\n" { text.append(next) }
+        rest.removeFirst()
+        if next != "\n" { text.append(next) }
       } else {
         text.append(character)
       }

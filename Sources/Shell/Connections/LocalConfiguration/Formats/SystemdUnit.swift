@@ -22,7 +22,7 @@ struct SystemdUnit {
 
   init(_ text: String) { add(text) }
 
-  /// Adds the lines of the unit, or of a drop-in file. An empty value discards the earlier ones.
+  /// Adds the lines of the unit, or of a drop-in file. An empty value resets its setting.
   mutating func add(_ text: String) {
     let lines = text.split(whereSeparator: \.isNewline).map { $0.trimmingWhitespace() }
     let withoutComments = lines.filter { !$0.hasPrefix("#") && !$0.hasPrefix(";") }.joined(separator: "\n")
@@ -59,8 +59,10 @@ struct SystemdUnit {
     for text in environments { file.variables.merge(SystemdEnvironment(text).variables) { _, new in new } }
     let unset = try ShellWordReader.words(in: values(of: "UnsetEnvironment").joined(separator: " "), variables: [:])
     file.variables = file.variables.filter { !unset.contains($0.key) && !unset.contains("\($0.key)=\($0.value)") }
-    let command = command.replacing(/\$\{(\w+)\}/) {
-      file.variables[String($0.1)] == nil ? "" : $0.0
+    // As in systemd, an undefined `${NAME}` becomes empty. Defined variables are expanded below.
+    let command = command.replacing(/\$\{(\w+)\}/) { match in
+      let (reference, name) = match.output
+      return file.variables[String(name)] == nil ? "" : reference
     }
     var words: [String] = []
     for word in try ShellWordReader.words(in: command, variables: file.variables) {
@@ -71,7 +73,8 @@ struct SystemdUnit {
     return file
   }
 
-  /// Replaces specifiers such as `%H`. An unknown one becomes an unknown variable, so that its value is never used.
+  /// A setting's values, with specifiers such as `%H` expanded. An unknown specifier gets a `$` prefix, so that the
+  /// value is later rejected like one with an undefined variable.
   private func values(of setting: Substring) -> [String] {
     let base = name.replacing(".service", with: "")
     let prefix = base.prefix { $0 != "@" }
@@ -81,6 +84,8 @@ struct SystemdUnit {
     ]
     specifiers["H"] = hostName
     specifiers["l"] = hostName.map { String($0.prefix { $0 != "." }) }
-    return settings[setting, default: []].map { $0.replacing(/%(.)/) { specifiers[$0.1] ?? "$\($0.0)" } }
+    return settings[setting, default: []].map { value in
+      value.replacing(/%(?<letter>.)/) { specifiers[$0.letter] ?? "$%\($0.letter)" }
+    }
   }
 }
