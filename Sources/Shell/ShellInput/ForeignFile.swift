@@ -9,7 +9,7 @@ package struct ForeignFile {
   package let kind: String
   package let remedy: String
 
-  /// A database begins with a page header of 16 bytes and this number.
+  /// Whether the file is a bbolt database, which begins with a 16-byte page header and a magic number.
   package static func isDatabase(head: [UInt8]) -> Bool { head.dropFirst(16).starts(with: [0xed, 0xda, 0x0c, 0xed]) }
 
   /// Recognizes a type by the bytes at the start of a file; nil for any other file.

@@ -71,7 +71,8 @@ package final class InputFile: Sendable {
     }
   }
 
-  /// Polls, because a thread that outlived a cancelled command would take the bytes meant for the next one.
+  /// Waits until a named pipe is readable, and then makes it blocking. This polls instead of starting the reader
+  /// thread, which would outlive a cancelled command and consume the next command's input.
   private func waitForWriter() async throws(ShellError) {
     if state.withLock({ $0.hasStarted }) { return }
     let flags = fcntl(descriptor, F_GETFL)
@@ -95,7 +96,7 @@ package final class InputFile: Sendable {
   /// True if the next bytes have been read ahead.
   package var hasPiece: Bool { state.withLock { !$0.pieces.isEmpty } }
 
-  /// Reads on after Ctrl-D at this terminal.
+  /// Resumes reading after Ctrl-D at this terminal.
   package func resume() {
     state.withLock { state in
       guard state.isAtEnd else { return }
@@ -104,13 +105,14 @@ package final class InputFile: Sendable {
     }
   }
 
-  /// Drops all that was typed at this terminal so far.
+  /// Discards the terminal input that has not been consumed yet.
   package func dropTypedAhead() {
     tcflush(descriptor, TCIFLUSH)
-    for _ in state.withLock({ exchange(&$0.pieces, with: []) }) { room.signal() }
+    let discarded = state.withLock { exchange(&$0.pieces, with: []) }
+    for _ in discarded { room.signal() }
   }
 
-  private func take() -> ([UInt8]?, Bool, ShellError?) {
+  private func take() -> (piece: [UInt8]?, isDone: Bool, failure: ShellError?) {
     state.withLock { state in
       if !state.hasStarted {
         do {
@@ -125,7 +127,7 @@ package final class InputFile: Sendable {
     }
   }
 
-  /// Returns false if the failure of the last read is final. A terminal refuses reads until the user types `fg`.
+  /// Whether to retry a failed `read`. A background job can't read its terminal, so this first waits for `fg`.
   private func waitToRetry() -> Bool {
     guard errno == EIO, JobControl.isInBackground(of: descriptor) else { return errno == EINTR }
     JobControl.waitForForeground(of: descriptor)

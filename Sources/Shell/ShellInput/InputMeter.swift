@@ -1,8 +1,8 @@
 import Platform
 import ShellLanguage
 
-/// Estimates the memory for input that has to be held as a whole and for all that is built from it, and refuses the
-/// input before the memory runs out.
+/// Estimates how much memory it takes to load and parse an input that cannot be streamed, and rejects the input before
+/// the memory runs out.
 ///
 /// The estimates are a little above the measured peaks, which include the room that growing arrays keep in reserve.
 package struct InputMeter {
@@ -29,7 +29,7 @@ package struct InputMeter {
       status: ExitStatus.invalidInput)
   }
 
-  /// The number of values that can still be counted.
+  /// The number of values that still fit within the limit.
   package var roomForValues: Int { (limit.bytes - size) / Self.bytesPerValue }
 
   /// Counts bytes that are appended to one buffer.
@@ -47,6 +47,6 @@ package struct InputMeter {
   /// Counts a line, key or change that is stored separately.
   package mutating func addItem(bytes count: Int = 0) throws(ShellError) { try add(bytes: count + Self.bytesPerItem) }
 
-  /// Counts a key that is kept. Its name is copied as it is looked up, renamed and sorted.
+  /// Counts a key-value pair by its sizes. The factors allow for the copies made by lookups, renaming and sorting.
   package mutating func add(key: Int, value: Int) throws(ShellError) { try addItem(bytes: 5 * key + 2 * value) }
 }

@@ -1,21 +1,22 @@
-/// The input of commands: further lines for those that read their own, such as `txn`, and standard input for `put KEY <
-/// FILE`.
+/// The input that a running command can read: the following lines, as for `txn`, or standard input, as for
+/// `put KEY < FILE`.
 package protocol LineInput: Sendable {
   /// Returns the next line without its newline; nil at the end. Shows `prompt` if a person types.
   func nextLine(prompt: String) async throws -> [UInt8]?
-  /// Returns a line that a person types after seeing the question. All that was typed before is dropped.
+  /// Returns a line that a person types after seeing the question. Type-ahead input is discarded.
   func nextAnswer(to question: String) async throws -> [UInt8]?
-  /// Passes the lines that have arrived to `take`, which is faster than asking for each. One that it refuses stays unread.
+  /// Passes each buffered line to `take`, which is faster than calling `nextLine` repeatedly. If `take` returns false,
+  /// stops and leaves that line unread.
   func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool)
   /// True if a person types the next line.
   var isTyped: Bool { get }
-  /// The input for questions; nil if no person is there.
+  /// The input from which to read answers to questions; nil if the session is not interactive.
   var person: (any LineInput)? { get }
   /// The number of the last line from ``nextLine(prompt:)``, counted from 1.
   var lineNumber: Int { get }
   /// True once the last line has been read, if no newline followed it.
   var endsWithoutNewline: Bool { get }
-  /// Reads a line without showing or keeping it; nil if no person is there.
+  /// Reads a line without echoing it or saving it in the history; nil if no person is there.
   func nextSecret(prompt: String) async throws -> String?
   /// Returns the rest of the input, for a value from standard input. Nil if standard input is the script itself, or a
   /// person typing commands.
@@ -39,7 +40,7 @@ extension LineInput {
 
   package var person: (any LineInput)? { isTyped ? self : nil }
 
-  /// None: a script cannot type a password.
+  /// Returns nil, because a script cannot be prompted for a password.
   package func nextSecret(prompt: String) async throws -> String? { nil }
 
   package func data() async throws -> any LineInput { self }

@@ -2,17 +2,17 @@ import ShellLanguage
 import ShellTerminal
 import Synchronization
 
-/// Standard input that holds no commands, or a file in its place.
+/// A command's data input, from standard input or a file. Unlike a script, it contains no further commands.
 package final class OneShotInput: LineInput {
   private final class Pieces: Sendable {
     let file: InputFile
-    /// A piece that was read to see if there is any.
-    let early = Mutex<[UInt8]?>(nil)
+    /// The bytes that `hasMore()` has read ahead.
+    let lookahead = Mutex<[UInt8]?>(nil)
 
     init(_ file: InputFile) { self.file = file }
 
     func next(beforeWaiting: () -> Void) async throws(ShellError) -> [UInt8]? {
-      if let piece = early.withLock({ $0.take() }) { return piece }
+      if let piece = lookahead.withLock({ $0.take() }) { return piece }
       return try await file.next(beforeWaiting: beforeWaiting)
     }
   }
@@ -54,7 +54,7 @@ package final class OneShotInput: LineInput {
   package func hasMore() async throws -> Bool {
     if reader.hasMore { return true }
     let piece = try await pieces.next {}
-    pieces.early.withLock { $0 = piece }
+    pieces.lookahead.withLock { $0 = piece }
     return piece != nil
   }
 }

@@ -5,7 +5,7 @@ import Synchronization
 /// A file whose beginning can be looked at before it is read, even if it is a pipe.
 package final class PeekedFile: Sendable {
   package let path: String
-  /// Nil unless it is a regular file.
+  /// The size in bytes, or nil if this is not a regular file.
   package let size: Int?
   private let descriptor: Int32
   private let stream: InputFile
@@ -14,8 +14,8 @@ package final class PeekedFile: Sendable {
   package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
   package static func isDirectory(_ path: String) -> Bool {
-    var facts = stat()
-    return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
   }
 
   /// - Parameter path: `-` for standard input.
@@ -30,7 +30,7 @@ package final class PeekedFile: Sendable {
   /// The first bytes: at least this many, unless the file is shorter. ``next()`` still returns them.
   package func head(_ count: Int) async throws(ShellError) -> [UInt8] {
     if size != nil {
-      // The stream would read ahead, and then wait for ever if nobody takes the rest.
+      // Bypass `stream`, whose read-ahead thread would block forever if the caller never reads the rest.
       var head = [UInt8](repeating: 0, count: count)
       let length = pread(descriptor, &head, count, 0)
       guard length >= 0 else { throw cannotRead(path) }

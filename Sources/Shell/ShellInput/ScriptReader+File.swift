@@ -29,8 +29,9 @@ extension ScriptReader {
 
   /// The size of a regular file; nil for a pipe and anything else.
   package static func size(of descriptor: Int32) -> Int? {
-    var facts = stat()
-    return fstat(descriptor, &facts) == 0 && facts.st_mode & S_IFMT == S_IFREG ? Int(facts.st_size) : nil
+    var status = stat()
+    guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+    return Int(status.st_size)
   }
 }
 
@@ -42,8 +43,8 @@ package func cannotRead(_ path: String, _ error: Int32 = errno) -> ShellError {
 package func openForReading(_ path: String) throws(ShellError) -> Int32 {
   let descriptor = open(path, InputFile.openFlags)
   guard descriptor >= 0 else { throw cannotRead(path) }
-  var facts = stat()
-  guard fstat(descriptor, &facts) == 0, facts.st_mode & S_IFMT != S_IFDIR else {
+  var status = stat()
+  guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT != S_IFDIR else {
     close(descriptor)
     throw cannotRead(path, EISDIR)
   }

@@ -2,13 +2,13 @@ import Platform
 import ShellLanguage
 import Synchronization
 
-/// Reads a script's statements, and plain lines for commands that read their own.
+/// Reads a script's statements, and raw lines for commands such as `txn` that consume the lines after them.
 package final class ScriptReader: LineInput {
   private struct State {
     var tokenizer = Tokenizer()
     var input: [UInt8] = []
     var position = 0
-    /// There is no line end between `position` and here. Without this, a line of 100 MiB would take minutes.
+    /// How far `input` has been searched for a newline. This avoids rescanning a very long line after each read.
     var searchedEnd = 0
     var isAtEnd = false
     var file: TextFileReader
@@ -30,7 +30,7 @@ package final class ScriptReader: LineInput {
 
   /// - Parameters:
   ///   - isTyped: true if a person types the script at a prompt.
-  ///   - more: returns the next bytes; nil at the end. The prompt is that of a command that reads its own lines.
+  ///   - more: returns the next bytes; nil at the end. `prompt` is set when a command asks for a raw line.
   ///   - hasArrived: true if `more` would not have to wait for the writer of a pipe.
   package init(
     name: String, isTyped: Bool = false, size: Int? = nil,
@@ -61,7 +61,7 @@ package final class ScriptReader: LineInput {
     state.withLock { $0.tokenizer = Tokenizer(line: line, isTyped: isTyped) }
   }
 
-  /// Sets the rules for `!` and for a final operator. Call this before reading statements.
+  /// Sets how `!` lines and lines that end in an operator are tokenized. Call this before reading statements.
   package func use(_ rule: SystemLineRule, continuation: Tokenizer.Continuation? = nil) {
     state.withLock { state in
       state.tokenizer.rule = rule
@@ -80,10 +80,10 @@ package final class ScriptReader: LineInput {
 
   /// Returns the next statement if it needs no more input.
   package func bufferedStatement() throws(ShellError) -> Statement? {
-    try state.withLock { state throws(ShellError) in try Self.step(&state).0 }
+    try state.withLock { state throws(ShellError) in try Self.step(&state).statement }
   }
 
-  /// Continues where no statement is at hand, but only with input that has already been written.
+  /// Reads more input until a statement is complete. Returns nil instead of waiting for the writer of a pipe.
   package func statementFromArrivedInput() async throws -> Statement? {
     while !state.withLock({ $0.isAtEnd || $0.tokenizer.isLost }), size != nil || hasArrived() {
       try await fill()
@@ -92,7 +92,7 @@ package final class ScriptReader: LineInput {
     return nil
   }
 
-  private static func step(_ state: inout State) throws(ShellError) -> (Statement?, isDone: Bool) {
+  private static func step(_ state: inout State) throws(ShellError) -> (statement: Statement?, isDone: Bool) {
     if state.tokenizer.isLost { return (nil, true) }
     var position = state.position
     defer { state.position = position }
@@ -106,24 +106,25 @@ package final class ScriptReader: LineInput {
 
   private func fill(prompt: String? = nil) async throws {
     let piece = try await more(prompt)
-    // Unread input accumulates within a line of JSON, and while looking ahead.
+    // Enforce the memory limit, because the buffer keeps growing during a long JSON line or a lookahead.
     let unread = state.withLock { $0.input.count - $0.position }
     if unread > 0, let piece {
       var meter = InputMeter(name)
       try meter.add(text: unread + piece.count)
     }
     state.withLock { state in
-      guard let piece = piece.map({ state.file.read($0) }) else {
+      guard let piece else {
         state.file.finish()
         state.isAtEnd = true
         return
       }
+      let text = state.file.read(piece)
       state.searchedEnd = max(0, state.searchedEnd - state.position)
       if state.position == state.input.count {
-        state.input = piece
+        state.input = text
       } else {
         state.input.removeFirst(state.position)
-        state.input += piece
+        state.input += text
       }
       state.position = 0
     }
@@ -138,7 +139,7 @@ package final class ScriptReader: LineInput {
     }
   }
 
-  /// Reads on after Ctrl-D at a terminal.
+  /// Resumes reading after Ctrl-D at a terminal.
   package func resume() {
     dropUnfinished()
     state.withLock { $0.isAtEnd = false }
@@ -158,10 +159,10 @@ package final class ScriptReader: LineInput {
   /// The first line of a file that is not in UTF-8; nil if none has been read.
   package var firstNonUTF8Line: Int? { state.withLock { $0.file.firstNonUTF8Line } }
 
-  /// True if some of the bytes read so far are left.
+  /// True if the buffer has unconsumed bytes.
   package var hasMore: Bool { state.withLock { $0.position < $0.input.count } }
 
-  /// The number of lines read so far that hold more than a comment, and that no command has taken.
+  /// The number of unconsumed lines in the buffer, not counting blank lines and comments.
   package var unreadLineCount: Int {
     state.withLock { state in
       var lines = state.input[state.position...].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -191,7 +192,8 @@ package final class ScriptReader: LineInput {
       let (head, end, isAtEnd) = state.withLock { state in
         let rest = state.input[(state.position + offset)...]
         let end = rest.firstIndex(of: UInt8(ascii: "\n"))
-        return (Array(rest[..<(end ?? rest.endIndex)].prefix(length)), end.map { $0 - state.position }, state.isAtEnd)
+        let line = rest[..<(end ?? rest.endIndex)]
+        return (Array(line.prefix(length)), end.map { $0 - state.position }, state.isAtEnd)
       }
       if end == nil, head.isEmpty, isAtEnd { return nil }
       if end != nil || isAtEnd || head.count == length {
@@ -202,7 +204,7 @@ package final class ScriptReader: LineInput {
     }
   }
 
-  /// A file to import may be JSON on a single line, which only the memory limits.
+  /// Throws if the current line is too long. JSON is exempt, because a whole file to import may be on one line.
   private func checkLineLength() throws(ShellError) {
     let (isTooLong, line) = state.withLock { state in
       let rest = state.input[state.position...]
@@ -243,11 +245,12 @@ package final class ScriptReader: LineInput {
     var position = first
     var count = 0
     input.withUnsafeBytes { input in
-      while position < input.count, case let start = input.baseAddress! + position,
-        let end = memchr(start, 0x0a, input.count - position).map({ UnsafeRawPointer($0) }),
-        take(UnsafeRawBufferPointer(start: start, count: end - start))
-      {
-        position += end - start + 1
+      while position < input.count {
+        let start = input.baseAddress! + position
+        guard let newline = memchr(start, Int32(UInt8(ascii: "\n")), input.count - position) else { break }
+        let length = UnsafeRawPointer(newline) - start
+        guard take(UnsafeRawBufferPointer(start: start, count: length)) else { break }
+        position += length + 1
         count += 1
       }
     }
@@ -260,6 +263,6 @@ package final class ScriptReader: LineInput {
     }
   }
 
-  /// None: the rest consists of further commands.
+  /// Returns nil, because the rest of a script consists of commands, not data.
   package func remainingBytes() async throws -> [UInt8]? { nil }
 }

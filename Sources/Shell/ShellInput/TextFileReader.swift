@@ -6,14 +6,14 @@ import Platform
 ///     ff fe …   fe ff …        UTF-16, from Notepad and PowerShell: converted
 ///     … \r … \r                the line ends of old Macs: replaced, if the file has no others
 package struct TextFileReader {
-  /// Whether the line ends may be those of old Macs. Only a whole file shows it, not the first piece from a pipe.
+  /// True for a regular file. The first piece from a pipe may be too short to detect the line endings reliably.
   let isFile: Bool
   /// The first line that is not UTF-8, counted from 1. Its bytes are left as they are.
   package private(set) var firstNonUTF8Line: Int?
 
   private var isFirst = true
-  private var wide: UTF16Reader?
-  private var hasOldLineEnds = false
+  private var utf16Reader: UTF16Reader?
+  private var hasCRLineEndings = false
   /// The number of the next line to check, and the part of it that has been read.
   private var line = 1
   private var unchecked: [UInt8] = []
@@ -27,53 +27,55 @@ package struct TextFileReader {
     var text = piece
     if isFirst {
       if text.starts(with: [0xEF, 0xBB, 0xBF]) { text.removeFirst(3) }
-      wide = UTF16Reader(head: text)
-      if wide != nil { text.removeFirst(2) }
+      utf16Reader = UTF16Reader(head: text)
+      if utf16Reader != nil { text.removeFirst(2) }
     }
-    if let converted = wide?.read(text) { text = converted }
+    if let converted = utf16Reader?.read(text) { text = converted }
     if isFirst, text.first == UInt8(ascii: "#"), !text.dropLast().contains(Self.newline) {
-      // Otherwise, the whole text would be one comment.
-      hasOldLineEnds = text.dropLast(2).contains(Self.carriageReturn)
+      // Detect CR line endings here even for a pipe, because the whole text would otherwise be read as one comment.
+      hasCRLineEndings = text.dropLast(2).contains(Self.carriageReturn)
     } else if isFirst, isFile, !text.contains(Self.newline) {
-      // A single one is more likely to be part of a value.
-      hasOldLineEnds = text.last == Self.carriageReturn || text.count { $0 == Self.carriageReturn } > 1
+      // A single CR in the middle of the text is more likely to be part of a value.
+      hasCRLineEndings = text.last == Self.carriageReturn || text.count { $0 == Self.carriageReturn } > 1
     }
     isFirst = false
-    if hasOldLineEnds { text = text.map { $0 == Self.carriageReturn ? Self.newline : $0 } }
+    if hasCRLineEndings { text = text.map { $0 == Self.carriageReturn ? Self.newline : $0 } }
     if isFile { check(text) }
     return text
   }
 
-  /// Checks the lines that end in this text, because a character may continue in the next piece.
+  /// Validates the complete lines as UTF-8. A partial line is deferred, as a character may continue in the next piece.
   private mutating func check(_ text: [UInt8]) {
     guard firstNonUTF8Line == nil else { return }
-    // Within a very long line, memchr finds out much sooner that there is no end.
+    // Try memchr first, because it is much faster than `lastIndex` if the text has no newline.
     guard memchr(text, Int32(Self.newline), text.count) != nil, let end = text.lastIndex(of: Self.newline) else {
-      return unchecked += text
+      unchecked += text
+      return
     }
     defer { unchecked = Array(text[(end + 1)...]) }
-    let (isASCII, lineCount) = text.withUnsafeBytes(Self.survey)
-    if !isASCII || unchecked.contains(where: { $0 >= 0x80 }), case let lines = unchecked + text[...end],
-      String(validating: lines, as: UTF8.self) == nil
-    {
-      let flawed = lines.split(separator: Self.newline, omittingEmptySubsequences: false)
-        .firstIndex { String(validating: $0, as: UTF8.self) == nil }
-      firstNonUTF8Line = flawed.map { line + $0 }
+    let (isASCII, lineCount) = text.withUnsafeBytes(Self.scan)
+    if !isASCII || unchecked.contains(where: { $0 >= 0x80 }) {
+      let lines = unchecked + text[...end]
+      if String(validating: lines, as: UTF8.self) == nil {
+        let flawed = lines.split(separator: Self.newline, omittingEmptySubsequences: false)
+          .firstIndex { String(validating: $0, as: UTF8.self) == nil }
+        firstNonUTF8Line = flawed.map { line + $0 }
+      }
     }
     line += lineCount
   }
 
-  /// Looks at many bytes at a time.
-  private static func survey(_ text: UnsafeRawBufferPointer) -> (isASCII: Bool, lineCount: Int) {
-    let whole = text.count & ~7
-    var bits = text[whole...].reduce(0) { $0 | UInt64($1) }
-    for offset in stride(from: 0, to: whole, by: 8) {
+  /// Counts the newlines, and tests for non-ASCII bytes by combining their high bits eight bytes at a time.
+  private static func scan(_ text: UnsafeRawBufferPointer) -> (isASCII: Bool, lineCount: Int) {
+    let alignedEnd = text.count & ~7
+    var bits = text[alignedEnd...].reduce(0) { $0 | UInt64($1) }
+    for offset in stride(from: 0, to: alignedEnd, by: 8) {
       bits |= text.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
     }
     var count = 0
     var start = 0
     while start < text.count, let end = memchr(text.baseAddress! + start, Int32(newline), text.count - start) {
-      count = count + 1
+      count += 1
       start = UnsafeRawPointer(end) - text.baseAddress! + 1
     }
     return (bits & 0x8080_8080_8080_8080 == 0, count)
