@@ -6,7 +6,7 @@ import EtcdServer
 ///
 ///     demo/nodes              node-1 node-2 node-3          the nodes to start, one name per line
 ///     demo/added              1f8b3f7e5fcf86d node-b        the IDs and names from `member add`, one per line
-///     demo/node-1/member/…    as etcd's data folders are
+///     demo/node-1/member/…    a standard etcd data directory
 ///
 /// The list is written before the first node starts, so that an interrupted bootstrap can be resumed.
 struct ClusterDirectory: Sendable {
@@ -20,8 +20,8 @@ struct ClusterDirectory: Sendable {
   func names() throws(EtcdError) -> [String]? {
     do throws(DiskError) {
       guard try disk.exists(list) else { return nil }
-      let names = String(decoding: try disk.read(list, limit: .small), as: UTF8.self).split(separator: "\n").map(
-        String.init)
+      let text = String(decoding: try disk.read(list, limit: .small), as: UTF8.self)
+      let names = text.split(separator: "\n").map(String.init)
       return names.isEmpty ? nil : names
     } catch {
       throw EtcdError("cannot read the cluster's folder", plainly: "cannot read the cluster's data directory", error)
@@ -38,7 +38,8 @@ struct ClusterDirectory: Sendable {
     }
   }
 
-  /// The cluster learns a member's name only when that member starts. Without these, `lab start` can still name it.
+  /// The names given to `member add`, by member ID. They are stored here because the cluster learns a name only when
+  /// the member starts. I/O errors are ignored, because `lab start` can also name a member.
   var addedNames: [UInt64: String] {
     get {
       let text = String(decoding: (try? disk.read(additions, limit: .small)) ?? [], as: UTF8.self)
@@ -63,7 +64,7 @@ struct ClusterDirectory: Sendable {
   func holdsData(of name: String) throws(EtcdError) -> Bool {
     let directory = "\(path)/\(name)"
     if try FolderStorage.isInitialized(directory, on: disk) { return true }
-    return (try? disk.exists(FolderStorage.checkpointPath(directory))) != false
+    return (try? disk.exists(FolderStorage.checkpointPath(directory))) ?? true
   }
 
   /// Removes a member from the list and sets aside its data, because its name may be used again.

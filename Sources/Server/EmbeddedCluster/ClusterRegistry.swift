@@ -4,8 +4,8 @@ import Synchronization
 
 /// The current state of a cluster: its nodes, its members, its leader, and whether there is a quorum.
 ///
-///     messages between nodes --see-->  [ slots, membership, timeline, faults ]  --> quorum, events
-///     nodes themselves       --look->
+///     messages between nodes --observe-->  [ slots, membership, timeline, faults ]  --> quorum, events
+///     nodes themselves       --refresh-->
 ///
 /// Never call a node while holding the lock: the node may be calling the registry.
 final class ClusterRegistry: Sendable {
@@ -38,19 +38,19 @@ final class ClusterRegistry: Sendable {
   }
 
   private let state: Mutex<State>
-  /// Taken before `state`.
+  /// Serializes the removal of nodes. Acquire this lock before `state`.
   private let removal = Mutex(())
   private let folder: ClusterDirectory
   private let runtime: any NodeRuntime
   private let start: Duration
   /// The calls that wait for a leader.
-  private let electorate: PendingCalls
+  private let leaderWaiters: PendingCalls
 
   init(names: [String], in folder: ClusterDirectory, runtime: any NodeRuntime) {
     self.folder = folder
     self.runtime = runtime
     start = runtime.now
-    electorate = PendingCalls(runtime: runtime)
+    leaderWaiters = PendingCalls(runtime: runtime)
     state = Mutex(
       State(
         slots: names.enumerated().map { NodeSlot(name: $1, number: $0) },
@@ -62,16 +62,16 @@ final class ClusterRegistry: Sendable {
 
   /// Makes a change, then updates everything that depends on it.
   func change<Result: Sendable>(_ body: (inout State) -> Result) -> Result {
-    let (result, unfit) = state.withLock { state in
+    let (result, cutOffNodes) = state.withLock { state in
       let result = body(&state)
-      return (result, settle(&state))
+      return (result, updateQuorum(&state))
     }
-    for process in unfit { process.watches.interrupt(.cutOff) }
+    for process in cutOffNodes { process.watches.interrupt(.cutOff) }
     return result
   }
 
   /// Adds an event to the timeline.
-  func note(_ kind: LabEvent.Kind) {
+  func record(_ kind: LabEvent.Kind) {
     let time = runtime.now - start
     state.withLock { state in
       state.observer(state.timeline.note(kind, at: time))
@@ -84,30 +84,30 @@ final class ClusterRegistry: Sendable {
     change { state in
       guard let index = state.slots.firstIndex(where: { $0.name == name }) else { return nil }
       state.timeline.resign(name, in: .max)
-      defer { (state.slots[index].process, state.slots[index].isPaused) = (nil, false) }
-      return state.slots[index].process
+      state.slots[index].isPaused = false
+      return state.slots[index].process.take()
     }
   }
 
-  /// Removes the slot of a node that was removed from the cluster, and has stopped. A new member may take its name at once, so
-  /// the directory goes first, and a second call does nothing.
+  /// Removes the slot of a stopped node that has left the cluster. Repeated calls do nothing. The data directory is
+  /// moved aside first, because a new member may reuse the name as soon as the slot is gone.
   func remove(_ name: String, member id: UInt64?) {
     removal.withLock { _ in
-      guard read({ $0.slots.contains { $0.name == name && $0.memberID == id } }) else { return }
+      guard read({ state in state.slots.contains { $0.name == name && $0.memberID == id } }) else { return }
       // If this fails, the node is started once more next time, and finds out again that it was removed.
       try? folder.remove(name)
       change { state in
         state.formerNumbers[name] = state[name]?.number
         state.slots.removeAll { $0.name == name }
       }
-      note(.removed(name))
+      record(.removed(name))
     }
   }
 
-  /// Waits until the quorum differs from this one.
-  func change(from quorum: LabQuorum, until deadline: Duration?) async throws(EtcdError) {
+  /// Waits until the quorum differs from `quorum`.
+  func waitForChange(from quorum: LabQuorum, until deadline: Duration?) async throws(EtcdError) {
     do throws(EtcdError) {
-      try await electorate.wait(until: deadline) { (done: @escaping @Sendable (Result<Void, EtcdError>) -> Void) in
+      try await leaderWaiters.wait(until: deadline) { (done: @escaping @Sendable (Result<Void, EtcdError>) -> Void) in
         if read(\.quorum) != quorum { done(.success(())) }
       }
     } catch {
@@ -117,29 +117,29 @@ final class ClusterRegistry: Sendable {
 
   func close() {
     change { state in state.observer = { _ in } }
-    electorate.end(.closed)
+    leaderWaiters.end(.closed)
   }
 
   // MARK: Observing nodes
 
   /// Observes the messages that a node sends. Called by the node.
-  func see(_ messages: [RaftMessage]) {
+  func observe(_ messages: [RaftMessage]) {
     let time = runtime.now - start
-    let unfit = state.withLock { state -> [NodeProcess] in
+    let cutOffNodes = state.withLock { state -> [NodeProcess] in
       let leader = state.timeline.leader
       for message in messages {
         guard let sender = state.slots.first(where: { $0.memberID == message.from })?.name else { continue }
         if let event = state.timeline.see(message, from: sender, at: time) { state.observer(event) }
       }
-      return state.timeline.leader == leader ? [] : settle(&state)
+      return state.timeline.leader == leader ? [] : updateQuorum(&state)
     }
-    for process in unfit { process.watches.interrupt(.cutOff) }
+    for process in cutOffNodes { process.watches.interrupt(.cutOff) }
   }
 
-  /// Updates the status of all nodes, and the membership from the node that has applied most.
-  func look() {
+  /// Updates the status of all nodes, and the membership from the node with the highest applied index.
+  func refresh() {
     let active = read { state in state.slots.compactMap { slot in slot.active.map { (slot.name, $0.node) } } }
-    let raftStatuses = active.map { ($0.0, $0.1, $0.1.raftStatus) }
+    let raftStatuses = active.map { name, node in (name: name, node: node, status: node.raftStatus) }
     let time = runtime.now - start
     change { state in
       for (name, _, raftStatus) in raftStatuses {
@@ -152,7 +152,7 @@ final class ClusterRegistry: Sendable {
         if let event { state.observer(event) }
       }
     }
-    guard let (_, node, raftStatus) = raftStatuses.max(by: { $0.2.applied < $1.2.applied }) else { return }
+    guard let (_, node, raftStatus) = raftStatuses.max(by: { $0.status.applied < $1.status.applied }) else { return }
     node.memberList(MemberListRequest(), by: .root) { [weak self] result in
       guard let self, case .success(let response) = result else { return }
       adopt(response.members, appliedIndex: raftStatus.applied)
@@ -164,7 +164,8 @@ final class ClusterRegistry: Sendable {
       state.membership.adopt(members, appliedIndex: appliedIndex)
       // A running node finds out by itself that it was removed, and stops.
       return state.slots.filter { slot in
-        slot.process == nil && slot.memberID.map(state.membership.removed.contains) ?? false
+        guard slot.process == nil, let id = slot.memberID else { return false }
+        return state.membership.removed.contains(id)
       }
     }
     for slot in gone { remove(slot.name, member: slot.memberID) }
@@ -175,7 +176,7 @@ final class ClusterRegistry: Sendable {
   /// Determines the leader, and whether there is a quorum.
   ///
   /// - Returns: the running nodes that are cut off from the leader.
-  private func settle(_ state: inout State) -> [NodeProcess] {
+  private func updateQuorum(_ state: inout State) -> [NodeProcess] {
     let before = state.quorum
     let voters = state.membership.voters
     let up = state.slots.filter { $0.active != nil }.map(\.name)
@@ -185,7 +186,7 @@ final class ClusterRegistry: Sendable {
     if before.isReached, !quorum.isReached {
       state.observer(state.timeline.note(.quorumLost(quorum), at: runtime.now - start))
     }
-    if before != quorum { electorate.interrupt(.quorumChanged) }
+    if before != quorum { leaderWaiters.interrupt(.quorumChanged) }
     guard let leader = quorum.leader else { return [] }
     return state.slots.filter { slot in
       slot.name != leader && !state.faults.areConnected(slot.name, leader)
@@ -196,6 +197,6 @@ final class ClusterRegistry: Sendable {
 extension EtcdError {
   /// Ends the wait of a watch that should continue at another node.
   static let cutOff = EtcdError(.unavailable, "the node is cut off from the leader")
-  /// Ends the wait for a leader. The caller may start another one.
+  /// Wakes the calls that are waiting for a leader, so that they check again.
   static let quorumChanged = EtcdError(.aborted, "the quorum has changed")
 }

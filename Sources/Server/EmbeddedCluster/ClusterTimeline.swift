@@ -17,7 +17,7 @@ struct ClusterTimeline: Sendable {
   private var candidacy: (name: String, term: UInt64) = ("", 0)
   private var committed: UInt64 = 0
 
-  /// - Returns: the events to report: all but commits.
+  /// Updates the timeline from a Raft message, and returns any new event. Commits are recorded but not returned.
   mutating func see(_ message: RaftMessage, from name: String, at time: Duration) -> LabEvent? {
     switch message.type {
     case .msgVote where candidacy != (name, message.term):
@@ -37,7 +37,8 @@ struct ClusterTimeline: Sendable {
     guard term >= leaderTerm else { return nil }
     var event: LabEvent?
     if term > leaderTerm { event = note(.leads(name, term: term), at: time) }
-    (leader, leaderTerm) = (name, term)
+    leader = name
+    leaderTerm = term
     see(committed: committed, at: time)
     return event
   }

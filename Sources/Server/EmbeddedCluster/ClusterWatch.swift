@@ -2,15 +2,16 @@ import EtcdAPI
 import EtcdServer
 import Synchronization
 
-/// A watch that continues at another node when its own stops or is cut off, right after the last delivered event.
+/// A watch that fails over to another node if its node stops or is partitioned. It resumes after the last event.
 final class ClusterWatch: Sendable {
   private struct State {
     var position: WatchPosition
-    var place: Place?
-    var isOver = false
+    var source: Source?
+    var isFinished = false
     var isProgressRequested = false
 
-    /// A node's answer to a progress request looks like a periodic notification, which the position would withhold.
+    /// Decides what to do with a response. The answer to a progress request is always delivered, although it looks
+    /// like the periodic notifications that `WatchPosition` filters out.
     mutating func received(_ response: WatchResponse) -> WatchPosition.Outcome {
       let outcome = position.received(response)
       guard isProgressRequested, response.events.isEmpty, !response.created, !response.canceled else { return outcome }
@@ -20,7 +21,7 @@ final class ClusterWatch: Sendable {
   }
 
   /// An open watch and its node.
-  private struct Place: Sendable {
+  private struct Source: Sendable {
     var watch: NodeWatch
     var process: NodeProcess
   }
@@ -37,20 +38,20 @@ final class ClusterWatch: Sendable {
     _ request: WatchCreateRequest, on cluster: EmbeddedCluster
   ) async throws(EtcdError) -> ClusterWatch {
     let watch = ClusterWatch(cluster, request)
-    try watch.move(to: try cluster.anyone())
+    try watch.move(to: try cluster.anyRunningNode())
     return watch
   }
 
-  /// The next response; nil after ``cancel()`` or the last one.
+  /// The next response; nil after ``cancel()`` or when the watch has ended.
   func next() async throws(EtcdError) -> WatchResponse? {
     while true {
-      let (place, isOver) = state.withLock { ($0.place, $0.isOver) }
-      if isOver { return nil }
+      let (source, isFinished) = state.withLock { ($0.source, $0.isFinished) }
+      if isFinished { return nil }
       do throws(EtcdError) {
-        if let place {
-          if let response = try await next(at: place) { return response }
+        if let source {
+          if let response = try await next(at: source) { return response }
         } else {
-          try move(to: try cluster.anyone())
+          try move(to: try cluster.anyRunningNode())
         }
       } catch {
         switch error.code {
@@ -59,7 +60,7 @@ final class ClusterWatch: Sendable {
           throw error
         // The node has stopped or is cut off. Continue at another one as soon as there is a leader.
         case .unavailable:
-          leave()
+          closeSource()
           try await cluster.waitForLeader()
         default: throw error
         }
@@ -68,19 +69,19 @@ final class ClusterWatch: Sendable {
   }
 
   func cancel() {
-    let place = state.withLock { state in
-      state.isOver = true
-      return state.place.take()
+    let source = state.withLock { state in
+      state.isFinished = true
+      return state.source.take()
     }
-    place?.watch.cancel()
+    source?.watch.cancel()
   }
 
   func requestProgress() {
-    let place = state.withLock { state in
+    let source = state.withLock { state in
       state.isProgressRequested = true
-      return state.place
+      return state.source
     }
-    place?.watch.requestProgress()
+    source?.watch.requestProgress()
   }
 
   // MARK: The current node
@@ -90,20 +91,20 @@ final class ClusterWatch: Sendable {
       state.position.reconnected()
       return state.position.request
     }
-    let place = Place(
+    let source = Source(
       watch: try process.node.openWatch(request, id: request.watchID, by: .root), process: process)
-    let isOver = state.withLock { state in
-      if !state.isOver { state.place = place }
-      return state.isOver
+    let isFinished = state.withLock { state in
+      if !state.isFinished { state.source = source }
+      return state.isFinished
     }
-    if isOver { place.watch.cancel() }
+    if isFinished { source.watch.cancel() }
   }
 
-  private func leave() { state.withLock { $0.place.take() }?.watch.cancel() }
+  private func closeSource() { state.withLock { $0.source.take() }?.watch.cancel() }
 
-  /// - Returns: nil if there is nothing to return yet.
-  private func next(at place: Place) async throws(EtcdError) -> WatchResponse? {
-    switch place.watch.poll() {
+  /// Polls the node's watch, and waits if it has no response. Returns nil if the caller should poll again.
+  private func next(at source: Source) async throws(EtcdError) -> WatchResponse? {
+    switch source.watch.poll() {
     case .response(let message):
       switch state.withLock({ $0.received(message.response) }) {
       case .deliver(let response): return response
@@ -113,10 +114,12 @@ final class ClusterWatch: Sendable {
       case .reopen: throw .cutOff
       case .nothing: return nil
       }
-    case .nothing: try await place.process.watches.wait(until: nil) { done in place.watch.wake { done(.success(())) } }
-    case .behind: try await place.process.watches.wait(until: nil) { done in place.watch.replay { done(.success(())) } }
+    case .nothing:
+      try await source.process.watches.wait(until: nil) { done in source.watch.wake { done(.success(())) } }
+    case .behind:
+      try await source.process.watches.wait(until: nil) { done in source.watch.replay { done(.success(())) } }
     case .ended:
-      if state.withLock({ $0.isOver }) { return nil }
+      if state.withLock({ $0.isFinished }) { return nil }
       throw .cutOff
     }
     return nil

@@ -11,18 +11,18 @@ extension EmbeddedCluster {
 
   /// Makes a call through the leader, and repeats it if ``RetryPolicy`` allows that.
   ///
-  ///     quorum, leader     its answer
-  ///     quorum, no leader  waits until someone leads
+  ///     quorum, leader     returns the leader's response
+  ///     quorum, no leader  waits for an election
   ///     no quorum          fails at once, with a remedy
   func callLeader<Response: Sendable>(
     _ method: EtcdMethod, _ begin: CallStart<Response>
   ) async throws(EtcdError) -> Response {
-    // The call may have changed the members or voters.
-    defer { if method.path.utf8.starts(with: Self.clusterServicePath.utf8) { board.look() } }
+    // A call to the Cluster service may change the membership.
+    defer { if method.path.utf8.starts(with: Self.clusterServicePath.utf8) { registry.refresh() } }
     let deadline = runtime.now + timeout
     while true {
       let process = try await leader(until: deadline)
-      let isSoleMember = board.read { $0.membership.members.count == 1 }
+      let isSoleMember = registry.read { $0.membership.members.count == 1 }
       do throws(EtcdError) {
         return try await process.calls.wait(until: deadline) { complete in
           process.submit(asSoleMember: isSoleMember) { begin($0, complete) }
@@ -51,8 +51,9 @@ extension EmbeddedCluster {
     let process = try running(name)
     if needsLeader {
       _ = try await leader(until: deadline)
-      let isCutOff = board.read { state in
-        state.quorum.leader.map { $0 != name && !state.faults.areConnected(name, $0) } ?? false
+      let isCutOff = registry.read { state in
+        guard let leader = state.quorum.leader else { return false }
+        return leader != name && !state.faults.areConnected(name, leader)
       }
       if isCutOff { throw EtcdError.cutOff.explained(run: ["lab heal"]) }
     }
@@ -60,29 +61,30 @@ extension EmbeddedCluster {
   }
 
   /// Makes a call that any node can answer without the others. Prefers the leader.
-  func callAnyone<Response: Sendable>(
+  func callAnyNode<Response: Sendable>(
     _ begin: CallStart<Response>
   ) async throws(EtcdError) -> Response {
-    let process = try anyone()
+    let process = try anyRunningNode()
     return try await process.calls.wait(until: runtime.now + timeout) { begin(process.node, $0) }
   }
 
   /// The leader, or any running node.
-  func anyone() throws(EtcdError) -> NodeProcess {
-    let process = board.read { state in
+  func anyRunningNode() throws(EtcdError) -> NodeProcess {
+    let process = registry.read { state in
       state.quorum.leader.flatMap { state[$0]?.active } ?? state.slots.lazy.compactMap(\.active).first
     }
     if let process { return process }
-    throw lossOfQuorum()
+    throw noQuorumError()
   }
 
   private func leader(until deadline: Duration) async throws(EtcdError) -> NodeProcess {
     while true {
-      let (quorum, process) = board.read { state in (state.quorum, state.quorum.leader.flatMap { state[$0]?.active }) }
+      let (quorum, process) = registry.read { state in (state.quorum, state.quorum.leader.flatMap { state[$0]?.active })
+      }
       if let process { return process }
-      guard quorum.isReached else { throw lossOfQuorum() }
+      guard quorum.isReached else { throw noQuorumError() }
       do throws(EtcdError) {
-        try await board.change(from: quorum, until: deadline)
+        try await registry.waitForChange(from: quorum, until: deadline)
       } catch {
         guard error == .timeout else { throw error }
         let failure = EtcdError.noLeader.explained(
@@ -97,7 +99,7 @@ extension EmbeddedCluster {
     while true {
       let quorum = quorum
       if quorum.leader != nil { return }
-      try await board.change(from: quorum, until: nil)
+      try await registry.waitForChange(from: quorum, until: nil)
     }
   }
 
@@ -107,9 +109,9 @@ extension EmbeddedCluster {
 
   // MARK: Error messages
 
-  /// Names the cause, and the command that restores the quorum: starting a node, or healing the network.
-  func lossOfQuorum() -> EtcdError {
-    let (quorum, slots, voters) = board.read { ($0.quorum, $0.slots, $0.membership.voters) }
+  /// The error for a lost quorum, with the command that restores it by starting a node or healing the network.
+  func noQuorumError() -> EtcdError {
+    let (quorum, slots, voters) = registry.read { ($0.quorum, $0.slots, $0.membership.voters) }
     let error = EtcdError(.unavailable, "no quorum: \(quorum)")
     if slots.count(where: { $0.active != nil && voters.contains($0.name) }) >= quorum.neededCount {
       return error.explained(run: ["lab heal"])
@@ -129,7 +131,7 @@ extension EmbeddedCluster {
     guard error.code == .unavailable || error.code == .deadlineExceeded else { return error }
     if !quorum.isReached {
       let cause = mayHaveEffect ? "the request had already been sent, and may still take effect" : nil
-      return lossOfQuorum().explained(cause: cause)
+      return noQuorumError().explained(cause: cause)
     }
     guard error.remedy == nil, error.commands.isEmpty, mayHaveEffect else { return error }
     return error.explained(remedy: "the request may still have been applied; check before retrying")
@@ -137,10 +139,10 @@ extension EmbeddedCluster {
 
   /// Finds a node by its name or a client URL that its member has published.
   func name(of endpoint: String) throws(EtcdError) -> String {
-    if board.read({ $0[endpoint] }) != nil { return endpoint }
+    if registry.read({ $0[endpoint] }) != nil { return endpoint }
     // Members can publish new URLs at any time.
-    board.look()
-    let member = board.read { state in
+    registry.refresh()
+    let member = registry.read { state in
       state.membership.members.first { $0.clientUrls.contains(endpoint) }.map(state.membership.name)
     }
     if let member { return member }

@@ -6,22 +6,22 @@ import SwiftProtobuf
 /// The interface for a shell in the same process. It calls the cluster as root, through any node that can answer.
 extension EmbeddedCluster: Etcd {
   /// The nodes' names.
-  public var endpoints: [String] { board.read { $0.slots.map(\.name) } }
+  public var endpoints: [String] { registry.read { $0.slots.map(\.name) } }
 
   public func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response {
     let function = EtcdNode.function(for: rpc)
     let begin: CallStart<Response> = { node, then in function.answer(node, request, .root, then) }
-    let read = request as? RangeRequest
+    let isSerializableRead = (request as? RangeRequest)?.serializable ?? false
     if let endpoint {
-      let needsLeader = rpc.method.service == RPCs.range.method.service && read?.serializable != true
+      let needsLeader = rpc.method.service == RPCs.range.method.service && !isSerializableRead
       return try await call(at: endpoint, needsLeader: needsLeader, begin)
     }
-    if read?.serializable == true { return try await callAnyone(begin) }
+    if isSerializableRead { return try await callAnyNode(begin) }
     if let list = request as? MemberListRequest, !list.linearizable || !quorum.isReached {
       // Without a quorum the list can't change, so any running node's copy is current.
-      return try await callAnyone { $0.memberList(MemberListRequest(), by: .root, then: $1) } as! Response
+      return try await callAnyNode { $0.memberList(MemberListRequest(), by: .root, then: $1) } as! Response
     }
     return try await callLeader(rpc.method, begin)
   }

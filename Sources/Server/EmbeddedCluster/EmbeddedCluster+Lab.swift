@@ -3,26 +3,27 @@ import EtcdServer
 import Raft
 
 extension EmbeddedCluster: Lab {
-  public var quorum: LabQuorum { board.read(\.quorum) }
-  public var faults: [LabAction] { board.read { $0.faults.actions } }
+  public var quorum: LabQuorum { registry.read(\.quorum) }
+  public var faults: [LabAction] { registry.read { $0.faults.actions } }
 
   public var timeline: [LabEvent] {
-    board.look()
-    return board.read { $0.timeline.events }
+    registry.refresh()
+    return registry.read { $0.timeline.events }
   }
 
-  public func observe(_ observer: @escaping @Sendable (LabEvent) -> Void) { board.change { $0.observer = observer } }
+  public func observe(_ observer: @escaping @Sendable (LabEvent) -> Void) { registry.change { $0.observer = observer } }
 
   public func name(_ member: UInt64, _ name: String) {
-    board.change { $0.membership.name(member, name) }
-    folder.addedNames = board.read { $0.membership.names }
+    registry.change { $0.membership.name(member, name) }
+    folder.addedNames = registry.read { $0.membership.names }
   }
 
   public var members: [LabMember] {
-    board.look()
-    let (slots, membership, leader) = board.read { ($0.slots, $0.membership, $0.quorum.leader) }
+    registry.refresh()
+    let (slots, membership, leader) = registry.read { ($0.slots, $0.membership, $0.quorum.leader) }
     let raftStatuses = slots.map { $0.active?.node.raftStatus }
-    let progress = zip(slots, raftStatuses).first { $0.0.name == leader }?.1?.progress ?? []
+    let leaderStatus = slots.firstIndex { $0.name == leader }.flatMap { raftStatuses[$0] }
+    let progress = leaderStatus?.progress ?? []
     var members = zip(slots, raftStatuses).map { slot, raftStatus in
       LabMember(
         name: slot.name, id: slot.memberID ?? 0, condition: condition(of: slot, membership),
@@ -37,7 +38,7 @@ extension EmbeddedCluster: Lab {
 
   private func condition(of slot: ClusterRegistry.NodeSlot, _ membership: Membership) -> LabMember.Condition {
     if slot.process == nil { return .stopped }
-    if slot.memberID.map(membership.removed.contains) == true { return .removed }
+    if let id = slot.memberID, membership.removed.contains(id) { return .removed }
     return slot.isPaused ? .paused : .up
   }
 
@@ -46,37 +47,37 @@ extension EmbeddedCluster: Lab {
     case .start(let name): try await start(name)
     case .stop(let name):
       _ = try running(name)
-      board.note(.done(action))
-      if let process = board.takeNode(name), let failure = await stop(process, named: name) { throw failure }
+      registry.record(.done(action))
+      if let process = registry.takeNode(name), let failure = await stop(process, named: name) { throw failure }
     case .kill(let name):
       if try slot(name).process == nil { throw .stopped(name) }
-      board.note(.done(action))
-      board.takeNode(name)?.kill()
+      registry.record(.done(action))
+      registry.takeNode(name)?.kill()
     case .pause(let name):
       let process = try running(name)
-      board.note(.done(action))
+      registry.record(.done(action))
       setPaused(name, true)
       process.pause()
     case .resume(let name):
       let slot = try slot(name)
       guard let process = slot.process else { throw .stopped(name) }
       guard slot.isPaused else { throw EtcdError(.failedPrecondition, "\(name) is not paused") }
-      board.note(.done(action))
+      registry.record(.done(action))
       process.resume()
       setPaused(name, false)
     case .partition, .delay, .drop, .slowDisk, .heal:
-      board.note(.done(action))
-      let faults = board.change { state in
+      registry.record(.done(action))
+      let faults = registry.change { state in
         state.faults.apply(action)
         return state.faults
       }
       network.setFaults { $0 = faults }
     }
-    board.look()
+    registry.refresh()
   }
 
   private func setPaused(_ name: String, _ isPaused: Bool) {
-    board.change { state in
+    registry.change { state in
       if let index = state.slots.firstIndex(where: { $0.name == name }) { state.slots[index].isPaused = isPaused }
     }
   }
@@ -92,41 +93,40 @@ extension EmbeddedCluster: Lab {
   }
 
   private func slot(_ name: String) throws(EtcdError) -> ClusterRegistry.NodeSlot {
-    let (slot, names) = board.read { ($0[name], $0.slots.map(\.name)) }
+    let (slot, names) = registry.read { ($0[name], $0.slots.map(\.name)) }
     if let slot { return slot }
     throw EtcdError(
       .notFound, "there is no node \(name)", remedy: "use one of these nodes: \(names.joined(separator: ", "))")
   }
 
   /// Called when a node has stopped by itself, with the reason.
-  func hasEnded(_ name: String, _ error: EtcdError) {
-    let id = board.read { $0[name]?.memberID }
+  func nodeDidStop(_ name: String, _ error: EtcdError) {
+    let id = registry.read { $0[name]?.memberID }
     runtime.run(on: .reads) { [self] in
-      let current = board.read { $0[name]?.memberID }
+      let current = registry.read { $0[name]?.memberID }
       // A new member may have the name by now.
       if id != nil, current != id { return }
       if error.is(.memberRemoved) {
-        board.takeNode(name)?.kill(because: error)
-        return board.remove(name, member: current)
+        registry.takeNode(name)?.kill(because: error)
+        return registry.remove(name, member: current)
       }
-      noteFailure(of: name, error.explained(remedy: error.remedy, run: ["lab start \(name)"]))
-      board.takeNode(name)?.kill(because: error)
-      board.note(.failed(name, reason: error.message))
+      recordFailure(of: name, error.explained(remedy: error.remedy, run: ["lab start \(name)"]))
+      registry.takeNode(name)?.kill(because: error)
+      registry.record(.failed(name, reason: error.message))
     }
   }
 
-  /// - Parameter goesOn: whether the other nodes keep running.
-  /// - Returns: the error if the node could not leave its data complete.
-  func stop(_ process: NodeProcess, named name: String, goesOn: Bool = true) async -> EtcdError? {
-    await process.stop(goesOn: goesOn)
+  /// Stops a node gracefully. Returns an error if the node failed to save its data.
+  func stop(_ process: NodeProcess, named name: String, othersKeepRunning: Bool = true) async -> EtcdError? {
+    await process.stop(othersKeepRunning: othersKeepRunning)
     guard let failure = process.node.closingFailure else { return nil }
-    noteFailure(of: name, failure)
+    recordFailure(of: name, failure)
     return failure
   }
 
-  private func noteFailure(of name: String, _ error: EtcdError) {
+  private func recordFailure(of name: String, _ error: EtcdError) {
     let failure = StorageFailure(endpoint: name, error: error, needsRestart: true)
-    board.change { state in
+    registry.change { state in
       if let index = state.slots.firstIndex(where: { $0.name == name }) { state.slots[index].failure = failure }
     }
   }
@@ -136,7 +136,7 @@ extension EmbeddedCluster: Lab {
     if name.isEmpty {
       throw EtcdError(.invalidArgument, "the name of the node is empty", remedy: "use `lab start NAME`")
     }
-    let slot = board.read { $0[name] }
+    let slot = registry.read { $0[name] }
     if slot?.process != nil {
       throw EtcdError(
         .failedPrecondition, "\(name) is already running", run: slot?.isPaused == true ? ["lab resume \(name)"] : [])
@@ -146,19 +146,21 @@ extension EmbeddedCluster: Lab {
       return try await start(name, .alone)
     }
 
-    guard let member = board.read({ $0.membership.unstarted(for: name) }) else {
+    guard let member = registry.read({ $0.membership.unstarted(for: name) }) else {
       throw EtcdError(
         .notFound, "there is no member \(name)",
         remedy: "add the member to the cluster first",
         run: ["member add \(name) \(InitialMember(named: name).peerURLs[0])"])
     }
-    guard let clusterID = board.read({ state in state.slots.lazy.compactMap(\.process).first?.node.clusterID }) else {
+    guard let clusterID = registry.read({ state in state.slots.lazy.compactMap(\.process).first?.node.clusterID })
+    else {
       throw EtcdError(
         .unavailable, "\(name) can't join: no other node is running", remedy: "start another node first")
     }
-    let (members, names) = board.change { state in
+    let (members, names) = registry.change { state in
       let taken = state.slots.map(\.number)
-      let number = state.formerNumbers[name].flatMap { taken.contains($0) ? nil : $0 } ?? (taken.max() ?? -1) + 1
+      var number = (taken.max() ?? -1) + 1
+      if let former = state.formerNumbers[name], !taken.contains(former) { number = former }
       state.slots.insert(
         ClusterRegistry.NodeSlot(name: name, number: number, memberID: member.id), at: taken.count { $0 < number })
       return (state.membership.members, state.slots.map(\.name))
@@ -167,14 +169,14 @@ extension EmbeddedCluster: Lab {
       try await start(name, .joining(clusterID: clusterID, members: members), peerURLs: member.peerUrls)
       try folder.setNames(names)
     } catch {
-      board.change { state in state.slots.removeAll { $0.name == name } }
+      registry.change { state in state.slots.removeAll { $0.name == name } }
       throw error
     }
   }
 
-  /// Without its data, a node would found a second cluster beside the other members.
+  /// Throws if a node has lost its data, because it would then bootstrap a second, separate cluster.
   private func checkHasData(_ name: String) throws(EtcdError) {
-    let hasOthers = board.read { $0.slots.count > 1 || $0.membership.members.count > 1 }
+    let hasOthers = registry.read { $0.slots.count > 1 || $0.membership.members.count > 1 }
     guard hasOthers, try !folder.holdsData(of: name) else { return }
     throw EtcdError(
       .failedPrecondition, "\(name) has lost its data", cause: "\(folder.path)/\(name) has no WAL and no database",
@@ -183,9 +185,9 @@ extension EmbeddedCluster: Lab {
   }
 
   private func start(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {
-    board.note(.done(.start(name)))
+    registry.record(.done(.start(name)))
     do throws(EtcdError) { try await launch(name, bootstrap, peerURLs: peerURLs) } catch {
-      board.note(.failed(name, reason: error.message))
+      registry.record(.failed(name, reason: error.message))
       throw error
     }
   }

@@ -17,7 +17,7 @@ public final class EmbeddedCluster: Sendable {
     public var nodeCount: Int
     /// The members of a new cluster, in place of those numbered nodes.
     public var initialMembers: [InitialMember]?
-    /// Nil for a cluster in memory.
+    /// The cluster's directory, or nil for a cluster in memory.
     public var folder: String?
     /// The settings that all nodes share.
     public var node = NodeConfiguration()
@@ -25,7 +25,7 @@ public final class EmbeddedCluster: Sendable {
     public var restore: Restore?
     /// The URLs at which a node listens for other clients, by its number from 0.
     public var listenURLs: @Sendable (Int) throws(EtcdError) -> [String] = { _ in [] }
-    /// Opens these ports. Required if there are any URLs.
+    /// Starts serving a node at its listen URLs. Required if `listenURLs` returns any.
     public var openPorts: @Sendable (EtcdNode, [String]) async throws(EtcdError) -> ClusterPorts = {
       _, urls throws(EtcdError) in
       throw EtcdError(
@@ -44,22 +44,22 @@ public final class EmbeddedCluster: Sendable {
 
   let configuration: Configuration
   let folder: ClusterDirectory
-  /// For the network between the nodes. Each node has its own clock and threads.
+  /// The clock and threads for the network between the nodes. Each node has its own runtime.
   let runtime: any NodeRuntime
-  let board: ClusterRegistry
+  let registry: ClusterRegistry
   let network: LabNetwork
 
   private init(_ configuration: Configuration, _ folder: ClusterDirectory, _ names: [String]) {
     self.configuration = configuration
     self.folder = folder
     let runtime = SystemRuntime()
-    let board = ClusterRegistry(names: names, in: folder, runtime: runtime)
+    let registry = ClusterRegistry(names: names, in: folder, runtime: runtime)
     self.runtime = runtime
-    self.board = board
+    self.registry = registry
     network = LabNetwork(runtime: runtime) { messages in
-      board.see(messages)
+      registry.observe(messages)
     } membersChanged: {
-      runtime.run(on: .reads) { board.look() }
+      runtime.run(on: .reads) { registry.refresh() }
     }
   }
 
@@ -108,29 +108,29 @@ public final class EmbeddedCluster: Sendable {
       await cluster.close()
       throw error
     }
-    // An existing cluster may lack quorum, and must start promptly all the same.
+    // Wait only for a new cluster. An existing cluster may lack quorum, which must not delay the start.
     if found == nil, !cluster.urls.isEmpty { await cluster.waitUntilURLsArePublished() }
     return cluster
   }
 
-  /// Clients that discover their endpoints from the member list need every member's client URLs.
+  /// Waits until all members have published their client URLs, so that clients can discover them in the member list.
   private func waitUntilURLsArePublished() async {
     let deadline = runtime.now + Self.defaultTimeout
-    for process in board.read({ $0.slots.compactMap(\.process) }) {
+    for process in registry.read({ $0.slots.compactMap(\.process) }) {
       // If a node fails instead, the first command reports why.
       try? await process.calls.wait(until: deadline) { complete in process.node.whenReady { complete(.success(())) } }
     }
   }
 
   /// The number of nodes, running or not.
-  public var nodeCount: Int { board.read { $0.slots.count } }
+  public var nodeCount: Int { registry.read { $0.slots.count } }
 
   /// The URLs at which other processes reach the nodes.
-  public var urls: [String] { board.read { $0.slots.flatMap { $0.process?.urls ?? [] } } }
+  public var urls: [String] { registry.read { state in state.slots.flatMap { $0.process?.urls ?? [] } } }
 
   /// Starts the node in a slot.
   func launch(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {
-    guard let number = board.read({ $0[name]?.number }) else { return }
+    guard let number = registry.read({ $0[name]?.number }) else { return }
     let urls = try configuration.listenURLs(number)
     var node = configuration.node.embedded(in: "\(folder.path)/\(name)", clientURLs: urls)
     node.name = name
@@ -142,29 +142,31 @@ public final class EmbeddedCluster: Sendable {
     let process = try await NodeProcess(
       node, on: folder.disk, network, runtime, openPorts: configuration.openPorts
     ) { [weak self] error in
-      self?.hasEnded(name, error)
+      self?.nodeDidStop(name, error)
     }
-    board.change { state in
+    registry.change { state in
       guard let index = state.slots.firstIndex(where: { $0.name == name }) else { return }
       state.slots[index].process = process
       state.slots[index].memberID = process.node.memberID
       state.slots[index].isPaused = false
       state.slots[index].failure = nil
     }
-    board.look()
+    registry.refresh()
   }
 
   public func close() async {
-    board.close()
-    // A slow disk would delay the end.
+    registry.close()
+    // Remove injected disk delays, which would slow down the shutdown.
     network.setFaults { $0.syncDelays = [:] }
-    let processes = board.read { $0.slots.map(\.name) }.compactMap { name in board.takeNode(name).map { (name, $0) } }
+    let processes = registry.read { $0.slots.map(\.name) }.compactMap { name in
+      registry.takeNode(name).map { (name, $0) }
+    }
     await withTaskGroup { group in
       for (name, process) in processes {
         group.addTask { [self] in
-          // A paused node wouldn't notice.
+          // A paused node must be resumed before it can shut down.
           process.resume()
-          _ = await stop(process, named: name, goesOn: false)
+          _ = await stop(process, named: name, othersKeepRunning: false)
         }
       }
     }
@@ -173,13 +175,12 @@ public final class EmbeddedCluster: Sendable {
 
 extension EmbeddedCluster: StorageFailureSource {
   public var storageFailures: [StorageFailure] {
-    board.read(\.slots).compactMap { $0.process?.node.storageFailure(at: $0.name) ?? $0.failure }
+    registry.read(\.slots).compactMap { $0.process?.node.storageFailure(at: $0.name) ?? $0.failure }
   }
 }
 
 extension InitialMember {
-  /// These nodes need no addresses to find each other. This URL identifies each node, and etcd's rule derives their IDs
-  /// from it.
+  /// A member with a placeholder peer URL. Embedded nodes never connect to it, but the member ID is derived from it.
   init(named name: String) { self.init(name: name, peerURLs: ["http://\(name):2380"]) }
 }
 

@@ -3,7 +3,7 @@ public struct Faults: Sendable, Equatable {
   /// Groups that can't reach each other. All nodes that are in none of them form one more group. Empty for no
   /// partition.
   public var partition: [[String]] = []
-  /// The delay of messages; none for nodes that aren't listed.
+  /// The added latency of messages on each route.
   public var delays: [LabNetwork.Route: Duration] = [:]
   /// The share of messages that are lost, above 0 and up to 1.
   public var dropRates: [LabNetwork.Route: Double] = [:]

@@ -30,7 +30,7 @@ public final class GrowingNode: Sendable {
 
   private var current: Stage { stage.withLock { $0 } }
 
-  /// The cluster, and the last revision from before it; nil while the node is standalone.
+  /// The cluster, and the standalone node's last revision; nil while the node is standalone.
   var successor: (cluster: EmbeddedCluster, revision: Int64)? {
     if case .grown(let cluster, let revision) = current { (cluster, revision) } else { nil }
   }

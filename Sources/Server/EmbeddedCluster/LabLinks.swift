@@ -14,7 +14,7 @@ public final class LabLinks: PeerLinks {
   public func send(_ messages: [RaftMessage]) { network.send(messages, by: self) }
   public func send(_ snapshot: SnapshotMessage) { network.send(snapshot, by: self) }
 
-  /// Does nothing: all attached nodes can be reached without addresses.
+  /// Reports a membership change. The list itself is not needed, because nodes are reached by ID and not by address.
   public func setMembers(_ members: [Member]) { network.membersChanged() }
 
   public func ask(

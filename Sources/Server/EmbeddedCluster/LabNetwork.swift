@@ -27,17 +27,17 @@ public final class LabNetwork: Sendable {
   /// The number of messages that wait for a paused node. More are lost.
   static let heldLimit = 1000
 
-  struct Station {
+  struct Host {
     let name: String
     let node: any NetworkNode
     let links: LabLinks
     var isPaused = false
     /// Messages that arrived while the node was paused.
-    var held: [Parcel] = []
+    var held: [Packet] = []
   }
 
-  /// A call on its way.
-  struct Parcel: Sendable {
+  /// A message in transit, as a call to make on the receiving node.
+  struct Packet: Sendable {
     let deliver: @Sendable (any NetworkNode) -> Void
     /// Informs the sender of the loss, if that matters.
     var lose: @Sendable () -> Void = {}
@@ -45,11 +45,11 @@ public final class LabNetwork: Sendable {
 
   struct State {
     /// Keyed by member ID.
-    var stations: [UInt64: Station] = [:]
+    var hosts: [UInt64: Host] = [:]
     var faults = Faults()
-    /// Delayed parcels, in the order of sending. The first has a timer.
-    var late: [Route: [(due: Duration, parcel: Parcel)]] = [:]
-    /// The time since which two members are connected. The lower ID comes first.
+    /// Delayed packets, in the order of sending. The first has a timer.
+    var delayed: [Route: [(due: Duration, packet: Packet)]] = [:]
+    /// The time at which each pair of members became connected.
     var connectedSince: [Pair: Duration] = [:]
     var generator: any RandomNumberGenerator & Sendable
   }
@@ -92,46 +92,46 @@ public final class LabNetwork: Sendable {
   /// - Returns: its links, which work until it is detached.
   public func attach(_ node: any NetworkNode, id: UInt64, name: String) -> LabLinks {
     let links = LabLinks(network: self, id: id)
-    change { $0.stations[id] = Station(name: name, node: node, links: links) }
+    change { $0.hosts[id] = Host(name: name, node: node, links: links) }
     return links
   }
 
   /// Removes a node whose process has ended. Nodes connected to it are informed at once, and its messages are dropped.
   public func detach(_ links: LabLinks) {
-    let gone = change { state -> Station? in
-      guard state.stations[links.id]?.links === links else { return nil }
-      return state.stations.removeValue(forKey: links.id)
+    let gone = change { state -> Host? in
+      guard state.hosts[links.id]?.links === links else { return nil }
+      return state.hosts.removeValue(forKey: links.id)
     }
     guard let gone else { return }
-    for parcel in gone.held { parcel.lose() }
-    let witnesses = state.withLock { state in
-      state.stations.filter { state.faults.isOpen(Route(from: gone.name, to: $0.value.name)) }.keys.sorted()
+    for packet in gone.held { packet.lose() }
+    let peers = state.withLock { state in
+      state.hosts.filter { state.faults.isOpen(Route(from: gone.name, to: $0.value.name)) }.keys.sorted()
     }
     let member = links.id
-    for witness in witnesses { arrive(Parcel { $0.reportLost(member) }, at: witness) }
+    for peer in peers { arrive(Packet { $0.reportLost(member) }, at: peer) }
   }
 
   /// Removes a node whose process has ended without closing its links.
   func detach(named name: String) {
-    let links = state.withLock { state in state.stations.values.first { $0.name == name }?.links }
+    let links = state.withLock { state in state.hosts.values.first { $0.name == name }?.links }
     if let links { detach(links) }
   }
 
   /// Pauses a node. Messages to it wait.
-  public func pause(_ id: UInt64) { state.withLock { $0.stations[id]?.isPaused = true } }
+  public func pause(_ id: UInt64) { state.withLock { $0.hosts[id]?.isPaused = true } }
 
   /// Resumes a node, which first receives the messages that have waited.
   public func resume(_ id: UInt64) {
     while true {
-      // New messages come after those that have waited.
-      let (held, node) = state.withLock { state -> ([Parcel], (any NetworkNode)?) in
-        guard let station = state.stations[id] else { return ([], nil) }
-        if station.held.isEmpty { state.stations[id]!.isPaused = false }
-        state.stations[id]!.held = []
-        return (station.held, station.node)
+      // Stay paused until the queue is empty, so that new messages can't overtake held ones.
+      let (held, node) = state.withLock { state -> ([Packet], (any NetworkNode)?) in
+        guard let host = state.hosts[id] else { return ([], nil) }
+        if host.held.isEmpty { state.hosts[id]!.isPaused = false }
+        state.hosts[id]!.held = []
+        return (host.held, host.node)
       }
       guard let node, !held.isEmpty else { return }
-      for parcel in held { parcel.deliver(node) }
+      for packet in held { packet.deliver(node) }
     }
   }
 
@@ -151,10 +151,10 @@ public final class LabNetwork: Sendable {
       rest = rest.dropFirst(run.count)
       let batch = Array(run)
       send(
-        Parcel { [self] node in
-          // As between processes, a removed member is refused, and finds out when it starts an election.
-          let stands = batch.contains { $0.type == .msgPreVote || $0.type == .msgVote }
-          if stands && node.hasRemoved(links.id) { return report(to: links) { $0.reportRemoved() } }
+        Packet { [self] node in
+          // As on a real network, a removed member learns of its removal when its vote requests are rejected.
+          let requestsVote = batch.contains { $0.type == .msgPreVote || $0.type == .msgVote }
+          if requestsVote && node.hasRemoved(links.id) { return report(to: links) { $0.reportRemoved() } }
           node.receive(batch)
         } lose: { [self] in
           report(to: links) { $0.reportUnreachable(first.to) }
@@ -166,7 +166,7 @@ public final class LabNetwork: Sendable {
     observer([snapshot.message])
     let target = snapshot.message.to
     send(
-      Parcel { [self] node in
+      Packet { [self] node in
         node.receive(snapshot)
         report(to: links) { $0.reportSnapshot(to: target, isDelivered: true) }
       } lose: { [self] in
@@ -179,23 +179,23 @@ public final class LabNetwork: Sendable {
     then: @escaping @Sendable (Result<PeerAnswer, EtcdError>) -> Void
   ) {
     let answer = Once(then)
-    guard let name = state.withLock({ $0.stations[member]?.name }) else {
+    guard let name = state.withLock({ $0.hosts[member]?.name }) else {
       return runtime.run(on: .reads) {
-        answer.give(.failure(EtcdError(.unavailable, "cannot connect to the member", cause: "it is not running")))
+        answer.complete(.failure(EtcdError(.unavailable, "cannot connect to the member", cause: "it is not running")))
       }
     }
     runtime.after(timeout) {
-      answer.give(
+      answer.complete(
         .failure(
           EtcdError(
             .deadlineExceeded, "\(name) does not answer within \(timeout)",
             plainly: "\(name) did not respond within \(timeout)")))
     }
     send(
-      Parcel { [self] node in
+      Packet { [self] node in
         node.answer(question) { [self] result in
-          guard let reply = state.withLock({ $0.stations[member]?.links }) else { return }
-          send(Parcel { _ in answer.give(result) }, to: links.id, by: reply)
+          guard let reply = state.withLock({ $0.hosts[member]?.links }) else { return }
+          send(Packet { _ in answer.complete(result) }, to: links.id, by: reply)
         }
       }, to: member, by: links)
   }
@@ -207,73 +207,73 @@ public final class LabNetwork: Sendable {
 
   // MARK: Delivery
 
-  private enum Fate {
+  private enum Outcome {
     case arrives
-    case isLate
+    case isDelayed
     case isLost
     /// The sender is gone.
     case hasNoSender
   }
 
-  private func send(_ parcel: Parcel, to member: UInt64, by links: LabLinks) {
+  private func send(_ packet: Packet, to member: UInt64, by links: LabLinks) {
     let now = runtime.now
-    let fate = state.withLock { state -> Fate in
-      guard let sender = state.stations[links.id], sender.links === links else { return .hasNoSender }
-      guard let target = state.stations[member] else { return .isLost }
+    let outcome = state.withLock { state -> Outcome in
+      guard let sender = state.hosts[links.id], sender.links === links else { return .hasNoSender }
+      guard let target = state.hosts[member] else { return .isLost }
       let route = Route(from: sender.name, to: target.name)
       guard state.faults.isOpen(route) else { return .isLost }
       if let rate = state.faults.dropRates[route], Double.random(in: 0..<1, using: &state.generator) < rate {
         return .isLost
       }
-      let before = state.late[route]?.last?.due
+      let previousDue = state.delayed[route]?.last?.due
       let delay = state.faults.delays[route] ?? .zero
-      if before == nil && delay == .zero { return .arrives }
-      let due = max(now + delay, before ?? .zero)
-      state.late[route, default: []].append((due, parcel))
-      if before == nil { schedule(route, to: member, at: due) }
-      return .isLate
+      if previousDue == nil && delay == .zero { return .arrives }
+      let due = max(now + delay, previousDue ?? .zero)
+      state.delayed[route, default: []].append((due, packet))
+      if previousDue == nil { schedule(route, to: member, at: due) }
+      return .isDelayed
     }
-    switch fate {
-    case .arrives: arrive(parcel, at: member)
-    case .isLost: parcel.lose()
-    case .isLate, .hasNoSender: break
+    switch outcome {
+    case .arrives: arrive(packet, at: member)
+    case .isLost: packet.lose()
+    case .isDelayed, .hasNoSender: break
     }
   }
 
   private func schedule(_ route: Route, to member: UInt64, at due: Duration) {
-    runtime.after(max(.zero, due - runtime.now)) { self.deliverLate(route, to: member) }
+    runtime.after(max(.zero, due - runtime.now)) { self.deliverDelayed(route, to: member) }
   }
 
-  private func deliverLate(_ route: Route, to member: UInt64) {
+  private func deliverDelayed(_ route: Route, to member: UInt64) {
     let now = runtime.now
-    let (parcels, isOpen) = state.withLock { state -> ([Parcel], Bool) in
-      let waiting = state.late[route] ?? []
+    let (packets, isOpen) = state.withLock { state -> ([Packet], Bool) in
+      let waiting = state.delayed[route] ?? []
       let ready = waiting.prefix { $0.due <= now }
-      state.late[route] = ready.count == waiting.count ? nil : Array(waiting.dropFirst(ready.count))
-      if let next = state.late[route]?.first { schedule(route, to: member, at: next.due) }
-      return (ready.map(\.parcel), state.faults.isOpen(route))
+      state.delayed[route] = ready.count == waiting.count ? nil : Array(waiting.dropFirst(ready.count))
+      if let next = state.delayed[route]?.first { schedule(route, to: member, at: next.due) }
+      return (ready.map(\.packet), state.faults.isOpen(route))
     }
-    for parcel in parcels {
-      if isOpen { arrive(parcel, at: member) } else { parcel.lose() }
+    for packet in packets {
+      if isOpen { arrive(packet, at: member) } else { packet.lose() }
     }
   }
 
-  private func arrive(_ parcel: Parcel, at member: UInt64) {
+  private func arrive(_ packet: Packet, at member: UInt64) {
     let (node, isHeld) = state.withLock { state -> ((any NetworkNode)?, Bool) in
-      guard let station = state.stations[member] else { return (nil, false) }
-      guard station.isPaused else { return (station.node, false) }
-      guard station.held.count < Self.heldLimit else { return (nil, false) }
-      state.stations[member]!.held.append(parcel)
+      guard let host = state.hosts[member] else { return (nil, false) }
+      guard host.isPaused else { return (host.node, false) }
+      guard host.held.count < Self.heldLimit else { return (nil, false) }
+      state.hosts[member]!.held.append(packet)
       return (nil, true)
     }
-    if let node { parcel.deliver(node) } else if !isHeld { parcel.lose() }
+    if let node { packet.deliver(node) } else if !isHeld { packet.lose() }
   }
 
-  /// Informs a sender after its call has returned.
+  /// Calls back the sender asynchronously, because it may still be inside its `send` call.
   private func report(to links: LabLinks, _ call: @escaping @Sendable (any NetworkNode) -> Void) {
     runtime.run(on: .commit) { [self] in
-      let station = state.withLock { $0.stations[links.id] }
-      if let station, station.links === links { call(station.node) }
+      let host = state.withLock { $0.hosts[links.id] }
+      if let host, host.links === links { call(host.node) }
     }
   }
 
@@ -284,9 +284,9 @@ public final class LabNetwork: Sendable {
     return state.withLock { state in
       let result = body(&state)
       var since: [Pair: Duration] = [:]
-      for (id, station) in state.stations {
-        for (other, peer) in state.stations where id < other {
-          let route = Route(from: station.name, to: peer.name)
+      for (id, host) in state.hosts {
+        for (other, peer) in state.hosts where id < other {
+          let route = Route(from: host.name, to: peer.name)
           guard state.faults.isOpen(route), state.faults.isOpen(route.reversed) else { continue }
           since[Pair(id, other)] = state.connectedSince[Pair(id, other)] ?? now
         }
@@ -303,5 +303,5 @@ private final class Once<Value: Sendable>: Sendable {
 
   init(_ then: @escaping @Sendable (Value) -> Void) { self.then = Mutex(then) }
 
-  func give(_ value: Value) { then.withLock { $0.take() }?(value) }
+  func complete(_ value: Value) { then.withLock { $0.take() }?(value) }
 }

@@ -1,11 +1,11 @@
 import EtcdAPI
 
-/// The members of the cluster, as reported by the node that has applied most.
+/// The members of the cluster, as reported by the node with the highest applied index.
 struct Membership: Sendable {
   private(set) var members: [Member] = []
   /// The former members. IDs are not reused.
   private(set) var removed: Set<UInt64> = []
-  /// The names of the initial members, until a node has reported more.
+  /// The names of the initial members, used until a node has reported the member list.
   private var initialMembers: [String]
   /// The index that the reporting node had applied. Older reports are ignored.
   private var index: UInt64 = 0

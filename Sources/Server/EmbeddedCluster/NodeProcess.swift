@@ -11,7 +11,7 @@ final class NodeProcess: Sendable {
   let watches: PendingCalls
   private let name: String
   private let runtime: ProcessRuntime
-  private let world: any NodeRuntime
+  private let hostRuntime: any NodeRuntime
   private let disk: ProcessDisk
   private let isInMemory: Bool
   private let network: LabNetwork
@@ -19,23 +19,23 @@ final class NodeProcess: Sendable {
 
   /// Starts a node, and opens its ports.
   init(
-    _ configuration: NodeConfiguration, on disk: any Disk, _ network: LabNetwork, _ world: any NodeRuntime,
+    _ configuration: NodeConfiguration, on disk: any Disk, _ network: LabNetwork, _ hostRuntime: any NodeRuntime,
     openPorts: @Sendable (EtcdNode, [String]) async throws(EtcdError) -> ClusterPorts,
     ended: @escaping @Sendable (EtcdError) -> Void
   ) async throws(EtcdError) {
     let name = configuration.name
     self.name = name
     self.network = network
-    self.world = world
+    self.hostRuntime = hostRuntime
     isInMemory = disk is MemoryDisk
     runtime = ProcessRuntime(SystemRuntime())
     self.disk = ProcessDisk(disk) { [runtime] in
       guard let delay = network.faults.syncDelays[name] else { return nil }
-      // A commit on a caller's thread began before the fault, and must not hang there.
+      // Don't delay a commit that is already running on a caller's thread, where it could not be interrupted.
       return runtime.commitMustYield ? nil : delay
     }
-    calls = PendingCalls(runtime: world)
-    watches = PendingCalls(runtime: world)
+    calls = PendingCalls(runtime: hostRuntime)
+    watches = PendingCalls(runtime: hostRuntime)
     var environment = NodeEnvironment(runtime: runtime, disk: self.disk) { node, identity in
       network.attach(node, id: identity.nodeID, name: name)
     }
@@ -55,7 +55,7 @@ final class NodeProcess: Sendable {
   /// The URLs for clients in other processes.
   var urls: [String] { ports?.urls ?? [] }
 
-  /// Passes a request to the node. A sole member whose disk never waits answers most requests before this returns.
+  /// Passes a request to the node. For speed, a single in-memory member commits on the caller's thread.
   func submit(asSoleMember isSoleMember: Bool, _ request: (EtcdNode) -> Void) {
     guard isSoleMember, isInMemory, network.faults.syncDelays[name] == nil else { return request(node) }
     runtime.committingOnCallersThread { request(node) }
@@ -75,15 +75,14 @@ final class NodeProcess: Sendable {
   }
 
   /// Stops the node gracefully.
-  /// - Parameter goesOn: whether the other nodes keep running.
-  func stop(goesOn: Bool = true) async {
+  func stop(othersKeepRunning: Bool = true) async {
     await ports?.close(.seconds(1))
-    if goesOn { await node.close() } else { await node.closeWithOthers() }
+    if othersKeepRunning { await node.close() } else { await node.closeWithOthers() }
     end(.gone("\(name) was stopped"))
   }
 
   /// Kills the node.
-  /// - Parameter error: the error for its callers; nil if it was killed.
+  /// - Parameter error: the error for pending calls. By default, they are told that the node was killed.
   func kill(because error: EtcdError? = nil) {
     end(error ?? .gone("\(name) was killed"))
     if let ports { Task { await ports.close(.zero) } }
@@ -93,8 +92,8 @@ final class NodeProcess: Sendable {
     Self.end(runtime, disk, network, name)
     calls.end(error)
     watches.end(error)
-    // The node may be doing something that takes a while.
-    world.run(on: .reads) { [node] in node.abandon() }
+    // Release the node asynchronously, because it may be busy with a long operation.
+    hostRuntime.run(on: .reads) { [node] in node.abandon() }
   }
 
   private static func end(_ runtime: ProcessRuntime, _ disk: ProcessDisk, _ network: LabNetwork, _ name: String) {
@@ -110,7 +109,7 @@ public struct ClusterPorts: Sendable {
   public var urls: [String]
   /// Stops reading from clients while the node is paused, or resumes it.
   public var setReading: @Sendable (Bool) -> Void
-  /// Lets running calls finish for a while, then closes the rest.
+  /// Closes the ports, after a grace period in which running calls can finish.
   public var close: @Sendable (Duration) async -> Void
 
   public init(

@@ -19,8 +19,8 @@ final class PendingCalls: Sendable {
     var hasTimer = false
   }
 
-  /// The precision of timeouts.
-  private static let timeout = Duration.milliseconds(50)
+  /// How often deadlines are checked.
+  private static let timerInterval = Duration.milliseconds(50)
 
   private let runtime: any NodeRuntime
   private let state = Mutex(State())
@@ -33,15 +33,16 @@ final class PendingCalls: Sendable {
   func wait<Response: Sendable>(
     until deadline: Duration?, for begin: (@escaping @Sendable (Result<Response, EtcdError>) -> Void) -> Void
   ) async throws(EtcdError) -> Response {
-    // The node completes the request even if its caller no longer waits.
+    // Check for cancellation first, because a request can't be withdrawn once the node has it.
     if Task.isCancelled { throw .cancelled }
     let answer = Promise<Result<Response, EtcdError>>()
     let (id, end, needsTimer) = state.withLock { state -> (Int, EtcdError?, Bool) in
       if let end = state.end { return (0, end, false) }
       state.lastID += 1
       state.entries[state.lastID] = Entry(deadline: deadline) { answer.keep(.failure($0)) }
-      defer { if deadline != nil { state.hasTimer = true } }
-      return (state.lastID, nil, deadline != nil && !state.hasTimer)
+      let needsTimer = deadline != nil && !state.hasTimer
+      if needsTimer { state.hasTimer = true }
+      return (state.lastID, nil, needsTimer)
     }
     if let end { throw end }
     defer { _ = state.withLock { $0.entries.removeValue(forKey: id) } }
@@ -66,14 +67,17 @@ final class PendingCalls: Sendable {
   }
 
   private func expireLater() {
-    runtime.after(Self.timeout) { [self] in
+    runtime.after(Self.timerInterval) { [self] in
       let now = runtime.now
-      let (expired, goesOn) = state.withLock { state in
+      let (expired, needsTimer) = state.withLock { state in
         state.hasTimer = state.entries.values.contains { $0.deadline != nil }
-        return (state.entries.values.filter { $0.deadline.map { $0 <= now } ?? false }, state.hasTimer)
+        let expired = state.entries.values.filter { entry in
+          if let deadline = entry.deadline { deadline <= now } else { false }
+        }
+        return (expired, state.hasTimer)
       }
       for entry in expired { entry.fail(.timeout) }
-      if goesOn { expireLater() }
+      if needsTimer { expireLater() }
     }
   }
 }
@@ -101,7 +105,7 @@ final class Promise<Value: Sendable>: Sendable {
   /// Waits for the value. Call it once.
   var value: Value {
     get async {
-      // A sole member has usually answered already, which needs no continuation.
+      // Fast path: in a single-member cluster, the value is usually set already.
       if case .kept(let value) = state.withLock({ $0 }) { return value }
       return await withCheckedContinuation { continuation in
         let value = state.withLock { state -> Value? in

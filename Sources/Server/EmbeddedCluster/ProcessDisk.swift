@@ -2,8 +2,8 @@ import DiskIO
 import Platform
 import Synchronization
 
-/// The disk as seen by one process. When the process ends, its files and locks are released, and code of it that still
-/// runs can't write any more.
+/// The disk as seen by one simulated process. When the process ends, its files and locks are released, and any further
+/// I/O by its threads fails.
 final class ProcessDisk: Disk {
   private let disk: any Disk
   /// The open files; nil once the process has ended.
@@ -11,7 +11,7 @@ final class ProcessDisk: Disk {
 
   private let syncDelay: @Sendable () -> Duration?
 
-  /// - Parameter syncDelay: the time that an fsync takes longer at present.
+  /// - Parameter syncDelay: returns the delay that is currently injected into each fsync.
   init(_ disk: any Disk, syncDelay: @escaping @Sendable () -> Duration? = { nil }) {
     self.disk = disk
     self.syncDelay = syncDelay
@@ -112,7 +112,7 @@ final class ProcessFile: DiskFile {
   }
 
   func sync() throws(DiskError) {
-    // In steps and without the lock, so that the end of the fault or of the process takes effect at once.
+    // Sleep in short steps without holding the lock, so that removing the fault or closing the file ends the delay.
     let start = ContinuousClock.now
     while let delay = syncDelay(), .now < start + delay, file.withLock({ $0 != nil }) { usleep(1000) }
     try call(.sync) { file throws(DiskError) in try file.sync() }

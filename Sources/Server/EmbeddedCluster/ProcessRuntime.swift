@@ -3,14 +3,14 @@ import Synchronization
 
 /// The threads and timers of a process that can be paused as by SIGSTOP, or killed as by SIGKILL.
 ///
-///     runs -> paused   pending work waits, the clock continues
-///     paused -> runs   pending work runs in order
-///     -> ended         pending work is dropped, and no new work starts
+///     running -> paused   pending work waits, the clock continues
+///     paused -> running   pending work runs in order
+///     -> ended            pending work is dropped, and no new work starts
 ///
 /// Work in progress is always completed.
 final class ProcessRuntime: NodeRuntime {
   private enum Condition {
-    case runs
+    case running
     case paused([@Sendable () -> Void])
     case ended
   }
@@ -24,7 +24,7 @@ final class ProcessRuntime: NodeRuntime {
   }
 
   private let runtime: any NodeRuntime
-  private let condition = Mutex(Condition.runs)
+  private let condition = Mutex(Condition.running)
   private let caller = Mutex(Caller.none)
 
   init(_ runtime: any NodeRuntime) { self.runtime = runtime }
@@ -42,7 +42,7 @@ final class ProcessRuntime: NodeRuntime {
 
   var commitMustYield: Bool { caller.withLock { if case .committing = $0 { true } else { false } } }
 
-  /// Submits a request, and then runs the commit that it has started, which saves two thread switches.
+  /// Submits a request, and runs the resulting commit on the current thread, which saves two thread switches.
   ///
   /// Neither a timeout nor Ctrl-C can interrupt that commit, so use this only with a disk that never waits.
   func committingOnCallersThread(_ submit: () -> Void) {
@@ -58,7 +58,7 @@ final class ProcessRuntime: NodeRuntime {
     caller.withLock { $0 = .none }
   }
 
-  /// Returns false if no caller is waiting for work.
+  /// Gives a commit to the thread that is in ``committingOnCallersThread(_:)``. Returns false if none can take it.
   private func handToCaller(_ work: @escaping @Sendable () -> Void) -> Bool {
     caller.withLock { caller in
       guard case .collecting = caller else { return false }
@@ -68,13 +68,13 @@ final class ProcessRuntime: NodeRuntime {
   }
 
   private func begin(_ work: @escaping @Sendable () -> Void, on lane: NodeLane) {
-    // Work that has waited returns to its lane before newer work.
+    // On resume, held work is queued on its lane without another pause check, so that it runs before newer work.
     begin(work, orHold: { [self] in runtime.run(on: lane) { [self] in if !isEnded { work() } } })
   }
 
   func pause() {
     condition.withLock { condition in
-      if case .runs = condition { condition = .paused([]) }
+      if case .running = condition { condition = .paused([]) }
     }
   }
 
@@ -82,7 +82,7 @@ final class ProcessRuntime: NodeRuntime {
     while true {
       let held = condition.withLock { condition -> [@Sendable () -> Void] in
         guard case .paused(let held) = condition else { return [] }
-        condition = held.isEmpty ? .runs : .paused([])
+        condition = held.isEmpty ? .running : .paused([])
         return held
       }
       if held.isEmpty { return }
@@ -95,9 +95,9 @@ final class ProcessRuntime: NodeRuntime {
   var isEnded: Bool { condition.withLock { if case .ended = $0 { true } else { false } } }
 
   private func begin(_ work: @Sendable () -> Void, orHold later: @escaping @Sendable () -> Void) {
-    let isOn = condition.withLock { condition -> Bool in
+    let isRunning = condition.withLock { condition -> Bool in
       switch condition {
-      case .runs: return true
+      case .running: return true
       case .paused(var held):
         held.append(later)
         condition = .paused(held)
@@ -105,6 +105,6 @@ final class ProcessRuntime: NodeRuntime {
       case .ended: return false
       }
     }
-    if isOn { work() }
+    if isRunning { work() }
   }
 }

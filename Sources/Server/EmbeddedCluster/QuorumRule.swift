@@ -4,8 +4,8 @@ extension LabQuorum {
   /// Determines whether the network allows a quorum. A leader needs connections in both directions with more than half
   /// of the voters, itself included.
   ///
-  ///     node-1 -- node-2 -- node-3      node-4      all up, no other connections:
-  ///       2         3         2           1         3 of 4, which is a quorum
+  ///     connections:      node-1 -- node-2 -- node-3      node-4
+  ///     voters reached:     2         3         2           1       node-2 reaches 3 of 4, which is a quorum
   ///
   /// - Parameters:
   ///   - up: the running voters.
