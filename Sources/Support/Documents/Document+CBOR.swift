@@ -1,14 +1,14 @@
 import Essentials
 
-/// CBOR (RFC 8949) as Kubernetes uses it: the data of JSON, with texts as byte strings.
+/// CBOR (RFC 8949) as Kubernetes uses it: JSON's data model, with strings encoded as byte strings.
 ///
 ///     d9 d9 f7   a1        45 color   43 red
-///     the mark   map of 1  5 bytes    3 bytes
+///     cborMark   map of 1  5 bytes    3 bytes
 extension Document {
-  /// The tag by which CBOR describes itself.
+  /// The "self-described CBOR" tag, which serves as a magic number.
   package static let cborMark: [UInt8] = [0xd9, 0xd9, 0xf7]
 
-  /// Nil if the bytes aren't the mark and one value.
+  /// Decodes CBOR. Returns nil unless the bytes are ``cborMark`` followed by exactly one item.
   package init?(cbor bytes: ArraySlice<UInt8>) {
     var rest = bytes.dropFirst(Self.cborMark.count)
     guard bytes.starts(with: Self.cborMark), let document = rest.popItem(depth: 0), rest.isEmpty else { return nil }
@@ -27,12 +27,17 @@ private enum MajorType: UInt8 {
 }
 
 extension ArraySlice<UInt8> {
+  /// Decodes one item. Its first byte has the major type (3 bits) and additional information (5 bits). Information
+  /// below 24 is the argument itself, and 24 to 27 mean that an argument of 1, 2, 4 or 8 bytes follows.
   fileprivate mutating func popItem(depth: Int) -> Document? {
-    guard depth <= Document.deepest, let head = popFirst(), let type = MajorType(rawValue: head >> 5), head & 31 < 28
-    else { return nil }
-    let size = head & 31 < 24 ? 0 : 1 << Int(head & 31 - 24)
+    guard depth <= Document.maxDepth, let head = popFirst(), let type = MajorType(rawValue: head >> 5) else {
+      return nil
+    }
+    let information = head & 0b11111
+    guard information < 28 else { return nil }
+    let size = information < 24 ? 0 : 1 << Int(information - 24)
     guard count >= size else { return nil }
-    let argument = size == 0 ? UInt64(head & 31) : prefix(size).reduce(0) { $0 << 8 | UInt64($1) }
+    let argument = size == 0 ? UInt64(information) : prefix(size).reduce(0) { $0 << 8 | UInt64($1) }
     self = dropFirst(size)
     switch type {
     case .unsigned: return Int64(exactly: argument).map { .plain("\($0)") }
@@ -43,7 +48,8 @@ extension ArraySlice<UInt8> {
       return .text(prefix(Int(argument)))
     case .list, .map:
       guard argument <= count else { return nil }
-      var (items, members): ([Document], [Document.Member]) = ([], [])
+      var items: [Document] = []
+      var members: [Document.Member] = []
       for _ in 0..<argument {
         guard let item = popItem(depth: depth + 1) else { return nil }
         if type == .list {
@@ -55,11 +61,13 @@ extension ArraySlice<UInt8> {
       }
       return type == .list ? .list(items) : .map(members)
     case .tag:
-      // 22 marks bytes that JSON has in Base64.
+      // Tag 22 marks a byte string that becomes Base64 in JSON.
       guard argument == 22, case .text(let bytes)? = popItem(depth: depth + 1)?.content else { return nil }
       return .text(Data(bytes).base64EncodedString().utf8)
     case .simple:
-      return size == 0 ? [20: .plain("false"), 21: .plain("true"), 22: .null][argument] : Self.real(argument, size)
+      guard size == 0 else { return Self.real(argument, size) }
+      let simpleValues: [UInt64: Document] = [20: .plain("false"), 21: .plain("true"), 22: .null]
+      return simpleValues[argument]
     }
   }
 
@@ -67,9 +75,12 @@ extension ArraySlice<UInt8> {
     let real: Double
     switch size {
     case 2:
-      // Float16 is missing on Intel Macs.
-      let (exponent, fraction) = (Int(bits >> 10 & 31), Double(bits & 1023))
-      let significand = exponent == 31 ? .infinity : exponent == 0 ? fraction * 2 : fraction + 1024
+      // Half precision is decoded as in RFC 8949, appendix D, because Float16 is unavailable on Intel Macs.
+      let exponent = Int(bits >> 10 & 31)
+      let fraction = Double(bits & 1023)
+      let isFinite = exponent != 31
+      guard isFinite else { return nil }
+      let significand = exponent == 0 ? fraction * 2 : fraction + 1024
       real = Double(sign: bits >> 15 == 0 ? .plus : .minus, exponent: exponent - 25, significand: significand)
     case 4: real = Double(Float(bitPattern: UInt32(bits)))
     case 8: real = Double(bitPattern: bits)
@@ -104,7 +115,9 @@ extension [UInt8] {
 
   private mutating func append(_ type: MajorType, _ argument: UInt64, size: Int? = nil) {
     if argument < 24, size == nil { return append(type.rawValue << 5 | UInt8(argument)) }
-    let size: Int = size ?? (argument < 1 << 8 ? 1 : argument < 1 << 16 ? 2 : argument < 1 << 32 ? 4 : 8)
+    var smallestSize = 1
+    while argument >> (8 * smallestSize) != 0 { smallestSize *= 2 }
+    let size = size ?? smallestSize
     append(type.rawValue << 5 | UInt8(24 + size.trailingZeroBitCount))
     for index in (0..<size).reversed() { append(UInt8(truncatingIfNeeded: argument >> (8 * index))) }
   }

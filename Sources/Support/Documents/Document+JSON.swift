@@ -31,14 +31,15 @@ extension Document {
   }
 
   private static func unescaped(_ string: ArraySlice<UInt8>) throws(Flaw) -> ArraySlice<UInt8> {
+    // An unpaired surrogate becomes an invalid byte, so that the validation rejects it.
     let text = string.unescaped(halfPair: [0xff])
     guard String(validating: text, as: UTF8.self) != nil else { throw Flaw("a string is not valid Unicode") }
     return text
   }
 
-  /// The document as JSON on one line. A scalar without quotes keeps its spelling, as a string if JSON has no such word.
+  /// The document as JSON on one line. An unquoted YAML scalar becomes a string unless it is a valid JSON literal.
   ///
-  /// - Parameter quote: writes a string.
+  /// - Parameter quote: encodes a string as a JSON literal.
   package func json(quote: (String) -> String = Document.jsonString) throws(Flaw) -> String {
     func string(_ bytes: [UInt8]) throws(Flaw) -> String {
       guard let text = String(validating: bytes, as: UTF8.self) else {
@@ -78,10 +79,12 @@ extension Document {
 }
 
 extension Document.Place {
-  /// The place of a byte in UTF-8.
+  /// The line and column of a byte offset in UTF-8 text.
   init(of offset: Int, in bytes: [UInt8]) {
     let before = bytes.prefix(offset)
-    let start = before.lastIndex(of: 0x0a).map { $0 + 1 } ?? 0
-    self.init(line: before.count { $0 == 0x0a } + 1, column: before[start...].count { $0 & 0xc0 != 0x80 } + 1)
+    let newline = UInt8(ascii: "\n")
+    let lineStart = before.lastIndex(of: newline).map { $0 + 1 } ?? 0
+    let column = before[lineStart...].count { !UTF8.isContinuation($0) } + 1
+    self.init(line: before.count { $0 == newline } + 1, column: column)
   }
 }

@@ -33,7 +33,7 @@ extension Document.Meaning {
     }
   }
 
-  /// A quick test that rules out what often begins with a digit: UIDs, IP addresses, quantities and Base64.
+  /// Quickly rules out common non-numbers that begin with a digit: UIDs, IP addresses, quantities and Base64.
   static func mayBeNumber(_ word: some Collection<UInt8>) -> Bool {
     guard let first = word.first, first.isDigit || "+-.".utf8.contains(first) else { return false }
     var isHexadecimal = false

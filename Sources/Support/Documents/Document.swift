@@ -4,14 +4,14 @@
 ///     name: "no"              name: text("no"),
 ///     tags: [a]               tags: list(plain("a")))
 ///
-/// Texts and names are bytes, because Swift's strings take different spellings of `é` for the same.
+/// Strings and keys are stored as bytes, because `String` treats the composed and decomposed forms of `é` as equal.
 package struct Document: Sendable {
   package enum Content: Sendable {
-    /// A scalar without quotes. ``Meaning`` tells whether it is a number, a truth value, null or a text.
+    /// A scalar without quotes. ``Meaning`` tells whether it is a number, a Boolean, null or a string.
     case plain(String)
     case text([UInt8])
     case list([Document])
-    /// In the order of the source, in which a name may occur twice.
+    /// The members in source order. Duplicate keys are kept.
     case map([Member])
   }
 
@@ -38,13 +38,16 @@ package struct Document: Sendable {
     package var line: Int
     package var column: Int
 
-    package init(line: Int, column: Int) { (self.line, self.column) = (line, column) }
+    package init(line: Int, column: Int) {
+      self.line = line
+      self.column = column
+    }
   }
 
   /// The reason why a document can't be read or used.
   package struct Flaw: Error, Equatable {
     package var text: String
-    /// For a log. What the text quotes from the document may be a password.
+    /// The message without any excerpt from the document, which might contain a password. Use this in logs.
     package var textWithoutContent: String
     package var place: Place?
 
@@ -56,15 +59,18 @@ package struct Document: Sendable {
   }
 
   package var content: Content
-  /// Known for YAML only.
+  /// The value's position in the source. Only the YAML reader sets it.
   package var place: Place?
 
-  package init(_ content: Content, at place: Place? = nil) { (self.content, self.place) = (content, place) }
+  package init(_ content: Content, at place: Place? = nil) {
+    self.content = content
+    self.place = place
+  }
 
   package static let null = plain("null")
   package static func plain(_ word: String) -> Document { Document(.plain(word)) }
   package static func text(_ bytes: some Sequence<UInt8>) -> Document { Document(.text(Array(bytes))) }
-  /// The generic function isn't specialised for other modules, and is several times slower.
+  /// An overload for speed. The generic version isn't specialised for other modules, and is several times slower.
   package static func text(_ bytes: [UInt8]) -> Document { Document(.text(bytes)) }
   package static func list(_ items: [Document]) -> Document { Document(.list(items)) }
   package static func map(_ members: [Member]) -> Document { Document(.map(members)) }
@@ -87,8 +93,9 @@ package struct Document: Sendable {
   package subscript(name: String) -> Document? {
     get { members?.last { $0.key.elementsEqual(name.utf8) }?.value }
     set {
-      guard let others = members?.filter({ !$0.key.elementsEqual(name.utf8) }) else { return }
-      content = .map(others + (newValue.map { [Member(name.utf8, $0)] } ?? []))
+      guard var updated = members?.filter({ !$0.key.elementsEqual(name.utf8) }) else { return }
+      if let newValue { updated.append(Member(name.utf8, newValue)) }
+      content = .map(updated)
     }
   }
 

@@ -1,4 +1,4 @@
-/// Collects many short pieces of text. An array would check at each of them that it isn't shared.
+/// A growable byte buffer for many small appends. Unlike `Array`, it needs no copy-on-write check for each append.
 struct OutputBuffer: ~Copyable {
   private static let initialCapacity = 1000
 
@@ -25,7 +25,7 @@ struct OutputBuffer: ~Copyable {
     text.withUTF8 { append($0) }
   }
 
-  /// Returns the place for the new bytes.
+  /// Adds `length` uninitialized bytes, and returns a pointer to them.
   @inline(__always)
   private mutating func extend(by length: Int) -> UnsafeMutablePointer<UInt8> {
     if count + length > capacity { grow(to: 2 * capacity + length) }

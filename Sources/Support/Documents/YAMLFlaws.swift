@@ -3,10 +3,10 @@ import GoText
 
 extension Document.Flaw {
   static func tooDeep(at place: Document.Place) -> Self {
-    Self("more than \(Document.deepest) mappings and lists are nested here", at: place)
+    Self("more than \(Document.maxDepth) mappings and lists are nested here", at: place)
   }
 
-  /// The error of libyaml. The usual slips get words that say what to change.
+  /// Converts libyaml's error. Common mistakes get a message that says how to correct them.
   init(of parser: yaml_parser_t, in text: [UInt8]) {
     let problem = parser.problem.map { String(cString: $0) } ?? "out of memory"
     if parser.error == YAML_READER_ERROR {
@@ -20,7 +20,8 @@ extension Document.Flaw {
       return
     }
     let context = parser.context.map { String(cString: $0) } ?? ""
-    let (place, start) = (Document.Place(parser.problem_mark), Document.Place(parser.context_mark))
+    let place = Document.Place(parser.problem_mark)
+    let start = Document.Place(parser.context_mark)
     let lines = String(decoding: text, as: UTF8.self).split(
       omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     func line(_ place: Document.Place) -> Substring { lines.dropFirst(place.line - 1).first ?? "" }
@@ -30,13 +31,16 @@ extension Document.Flaw {
       let text = "a space is missing after the colon"
       return Self("\(text) in \(word)", withoutContent: text, at: place)
     }
-    let isAtEnd = lines.dropFirst(place.line - 1).joined().unicodeScalars.dropFirst(place.column - 1).isEmpty
-    let noBreakLine = lines.prefix(place.line).lastIndex { $0.contains(":\u{a0}") }.map { $0 + 1 } ?? 0
+    // A no-break space causes an error on its own line or on the next.
+    let nearbyLines = lines.prefix(place.line).dropFirst(max(0, place.line - 2))
+    if let index = nearbyLines.lastIndex(where: { $0.contains(":\u{a0}") }) {
+      self.init("a no-break space follows the colon; type a plain one", at: Document.Place(line: index + 1, column: 1))
+      return
+    }
+    let textAfterError = lines.dropFirst(place.line - 1).joined().unicodeScalars.dropFirst(place.column - 1)
+    let isIndentedWithTab = line(place).prefix(while: \.isWhitespace).contains("\t")
     switch problem {
-    case _ where noBreakLine >= max(1, place.line - 1):
-      self.init(
-        "a no-break space follows the colon; type a plain one", at: Document.Place(line: noBreakLine, column: 1))
-    case _ where line(place).prefix(while: \.isWhitespace).contains("\t") && !context.contains("flow"):
+    case _ where isIndentedWithTab && !context.contains("flow"):
       self.init("the line is indented with a tab; use spaces", at: Document.Place(line: place.line, column: 1))
     case "found unexpected end of stream": self.init("the quote is never closed", at: start)
     case "found unknown escape character":
@@ -45,19 +49,15 @@ extension Document.Flaw {
       self.init("a value that begins with this character must be in quotes", at: place)
     case "could not find expected ':'":
       let text = "expected a colon and a space after the key"
-      self =
-        missingSpace(start)
-        ?? Self("\(text) \(line(start).trimmingWhitespace())", withoutContent: text, at: start)
+      self = missingSpace(start) ?? Self("\(text) \(line(start).trimmingWhitespace())", withoutContent: text, at: start)
     case _ where problem.hasPrefix("mapping values are not allowed"):
       let above = Document.Place(line: max(1, place.line - 1), column: 1)
-      self =
-        missingSpace(above)
-        ?? Self(
-          "a key can't begin here: check the indentation, or put a value with a colon in quotes", at: place)
+      let text = "a key can't begin here: check the indentation, or put a value with a colon in quotes"
+      self = missingSpace(above) ?? Self(text, at: place)
     case _ where problem.hasPrefix("Maximum nesting"): self = .tooDeep(at: place)
     case "did not find expected key":
       self.init("expected a key: check the indentation, and that nothing follows a closing quote", at: place)
-    case _ where isAtEnd && problem.hasPrefix("did not find expected ','"):
+    case _ where textAfterError.isEmpty && problem.hasPrefix("did not find expected ','"):
       self.init("the \(context.hasSuffix("mapping") ? "{" : "[") is never closed", at: start)
     default: self.init(context.isEmpty ? problem : "\(problem) \(context)", at: place)
     }

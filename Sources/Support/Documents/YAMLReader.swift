@@ -12,16 +12,16 @@ extension Document {
       var nesting = JSONNesting()
       nesting.add(bytes[...])
       if error == .tooManyValues || nesting.valueCount > valueLimit { throw error }
-      // libyaml doesn't read all of JSON: it refuses surrogate pairs, for example.
-      guard let json = try? Document(json: bytes), json.height <= deepest else { throw error }
+      // Retry as JSON, because libyaml rejects some valid JSON, such as surrogate pairs.
+      guard let json = try? Document(json: bytes), json.height <= maxDepth else { throw error }
       return [json]
     }
   }
 
-  /// Without a limit, a file of brackets would overflow the stack.
-  static let deepest = 100
+  /// The maximum nesting depth. Without a limit, deeply nested input would overflow the stack.
+  static let maxDepth = 100
 
-  /// The number of maps and lists within each other.
+  /// The nesting depth of maps and lists; 0 for a scalar.
   fileprivate var height: Int {
     guard let inner = items ?? members?.map(\.value) else { return 0 }
     return (inner.map(\.height).max() ?? 0) + 1
@@ -36,7 +36,7 @@ extension Document {
     }
   }
 
-  /// Roughly the bytes that the document takes with all aliases written out.
+  /// The approximate size in bytes with all aliases expanded, assuming an overhead of 16 bytes per value.
   fileprivate var weight: Int {
     switch content {
     case .plain(let word): 16 + word.utf8.count
@@ -51,7 +51,7 @@ extension Document.Flaw {
   package static let tooManyValues = Self("the text has too many values")
 }
 
-/// Builds documents from the events of libyaml, which is the parser of the Yams package. Yams' own trees can't be used: they
+/// Builds documents from the events of libyaml, the parser in the Yams package. Yams' own trees can't be used: they
 /// refuse a repeated key, which etcd allows, and expand aliases without a limit to compare keys.
 private struct YAMLReader {
   private typealias Flaw = Document.Flaw
@@ -70,7 +70,7 @@ private struct YAMLReader {
   private var anchors: [String: Document] = [:]
   private var roomForValues: Int
   private var aliasWeight = 0
-  /// Ten lines of aliases to aliases can stand for gigabytes.
+  /// Limits alias expansion, because a few lines of nested aliases can expand to gigabytes ("billion laughs").
   private static let aliasWeightMax = 8 << 20
 
   static func documents(in text: [UInt8], valueLimit: Int) throws(Document.Flaw) -> [Document] {
@@ -87,10 +87,11 @@ private struct YAMLReader {
     yaml_parser_set_input_string(parser, input, text.count)
     var reader = YAMLReader(text: text, parser: parser, valueLimit: valueLimit)
     var documents: [Document] = []
-    while case let type = try reader.next().type, type != YAML_STREAM_END_EVENT {
+    while true {
+      let type = try reader.next().type
+      if type == YAML_STREAM_END_EVENT { return documents }
       if type == YAML_DOCUMENT_START_EVENT { documents.append(try reader.value(from: reader.next(), depth: 0)) }
     }
-    return documents
   }
 
   private init(text: [UInt8], parser: UnsafeMutablePointer<yaml_parser_t>, valueLimit: Int) {
@@ -107,10 +108,12 @@ private struct YAMLReader {
     if event.type == YAML_SCALAR_EVENT {
       content = try scalar(event)
     } else {
-      guard depth < Document.deepest else { throw .tooDeep(at: event.place) }
+      guard depth < Document.maxDepth else { throw .tooDeep(at: event.place) }
       if let tag = event.tag, tag != "!!map", tag != "!!seq" { throw unknown(tag, event) }
       var values: [Document] = []
-      while case let inner = try next(), inner.type != YAML_SEQUENCE_END_EVENT, inner.type != YAML_MAPPING_END_EVENT {
+      while true {
+        let inner = try next()
+        if inner.type == YAML_SEQUENCE_END_EVENT || inner.type == YAML_MAPPING_END_EVENT { break }
         values.append(try value(from: inner, depth: depth + 1))
       }
       content = event.type == YAML_SEQUENCE_START_EVENT ? .list(values) : .map(try members(values))
@@ -126,7 +129,7 @@ private struct YAMLReader {
       return .plain(String(decoding: event.value, as: UTF8.self))
     case nil, "!", "!!str", "!!timestamp": return .text(event.value)
     case "!!binary":
-      guard let bytes = try? event.value.filter({ $0 != 0x20 })[...].base64Decoded() else {
+      guard let bytes = try? event.value.filter({ $0 != UInt8(ascii: " ") })[...].base64Decoded() else {
         throw Flaw("the value after !!binary is not Base64", at: event.place)
       }
       return .text(bytes)
@@ -144,13 +147,14 @@ private struct YAMLReader {
     guard aliasWeight <= Self.aliasWeightMax else {
       throw Flaw("the aliases stand for more than \(Self.aliasWeightMax >> 20) MiB", at: event.place)
     }
-    guard depth + document.height <= Document.deepest else { throw .tooDeep(at: event.place) }
+    guard depth + document.height <= Document.maxDepth else { throw .tooDeep(at: event.place) }
     return document
   }
 
-  /// Pairs names and values, and adds the members of the maps at `<<`. A member that is written out overrides those.
+  /// Builds a map from alternating keys and values, and resolves merge keys (`<<`). Explicit keys take precedence.
   private func members(_ values: [Document]) throws(Flaw) -> [Document.Member] {
-    var (members, merged): ([Document.Member], [Document.Member]) = ([], [])
+    var members: [Document.Member] = []
+    var merged: [Document.Member] = []
     for index in stride(from: 0, to: values.count, by: 2) {
       let (name, value) = (values[index], values[index + 1])
       guard let key = name.bytes else {
@@ -167,7 +171,11 @@ private struct YAMLReader {
     }
     if merged.isEmpty { return members }
     var names = Set(members.map(\.key))
-    return members + merged.filter { names.insert($0.key).inserted }
+    for member in merged where !names.contains(member.key) {
+      names.insert(member.key)
+      members.append(member)
+    }
+    return members
   }
 
   private func next() throws(Flaw) -> Event {
@@ -179,12 +187,15 @@ private struct YAMLReader {
     switch raw.type {
     case YAML_ALIAS_EVENT: event.anchor = string(raw.data.alias.anchor)
     case YAML_SEQUENCE_START_EVENT:
-      (event.anchor, event.tag) = (string(raw.data.sequence_start.anchor), string(raw.data.sequence_start.tag))
+      event.anchor = string(raw.data.sequence_start.anchor)
+      event.tag = string(raw.data.sequence_start.tag)
     case YAML_MAPPING_START_EVENT:
-      (event.anchor, event.tag) = (string(raw.data.mapping_start.anchor), string(raw.data.mapping_start.tag))
+      event.anchor = string(raw.data.mapping_start.anchor)
+      event.tag = string(raw.data.mapping_start.tag)
     case YAML_SCALAR_EVENT:
       let scalar = raw.data.scalar
-      (event.anchor, event.tag) = (string(scalar.anchor), string(scalar.tag))
+      event.anchor = string(scalar.anchor)
+      event.tag = string(scalar.tag)
       event.value = Array(UnsafeBufferPointer(start: scalar.value, count: scalar.length))
       event.isPlain = scalar.style == YAML_PLAIN_SCALAR_STYLE
     default: break

@@ -4,15 +4,16 @@ import JSONSyntax
 struct YAMLScalar {
   enum Style { case plain, singleQuoted, doubleQuoted, literal, binary }
 
-  /// A pointer, because counting references to each scalar would take a good part of the writer's time.
+  /// The scalar's bytes. They are borrowed, because reference counting would slow down the writer noticeably.
   let bytes: UnsafeBufferPointer<UInt8>
   private(set) var style = Style.plain
   private var hasBreak = false
 
-  /// False if the scalar needs a `?` to be a key.
+  /// Whether the scalar can be a key without the `?` indicator: a single line of at most 128 bytes.
   var isSimpleKey: Bool {
     let base64Length = (bytes.count + 2) / 3 * 4
-    return !hasBreak && (style == .binary ? "!!binary".utf8.count + base64Length : bytes.count) <= 128
+    let length = style == .binary ? "!!binary".utf8.count + base64Length : bytes.count
+    return !hasBreak && length <= 128
   }
 
   /// A scalar that may be read as any type.
@@ -29,8 +30,9 @@ struct YAMLScalar {
 
   private mutating func chooseStyle(isText: Bool) {
     if hasIndicatorAtEdge { style = .singleQuoted }
-    // Most scalars are ASCII without spaces. This loop has no exit, so that the compiler can vectorise it.
-    if bytes.reduce(0, { max($0, $1 &- 0x21) }) < 0x7f - 0x21 { return }
+    // Fast path if all bytes are in 0x21..<0x7f. Unlike `allSatisfy`, this form can be vectorised by the compiler.
+    let isVisibleASCII = bytes.reduce(0, { max($0, $1 &- 0x21) }) < 0x7f - 0x21
+    if isVisibleASCII { return }
     guard let text = String(validating: bytes, as: UTF8.self) else {
       style = .binary
       return
@@ -41,7 +43,7 @@ struct YAMLScalar {
       if !scalar.isYAMLPrintable { needsEscapes = true }
       if scalar.isYAMLBreak {
         hasBreak = true
-        // Editors and other readers disagree on the rare line breaks.
+        // Escape trailing spaces and line breaks other than LF, which editors and YAML parsers treat inconsistently.
         if previous == " " || (isText && scalar != "\n") { needsEscapes = true }
       }
       if !isText, previous.isYAMLBreak, scalar == " " { needsEscapes = true }
@@ -49,8 +51,9 @@ struct YAMLScalar {
       previous = scalar
     }
     if hasBreak { style = isText ? .literal : .singleQuoted }
-    // They also disagree on blank lines at the edges of a block.
-    if style == .literal, bytes.first == 0x0a || bytes.suffix(2) == [0x0a, 0x0a] || previous == " " {
+    // A literal block may lose leading or trailing blank lines, or a final space, so use escapes for those too.
+    let newline = UInt8(ascii: "\n")
+    if style == .literal, bytes.first == newline || bytes.suffix(2) == [newline, newline] || previous == " " {
       needsEscapes = true
     }
     if needsEscapes { style = .doubleQuoted }
@@ -67,7 +70,8 @@ struct YAMLScalar {
     }
   }
 
-  /// Other readers also know dates (2024-01-02), numbers to the base of 60 (12:30) and larger numbers.
+  /// Whether a YAML parser might read the unquoted text as something other than a string. This includes types that
+  /// only other parsers support: dates (2024-01-02), base-60 numbers (12:30) and big integers.
   private var looksLikeOtherType: Bool {
     guard let first = bytes.first.map(Unicode.Scalar.init) else { return true }
     switch first {
@@ -79,7 +83,7 @@ struct YAMLScalar {
       let mayBeInfinityOrNaN = rest.count == ".inf".utf8.count && rest.first == UInt8(ascii: ".")
       if !mayBeInfinityOrNaN, !Document.Meaning.mayBeNumber(bytes) { return false }
     case "<", "=": return bytes.elementsEqual("<<".utf8) || bytes.elementsEqual("=".utf8)
-    // Only null and the truth values remain. None has an m or a p, unlike the frequent `name` and `type`.
+    // These letters can start null or a Boolean. Testing for m and p quickly excludes the common `name` and `type`.
     case "~", "n", "N", "t", "T", "f", "F", "y", "Y", "o", "O":
       if bytes.count > "false".utf8.count || bytes.contains(UInt8(ascii: "m")) || bytes.contains(UInt8(ascii: "p")) {
         return false

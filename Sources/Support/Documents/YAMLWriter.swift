@@ -12,7 +12,7 @@ extension Document {
 /// Writes the same text as the emitter of libyaml, which is several times slower.
 private struct YAMLWriter: ~Copyable {
   /// What precedes a value on its line. An indicator is `-`, or the `?` or `:` of a long key.
-  private enum Lead { case nothing, key, indicator }
+  private enum Prefix { case nothing, key, indicator }
 
   private static let escapes: [Unicode.Scalar: String] = [
     "\0": "0", "\u{7}": "a", "\u{8}": "b", "\t": "t", "\n": "n", "\u{b}": "v", "\u{c}": "f", "\r": "r", "\u{1b}": "e",
@@ -28,40 +28,40 @@ private struct YAMLWriter: ~Copyable {
     startLine(indent: 0)
   }
 
-  /// - Parameter indent: that of the enclosing list or map.
-  private mutating func write(_ document: Document, after lead: Lead, indent: Int) {
+  /// - Parameter indent: the indentation of the enclosing list or map.
+  private mutating func write(_ document: Document, after prefix: Prefix, indent: Int) {
     switch document.content {
-    case .plain(var word): word.withUTF8 { write(YAMLScalar(word: $0), after: lead, indent: indent) }
-    case .text(let bytes): bytes.withUnsafeBufferPointer { write(YAMLScalar(text: $0), after: lead, indent: indent) }
+    case .plain(var word): word.withUTF8 { write(YAMLScalar(word: $0), after: prefix, indent: indent) }
+    case .text(let bytes): bytes.withUnsafeBufferPointer { write(YAMLScalar(text: $0), after: prefix, indent: indent) }
     case .list(let items):
-      if items.isEmpty { output.append(lead == .nothing ? "[]" : " []") }
-      let indent = lead == .indicator ? indent + 2 : indent
+      if items.isEmpty { output.append(prefix == .nothing ? "[]" : " []") }
+      let indent = prefix == .indicator ? indent + 2 : indent
       for index in items.indices {
-        startEntry(index, after: lead, indent: indent)
+        startEntry(index, after: prefix, indent: indent)
         put("-")
         write(items[index], after: .indicator, indent: indent)
       }
     case .map(let members):
-      if members.isEmpty { output.append(lead == .nothing ? "{}" : " {}") }
-      members.withUnsafeBufferPointer { write($0, after: lead, indent: lead == .nothing ? 0 : indent + 2) }
+      if members.isEmpty { output.append(prefix == .nothing ? "{}" : " {}") }
+      members.withUnsafeBufferPointer { write($0, after: prefix, indent: prefix == .nothing ? 0 : indent + 2) }
     }
   }
 
-  private mutating func write(_ members: UnsafeBufferPointer<Document.Member>, after lead: Lead, indent: Int) {
+  private mutating func write(_ members: UnsafeBufferPointer<Document.Member>, after prefix: Prefix, indent: Int) {
     withUnsafeTemporaryAllocation(of: Int.self, capacity: members.count) { space in
       var order = space.extracting(..<members.count)
       for index in members.indices { order[index] = index }
       if sortsMembers { order.sort { members[$0].key.lexicographicallyPrecedes(members[$1].key) } }
       for (position, index) in order.enumerated() {
-        startEntry(position, after: lead, indent: indent)
-        let lead = members[index].key.withUnsafeBufferPointer { write(key: YAMLScalar(text: $0), indent: indent) }
-        write(members[index].value, after: lead, indent: indent)
+        startEntry(position, after: prefix, indent: indent)
+        let prefix = members[index].key.withUnsafeBufferPointer { write(key: YAMLScalar(text: $0), indent: indent) }
+        write(members[index].value, after: prefix, indent: indent)
       }
     }
   }
 
   /// - Returns: what now precedes the key's value.
-  private mutating func write(key: YAMLScalar, indent: Int) -> Lead {
+  private mutating func write(key: YAMLScalar, indent: Int) -> Prefix {
     if key.isSimpleKey {
       write(key, after: .nothing, indent: indent)
     } else {
@@ -73,15 +73,16 @@ private struct YAMLWriter: ~Copyable {
     return key.isSimpleKey ? .key : .indicator
   }
 
-  private mutating func write(_ scalar: YAMLScalar, after lead: Lead, indent: Int) {
+  private mutating func write(_ scalar: YAMLScalar, after prefix: Prefix, indent: Int) {
     if scalar.style == .plain, scalar.bytes.isEmpty { return }
-    if lead != .nothing { put(" ") }
+    if prefix != .nothing { put(" ") }
     switch scalar.style {
     case .plain: output.append(scalar.bytes)
     case .binary: output.append("!!binary " + Data(scalar.bytes).base64EncodedString())
     case .singleQuoted: writeSingleQuoted(scalar.bytes, indent: indent + 2)
     case .doubleQuoted: writeDoubleQuoted(scalar.bytes)
     case .literal:
+      // The block header: `2` states the indentation explicitly, and `-` strips the final newline.
       put("|")
       if scalar.bytes.first == UInt8(ascii: " ") { put("2") }
       if scalar.bytes.last != UInt8(ascii: "\n") { put("-") }
@@ -97,7 +98,7 @@ private struct YAMLWriter: ~Copyable {
     put("'")
     var followsBreak = false
     for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
-      // A reader takes a single newline for a space.
+      // YAML folds a single newline into a space, so the first newline of a run is doubled.
       if scalar == "\n", !followsBreak { put("\n") }
       if followsBreak, !scalar.isYAMLBreak { pad(indent) }
       if scalar == "'" { put("'") }
@@ -132,10 +133,10 @@ private struct YAMLWriter: ~Copyable {
     }
   }
 
-  private mutating func startEntry(_ position: Int, after lead: Lead, indent: Int) {
-    if position > 0 || lead == .key {
+  private mutating func startEntry(_ position: Int, after prefix: Prefix, indent: Int) {
+    if position > 0 || prefix == .key {
       startLine(indent: indent)
-    } else if lead == .indicator {
+    } else if prefix == .indicator {
       put(" ")
     }
   }

@@ -9,7 +9,7 @@ extension GoValue {
       let flag = word.drop { $0 == "-" }
       if let separator = flag.firstIndex(where: { $0 == "=" || $0 == " " }) {
         flags[String(flag[..<separator])] = String(flag[separator...].dropFirst())
-      } else if rest.first?.hasPrefix("-") == false {
+      } else if let next = rest.first, !next.hasPrefix("-") {
         flags[String(flag)] = rest.removeFirst()
       } else {
         flags[String(flag)] = "true"

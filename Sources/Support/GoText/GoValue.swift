@@ -31,16 +31,17 @@ public enum GoValue {
   public static func unsigned(_ text: String) throws(Problem) -> UInt64 {
     var digits = text[...]
     var radix = 10
-    for (prefix, its) in [("0x", 16), ("0X", 16), ("0b", 2), ("0B", 2), ("0o", 8), ("0O", 8), ("0", 8)]
+    for (prefix, prefixRadix) in [("0x", 16), ("0X", 16), ("0b", 2), ("0B", 2), ("0o", 8), ("0O", 8), ("0", 8)]
     where digits.hasPrefix(prefix) && digits.count > prefix.count {
       digits = digits.dropFirst(prefix.count)
-      radix = its
+      radix = prefixRadix
       break
     }
-    if digits.hasSuffix("_") || digits.contains("__") || radix == 10 && digits.hasPrefix("_") { throw .syntax }
+    if digits.hasSuffix("_") || digits.contains("__") || (radix == 10 && digits.hasPrefix("_")) { throw .syntax }
     let bare = digits.filter { $0 != "_" }
-    guard !bare.isEmpty, bare.allSatisfy({ $0.isASCII && $0.hexDigitValue.map { $0 < radix } ?? false }) else {
-      throw .syntax
+    if bare.isEmpty { throw .syntax }
+    for character in bare {
+      guard character.isASCII, let digit = character.hexDigitValue, digit < radix else { throw .syntax }
     }
     guard let value = UInt64(bare, radix: radix) else { throw .range }
     return value
@@ -118,6 +119,7 @@ public enum GoValue {
     func decimal(_ value: UInt64, per unit: UInt64) -> String {
       let remainder = value % unit
       if remainder == 0 { return "\(value / unit)" }
+      // Adding `unit` and dropping its leading 1 pads the fraction with zeros.
       let digits = String(unit + remainder).dropFirst()
       let end = digits.lastIndex { $0 != "0" }!
       return "\(value / unit).\(digits[...end])"

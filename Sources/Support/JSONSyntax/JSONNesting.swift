@@ -1,4 +1,4 @@
-/// Follows the brackets and quotes of JSON that arrives in pieces, to find its end. ``JSONScanner`` then judges the whole.
+/// Tracks brackets and quotes to find the end of JSON that arrives in pieces. It doesn't validate the syntax.
 package struct JSONNesting {
   /// The number of objects and arrays that are open.
   package private(set) var depth = 0

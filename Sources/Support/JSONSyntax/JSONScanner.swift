@@ -6,15 +6,15 @@ import GoText
 ///     ^ next()      ^ next(): invalid character '}' in literal true (expecting 'e')
 package struct JSONScanner {
   private let bytes: ArraySlice<UInt8>
-  /// The index of the next byte; after an error, of the one that caused it.
+  /// The index of the next byte; after an error, the index of the invalid byte.
   package private(set) var position: Int
   private let endOfInput: JSONError
   /// See ``resemblesJSON(_:)``.
   private var isLenient = false
-  /// The deepest nesting. Go allows 10,000, but no valid message of etcd is nested deeper than its transactions may be.
-  private static let deepest = 1000
+  /// The maximum nesting depth. Go allows 10,000, but this is enough for the most deeply nested valid transaction.
+  private static let maxDepth = 1000
 
-  /// For a stream of values.
+  /// Creates a scanner for a stream of values.
   package init(_ bytes: ArraySlice<UInt8>) {
     self.init(bytes, endOfInput: JSONError("unexpected EOF"))
   }
@@ -33,7 +33,7 @@ package struct JSONScanner {
     return value
   }
 
-  /// True for one value, even if it has slips that leave its end clear: a comma after the last element, a number such as
+  /// Whether the bytes are a single JSON value, allowing for minor mistakes: a trailing comma, a number such as
   /// `10.0.0.1`, or a string with a tab or an unknown escape.
   package static func resemblesJSON(_ bytes: ArraySlice<UInt8>) -> Bool {
     var scanner = JSONScanner(bytes)
@@ -48,7 +48,7 @@ package struct JSONScanner {
   }
 
   private mutating func value(depth: Int) throws(JSONError) -> JSONValue {
-    if depth > Self.deepest { throw JSONError("exceeded max depth") }
+    if depth > Self.maxDepth { throw JSONError("exceeded max depth") }
     guard let byte = peekPastSpace() else { throw endOfInput }
     switch byte {
     case UInt8(ascii: "{"): return try object(depth: depth)

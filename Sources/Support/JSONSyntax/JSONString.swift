@@ -1,7 +1,7 @@
 extension ArraySlice<UInt8> {
   /// Decodes a JSON string to UTF-8. `self` is the valid text between the quotes.
   ///
-  ///     a\u00e9\ud83d\ude00    ->   aé😀            half a pair alone  ->   `halfPair`
+  ///     a\u00e9\ud83d\ude00    ->   aé😀            an unpaired surrogate  ->   `halfPair`, by default U+FFFD
   package func unescaped(halfPair: [UInt8] = [0xef, 0xbf, 0xbd]) -> ArraySlice<UInt8> {
     guard var next = firstIndex(of: UInt8(ascii: "\\")) else { return self }
     var text = Array(self[startIndex..<next])
@@ -23,10 +23,10 @@ extension ArraySlice<UInt8> {
         let unit = hexUnit(at: next)
         next += 4
         var scalar = Unicode.Scalar(unit)
-        if unit & 0xfc00 == 0xd800, self[next...].starts(with: Array("\\u".utf8)) {
+        if UTF16.isLeadSurrogate(UInt16(unit)), self[next...].starts(with: Array("\\u".utf8)) {
           let low = hexUnit(at: next + 2)
-          if low & 0xfc00 == 0xdc00 {
-            scalar = Unicode.Scalar(0x10000 + (unit & 0x3ff) << 10 + low & 0x3ff)
+          if UTF16.isTrailSurrogate(UInt16(low)) {
+            scalar = Unicode.Scalar(0x10000 + ((unit & 0x3ff) << 10) + (low & 0x3ff))
             next += 6
           }
         }
@@ -66,6 +66,7 @@ extension ArraySlice<UInt8> {
         continue
       }
       if isLineBreak(byte) { continue }
+      // Only the final padding is valid here: `==` after two digits, or `=` after three.
       if byte != UInt8(ascii: "=") || digits < 2 { throw illegal(at: index - 1) }
       if digits == 2 {
         while index < endIndex, isLineBreak(self[index]) { index += 1 }

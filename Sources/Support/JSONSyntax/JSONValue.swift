@@ -1,6 +1,6 @@
 /// A parsed JSON value. Strings and numbers keep their text, because its meaning depends on the field.
 package indirect enum JSONValue {
-  /// The name has its escapes, like a string.
+  /// A member of an object. Escape sequences in the name are not decoded.
   package typealias Member = (name: ArraySlice<UInt8>, value: JSONValue)
 
   case null
@@ -10,7 +10,7 @@ package indirect enum JSONValue {
   /// The text between the quotes, with its escapes.
   case string(ArraySlice<UInt8>)
   case array([JSONValue])
-  /// In the order of the text, in which a name may occur twice.
+  /// The members in source order. Duplicate names are kept.
   case object([Member])
 
   /// The type name in errors of Go's encoding/json.

@@ -66,8 +66,9 @@ struct ExpositionText {
     let sign = value < 0 ? "-" : ""
     if exponent < -4 || exponent >= 6 {
       let fraction = digits.count > 1 ? "." + digits.dropFirst() : ""
-      let magnitude = exponent.magnitude
-      return "\(sign)\(digits.prefix(1))\(fraction)e\(exponent < 0 ? "-" : "+")\(magnitude < 10 ? "0" : "")\(magnitude)"
+      let exponentSign = exponent < 0 ? "-" : "+"
+      let padding = exponent.magnitude < 10 ? "0" : ""
+      return "\(sign)\(digits.prefix(1))\(fraction)e\(exponentSign)\(padding)\(exponent.magnitude)"
     }
     if exponent < 0 {
       return "\(sign)0." + String(repeating: "0", count: -exponent - 1) + digits
@@ -81,11 +82,13 @@ struct ExpositionText {
   /// and -3 for 0.0012.
   private static func shortestDigits(_ value: Double) -> (digits: String, exponent: Int) {
     let parts = value.description.split(separator: "e")  // "1.5e-05", "1048576.0"
-    let point = parts[0].split(separator: ".", omittingEmptySubsequences: false)
-    let all = String(point[0] + (point.count > 1 ? point[1] : ""))
-    let leading = all.prefix { $0 == "0" }.count
-    var digits = String(all.dropFirst(leading))
+    let mantissa = parts[0]
+    let exponent = parts.count > 1 ? Int(parts[1])! : 0
+    let integerDigitCount = mantissa.prefix { $0 != "." }.count
+    let allDigits = mantissa.filter { $0 != "." }
+    let leadingZeroCount = allDigits.prefix { $0 == "0" }.count
+    var digits = String(allDigits.dropFirst(leadingZeroCount))
     while digits.last == "0" { digits.removeLast() }
-    return (digits, point[0].count - 1 - leading + (parts.count > 1 ? Int(parts[1])! : 0))
+    return (digits, exponent + integerDigitCount - 1 - leadingZeroCount)
   }
 }

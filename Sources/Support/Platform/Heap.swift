@@ -1,12 +1,12 @@
 import CPlatform
 
-/// Tunes the use of memory. Only glibc's malloc needs to be told when freed memory goes back to the system.
+/// Low-level memory tuning. The malloc functions apply only to glibc, and do nothing on other systems.
 public enum Heap {
   /// Begins to load memory into the processor's cache, without waiting for it.
   @inlinable
   public static func prefetch(_ address: UnsafeRawPointer) { etch_prefetch(address) }
 
-  /// Keeps some freed memory. Otherwise every large response needs new pages, which costs more than filling them.
+  /// Makes malloc keep large freed buffers for reuse, which avoids page faults for every large response.
   public static func keepFreedBuffers() {
     #if canImport(Glibc)
       mallopt(M_MMAP_THRESHOLD, 8 << 20)

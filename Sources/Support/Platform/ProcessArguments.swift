@@ -1,14 +1,14 @@
 /// This process's command line, as every user of the machine sees it in the list of processes.
 public enum ProcessArguments {
-  /// Overwrites the ends of some arguments.
+  /// Replaces secrets in the command line with `*`.
   ///
   /// - Parameters:
-  ///   - secrets: where they begin.
-  ///   - arguments: all of them, beginning with the program's name.
+  ///   - secrets: the start of each secret, which extends to the end of its argument.
+  ///   - arguments: all arguments, beginning with the program's name.
   public static func hide(_ secrets: [(argument: Int, offset: Int)], in arguments: [[UInt8]]) {
     guard !secrets.isEmpty, var start = first else { return }
     for (index, argument) in arguments.enumerated() {
-      // The arguments lie one after another.
+      // The arguments should be consecutive C strings. Stop if the memory doesn't match that layout.
       guard strlen(start) == argument.count else { return }
       for secret in secrets where secret.argument == index && secret.offset < argument.count {
         memset(start + secret.offset, 0, argument.count - secret.offset)
@@ -18,7 +18,7 @@ public enum ProcessArguments {
     }
   }
 
-  /// The memory that the system shows. On Linux, `CommandLine` has only a copy.
+  /// The address of the first argument, in the memory that `ps` reads. On Linux, `CommandLine` has only a copy.
   private static var first: UnsafeMutablePointer<CChar>? {
     #if os(Linux)
       guard let field = ProcessDirectory.own.status?[.argumentsAddress], let address = UInt(field) else { return nil }

@@ -1,3 +1,5 @@
+import CPlatform
+
 /// What Linux's /proc reveals about a process. Everything is nil or empty on other systems, after the process has
 /// exited, or if this user may not read it.
 public struct ProcessDirectory: Sendable {
@@ -43,7 +45,7 @@ public struct ProcessDirectory: Sendable {
     return Status(fieldsAfterName: String(decoding: line[(nameEnd + 1)...], as: UTF8.self).split(separator: " "))
   }
 
-  /// In seconds since 1970.
+  /// The time at which the process started, in seconds since 1970.
   public var startTime: Double? {
     #if os(Linux)
       func seconds(on clock: clockid_t) -> Double {

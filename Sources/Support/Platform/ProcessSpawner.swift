@@ -13,13 +13,13 @@ public struct ProcessSpawner {
 
   /// The program's standard streams that differ from this process's.
   public var redirections: [(stream: Int32, source: Source)] = []
-  /// All others are closed. NIO's sockets stay open across exec, so a program would keep a node's port taken, and could
-  /// use the connections.
+  /// The descriptors that the program inherits. All others are closed, because NIO's sockets stay open across exec, so
+  /// the program would keep a node's port in use and could access its connections.
   public var keptDescriptors: Set<Int32> = [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO]
   /// The signals that get their default action even if this process ignores them. Programs expect SIGPIPE to end them
   /// when their reader has gone.
   public var restoredSignals = [SIGPIPE]
-  /// `NAME=VALUE`; nil for this process's environment.
+  /// The program's variables as `NAME=VALUE`; nil for this process's environment.
   public var environment: [String]?
   public var startsSession = false
 
@@ -72,7 +72,7 @@ public struct ProcessSpawner {
     if startsSession { flags |= sessionFlag }
     posix_spawnattr_setflags(&attributes, Int16(flags))
 
-    // Pool threads block signals, and a program would inherit that.
+    // Clear the signal mask. The program would otherwise inherit the blocked signals of the calling pool thread.
     var signals = sigset_t()
     sigemptyset(&signals)
     posix_spawnattr_setsigmask(&attributes, &signals)

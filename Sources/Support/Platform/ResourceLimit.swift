@@ -12,7 +12,7 @@ public enum ResourceLimit {
     limits.rlim_cur = min(limits.rlim_max, rlim_t(Int32.max))
     // The kernel's maximum can be lower than the hard limit, which macOS reports as unlimited.
     while limits.rlim_cur > previous, setrlimit(openFiles.resource, &limits) != 0 { limits.rlim_cur /= 2 }
-    // macOS may accept a higher limit than it enforces. This function returns the enforced one.
+    // macOS may accept a higher limit than it enforces. `getdtablesize` returns the enforced limit.
     return Int(getdtablesize())
   }
 

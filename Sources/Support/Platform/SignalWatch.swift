@@ -4,8 +4,8 @@ import Synchronization
 ///
 ///     signal -> handler -> pipe -> one thread for all watches -> action
 ///
-/// On Linux, Dispatch's signal sources occasionally lose a signal: they block it, while the main thread waits for
-/// signals. Child processes have the default action again, because `exec` resets handlers.
+/// This replaces Dispatch's signal sources, which occasionally lose a signal on Linux. Child processes are not
+/// affected, because `exec` resets handlers to the default action.
 public final class SignalWatch: Sendable {
   private let id: Int
 
@@ -24,7 +24,7 @@ public final class SignalWatch: Sendable {
     sigaddset(&signals, number)
     pthread_sigmask(SIG_UNBLOCK, &signals, nil)
     kill(getpid(), number)
-    // A signal doesn't end the first process of a container.
+    // PID 1 in a container survives the signal, so exit with the status that a shell would report for it.
     exit(128 + number)
   }
 }
@@ -45,7 +45,7 @@ private final class SignalHub: Sendable {
 
   private init() {
     var ends: [Int32] = [-1, -1]
-    // The first watch is made when a session or a server starts, so there is no data to lose yet.
+    // Exiting on failure is safe, because the first watch is created at startup, before there is any data to lose.
     guard pipe(&ends) == 0 else { ResourceShortage("cannot watch for signals", code: errno).endProcess() }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     // A blocking write in the handler would suspend the interrupted code.
@@ -89,7 +89,7 @@ private final class SignalHub: Sendable {
     return id
   }
 
-  func remove(_ id: Int) { watches.withLock { $0.list.removeAll { $0.id == id } } }
+  func remove(_ id: Int) { watches.withLock { watches in watches.list.removeAll { $0.id == id } } }
 
   private func arrived(_ number: Int32) {
     for watch in watches.withLock({ $0.list }) where watch.number == number { watch.action() }

@@ -8,14 +8,14 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
   public static let small = SizeLimit(mebibytes: 1)
   /// For values, statements, certificates and responses.
   public static let standard = SizeLimit(mebibytes: 64)
-  /// For all that is built from text that can be as large as a database, where any fixed limit would refuse valid input.
+  /// For parsed text such as an import file. It can be as large as a database, so the limit depends on the memory.
   public static let document = {
     let total = usableMemory >> 20
     // The program itself needs memory too, above all for the stacks of its threads.
     let reserve = max(total / 4, 96)
     return SizeLimit(mebibytes: max(total - reserve, total / 16))
   }()
-  /// For binary data that can be as large as a database. Loading it makes a second copy.
+  /// For binary data that can be as large as a database. This is half the memory, because loading makes a copy.
   public static let database = SizeLimit(mebibytes: (usableMemory / 2) >> 20)
 
   public var description: String { "\(bytes >> 20) MiB" }

@@ -36,13 +36,13 @@ public enum SystemCalls {
   /// Reads up to `limit` bytes. Returns an empty array at the end of the file and after an error, nil if nothing is
   /// available yet or the call was interrupted.
   public static func read(from descriptor: Int32, limit: Int = 65536) -> [UInt8]? {
-    var failed = false
+    var shouldRetry = false
     let bytes = [UInt8](unsafeUninitializedCapacity: limit) { buffer, count in
       let result = systemRead(descriptor, buffer.baseAddress!, limit)
-      failed = result < 0 && (errno == EINTR || errno == EAGAIN)
+      shouldRetry = result < 0 && (errno == EINTR || errno == EAGAIN)
       count = max(result, 0)
     }
-    return failed ? nil : bytes
+    return shouldRetry ? nil : bytes
   }
 
   /// Reads a whole file, which may be a pipe. Returns nil if it can't be read; `errno` has the reason, which is
@@ -80,7 +80,7 @@ public enum SystemCalls {
   }
 }
 
-// Within the type, these names refer to its own functions.
+// Wrappers for the C functions `write` and `read`, which the methods of `SystemCalls` shadow.
 private func systemWrite(_ descriptor: Int32, _ bytes: UnsafeRawPointer, _ count: Int) -> Int {
   write(descriptor, bytes, count)
 }

@@ -1,7 +1,7 @@
 import Dispatch
 
 /// Runs blocking code on its own thread, so that it doesn't block one of the few threads that run tasks. If the system
-/// refuses a thread, the code waits for one of Dispatch's, so it must end by itself.
+/// refuses a new thread, the code runs on a shared Dispatch queue instead, so it must not run forever.
 public func startThread(_ body: sending @escaping () -> Void) {
   let body = ThreadBody(body)
   do {
@@ -11,7 +11,7 @@ public func startThread(_ body: sending @escaping () -> Void) {
   }
 }
 
-/// Like ``startThread(_:)``, for code that may run forever, or whose caller can report a failure.
+/// Runs code on its own thread, where it may run forever. Throws if the system refuses a new thread.
 public func startDedicatedThread(_ body: sending @escaping () -> Void) throws(ResourceShortage) {
   pthread_detach(try ThreadBody(body).start())
 }
@@ -31,6 +31,7 @@ func runOnNewThread<Value>(_ body: () -> Value) throws(ResourceShortage) -> Valu
 /// Throws unless this many more threads can run at once. Use it before a library that crashes if it can't start them.
 public func requireThreads(_ count: Int) throws(ResourceShortage) {
   if count == 0 { return }
+  // Each thread starts the next and waits for it, so that all of them exist at the same time.
   try runOnNewThread { Result { () throws(ResourceShortage) in try requireThreads(count - 1) } }.get()
 }
 

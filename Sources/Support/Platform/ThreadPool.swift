@@ -9,9 +9,11 @@ public final class ThreadPool: Sendable {
     /// Signalled once for each body, and at the end once for each thread.
     let wakeUps = DispatchSemaphore(value: 0)
 
+    /// Waits for a work item and runs it. Returns false when the pool has been released and no work remains.
     func runNext() -> Bool {
       wakeUps.wait()
-      guard let body = bodies.withLock({ $0.isEmpty ? nil : $0.removeFirst() }) else { return false }
+      let body = bodies.withLock { $0.isEmpty ? nil : $0.removeFirst() }
+      guard let body else { return false }
       body.run()
       return true
     }
@@ -28,6 +30,9 @@ public final class ThreadPool: Sendable {
       }
     }
   }
+
+  /// Starts a single thread now, for work that is submitted later, when a failure to start one could not be handled.
+  public static func reserveThread() throws(ResourceShortage) -> ThreadPool { try ThreadPool(threadCount: 1) }
 
   deinit {
     for _ in 0..<threadCount { queue.wakeUps.signal() }

@@ -1,10 +1,10 @@
 import CPlatform
 import Dispatch
 
-/// Gives code that follows nested input a stack that is large enough for etch's nesting limits.
+/// Gives recursive code, such as parsers, a stack that is large enough for etch's nesting limits.
 ///
-/// On macOS, the threads of Swift, Dispatch and NIO have only 512 KiB, and no setting changes that. On Linux, their size
-/// follows `ulimit -s`. Threads that etch starts itself always have a large stack.
+/// On macOS, the threads of Swift, Dispatch and NIO have only 512 KiB, and no setting changes that. On Linux, their
+/// size follows `ulimit -s`. Threads that etch starts itself always have a large stack.
 public enum ThreadStack {
   /// The usual default on Linux. In a debug build, the deepest JSON needs about 6 MiB.
   static let largeSize = 8 << 20
@@ -25,28 +25,29 @@ public enum ThreadStack {
     do { return try runOnNewThread(body) } catch { return body() }
   }
 
-  /// Written once, before the hook that reads it is set.
+  /// The threads that run all tasks. No lock is needed, because this is set once, before any task is sent to them.
   private nonisolated(unsafe) static var taskThreads: ThreadPool?
 
   /// Runs all tasks on threads with a large stack. Call this once, before the first task leaves the main thread.
   public static func enlargeForTasks() throws(ResourceShortage) {
     if isDefaultLarge { return }
-    // Like Swift's own threads, these inherit a mask that keeps signals from interrupting their system calls.
-    var (blocked, previous) = (sigset_t(), sigset_t())
+    // Block signals while creating the threads. They inherit the mask, so signals won't interrupt their system calls.
+    var blocked = sigset_t()
+    var previous = sigset_t()
     sigfillset(&blocked)
-    // A thread causes these signals itself, so no other thread could take them.
+    // Leave synchronous signals unblocked, because only the thread that causes them can handle them.
     for own in [SIGILL, SIGTRAP, SIGABRT, SIGFPE, SIGBUS, SIGSEGV, SIGSYS, SIGPIPE, SIGPROF] {
       sigdelset(&blocked, own)
     }
     pthread_sigmask(SIG_BLOCK, &blocked, &previous)
     defer { pthread_sigmask(SIG_SETMASK, &previous, nil) }
-    // With few cores, one long job must not hold up the renewal of leases.
+    // Use at least four threads, so that one long job can't delay lease renewals on a machine with few cores.
     taskThreads = try ThreadPool(threadCount: max(4, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
-    // Dispatch opens its descriptors at its first use, and crashes if none are left by then.
+    // Initialize Dispatch now. It opens file descriptors on first use, and crashes if none are available.
     DispatchQueue.global().async {}
     etch_redirect_task_jobs { job, _ in
       let job = unsafeBitCast(job, to: UnownedJob.self)
-      // The runtime's value for "on no actor".
+      // Two zero words are the Swift runtime's generic executor, which belongs to no actor.
       let noActor = unsafeBitCast((0, 0), to: UnownedSerialExecutor.self)
       ThreadStack.taskThreads?.submit { job.runSynchronously(on: noActor) }
     }

@@ -9,7 +9,8 @@ public enum UnixSocket {
   /// The parent of the private directories.
   public static var temporaryDirectory: String {
     let path = getenv("TMPDIR").map { String(cString: $0) } ?? ""
-    // A socket's path has at most 104 bytes, of which ssh needs 17. ssh also expands % and $ in it.
+    // A socket path is limited to 104 bytes, so leave room for the directory, the file name and the 17-byte suffix
+    // that ssh adds to its control socket. ssh would also expand % and $ in the path.
     let isUsable = path.hasPrefix("/") && path.utf8.count <= 60 && !path.contains(where: "%$".contains)
     return isUsable ? path : "/tmp"
   }

@@ -9,10 +9,10 @@ package struct ProtobufFields {
     case fixed(UInt64, size: Int)
   }
 
-  /// In the order of the message.
+  /// The fields in their encoded order.
   package var fields: [(number: Int, value: Value)] = []
 
-  /// Nil if the bytes aren't a valid message.
+  /// Parses a message. Returns nil if the encoding is invalid.
   package init?(_ wire: ArraySlice<UInt8>) {
     fields.reserveCapacity(min(16, wire.count / 2))
     let isValid = wire.withUnsafeBufferPointer { buffer in
@@ -20,7 +20,8 @@ package struct ProtobufFields {
       while !rest.isEmpty {
         guard let field = UnsafeProtobufField(from: &rest) else { return false }
         let end = wire.endIndex - rest.count
-        fields.append((field.number, Value(field.value) { wire[(end - $0.count)..<end] }))
+        let value = Value(field.value) { payload in wire[(end - payload.count)..<end] }
+        fields.append((field.number, value))
       }
       return true
     }
@@ -52,19 +53,19 @@ extension ProtobufFields.Value {
     return numbers
   }
 
-  /// The value with its tag, as it stands in a message.
+  /// Encodes the value as the field with this number, including its tag.
   package func field(_ number: Int) -> [UInt8] {
     var wire: [UInt8] = []
     switch self {
     case .number(let value):
-      wire.append(varint: UInt64(number) << 3)
+      wire.append(varint: UInt64(number) << 3 | WireType.varint)
       wire.append(varint: value)
     case .bytes(let bytes):
-      wire.append(varint: UInt64(number) << 3 | 2)
+      wire.append(varint: UInt64(number) << 3 | WireType.lengthDelimited)
       wire.append(varint: UInt64(bytes.count))
       wire += bytes
     case .fixed(let value, let size):
-      wire.append(varint: UInt64(number) << 3 | (size == 8 ? 1 : 5))
+      wire.append(varint: UInt64(number) << 3 | (size == 8 ? WireType.fixed64 : WireType.fixed32))
       wire += (0..<size).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) }
     }
     return wire

@@ -1,3 +1,11 @@
+/// The wire types of protobuf. A field's tag is `fieldNumber << 3 | wireType`.
+enum WireType {
+  static var varint: UInt64 { 0 }
+  static var fixed64: UInt64 { 1 }
+  static var lengthDelimited: UInt64 { 2 }
+  static var fixed32: UInt64 { 5 }
+}
+
 /// A field of a protobuf message that points into the message's memory, and so costs no reference counting.
 package struct UnsafeProtobufField {
   package typealias Bytes = UnsafeBufferPointer<UInt8>
@@ -18,14 +26,15 @@ package struct UnsafeProtobufField {
   package init?(from rest: inout Bytes.SubSequence) {
     guard let tag = rest.popShortestVarint(), (1...Self.largestNumber).contains(tag >> 3) else { return nil }
     number = Int(tag >> 3)
-    switch tag & 7 {
-    case 0:
+    let wireType = tag & 7
+    switch wireType {
+    case WireType.varint:
       guard let number = rest.popShortestVarint() else { return nil }
       value = .number(number)
-    case 1, 5:
-      guard let bytes = Self.pop(tag & 7 == 1 ? 8 : 4, from: &rest) else { return nil }
+    case WireType.fixed64, WireType.fixed32:
+      guard let bytes = Self.pop(wireType == WireType.fixed64 ? 8 : 4, from: &rest) else { return nil }
       value = .fixed(bytes)
-    case 2:
+    case WireType.lengthDelimited:
       guard let count = rest.popShortestVarint(), let bytes = Self.pop(count, from: &rest) else { return nil }
       value = .bytes(bytes)
     default: return nil

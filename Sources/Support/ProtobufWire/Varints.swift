@@ -36,11 +36,12 @@ extension Collection<UInt8> where SubSequence == Self {
 }
 
 extension BidirectionalCollection<UInt8> where SubSequence == Self {
-  /// Also rejects a varint with needless bytes, which no encoder writes.
+  /// Like `popVarint()`, but also rejects a varint that is padded with zeros, which no encoder writes.
   mutating func popShortestVarint() -> UInt64? {
     let written = self
     guard let value = popVarint() else { return nil }
     let last = written.index(before: startIndex)
-    return last > written.startIndex && written[last] == 0 ? nil : value
+    let isPadded = last > written.startIndex && written[last] == 0
+    return isPadded ? nil : value
   }
 }

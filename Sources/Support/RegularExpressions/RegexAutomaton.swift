@@ -1,7 +1,7 @@
-/// Tests lines against a ``RegexProgram`` in linear time. It caches the program's moves in a table (a lazy DFA), so that
+/// Tests lines against a ``RegexProgram`` in linear time. It caches state transitions in a table (a lazy DFA), so that
 /// most characters take one lookup.
 ///
-/// `Regex` decides which characters match each atom, so that classes and case mean the same with both.
+/// Swift's `Regex` decides which characters match each atom, so both engines agree on classes and case folding.
 package final class RegexAutomaton {
   private struct State: Hashable {
     var active: [Int] = []
@@ -12,9 +12,9 @@ package final class RegexAutomaton {
 
   /// The numbers of the special states. `uncached` stands for any state that the table has no room for.
   private static let uncached = 0, matched = 1, lineStart = 2
-  /// The table has a column for each ASCII character, and for the first other classes.
+  /// The number of columns in the table: 128 for ASCII, and 128 for classes of other characters as they are found.
   private static let width = 256
-  /// No line contains a newline, so its column is free.
+  /// The column for the end of the line. It reuses the newline's column, because no line contains that character.
   private static let lineEnd = 0x0a
 
   private let program: RegexProgram
@@ -27,8 +27,8 @@ package final class RegexAutomaton {
   private var states = [State(), State(), State()]
   private var numbers: [State: Int] = [:]
   private var table = [UInt16](repeating: 0, count: 3 * width)
-  /// True for two ASCII bytes that are known to lead from the start of a line to the same state as the second alone.
-  /// Most pairs do. A run of them is skipped quickly, because no lookup has to wait for the one before.
+  /// Marks the ASCII pairs `ab` for which `ab` and `b` lead from the start state to the same state, so that `a` can be
+  /// skipped. Most pairs qualify. Unlike transitions, these lookups are independent, so the CPU can overlap them.
   private let isIdlePair: UnsafeMutableBufferPointer<Bool>
   private var cacheBytesLeft = 4 << 20
   /// The result of the last move that wasn't in the table.
@@ -51,11 +51,12 @@ package final class RegexAutomaton {
     var start = 0
     while start < line.count, state != Self.matched {
       (start, state) = followTable(through: line, from: start, in: state)
-      // A character may have several scalars, but always ends between two ASCII bytes.
+      // Take the slow path up to the next two adjacent ASCII bytes, where there is always a character boundary.
       var end = start + 1
       while end < line.count, line[end - 1] | line[end] >= 0x80 { end += 1 }
-      // Without a lead byte before a continuation byte, as in protobuf's numbers, each byte is a character.
-      if !(start + 1..<end).contains(where: { line[$0 - 1] >= 0xc0 && UTF8.isContinuation(line[$0]) }) {
+      let hasMultibyteSequence = (start + 1..<end).contains { line[$0 - 1] >= 0xc0 && UTF8.isContinuation(line[$0]) }
+      if !hasMultibyteSequence {
+        // Each byte is either ASCII or invalid UTF-8, as in binary data, so no decoding is needed.
         for byte in line[start..<end] where state != Self.matched {
           state = move(from: state, column: byte < 0x80 ? Int(byte) : invalidByteColumn)
         }
@@ -87,6 +88,7 @@ package final class RegexAutomaton {
         let reached = next(from: state, at: position)
         if reached <= Self.matched { break }
         state = reached
+        // If no earlier byte affects the state, record whether this pair is idle, and skip all known idle pairs.
         if state == next(from: Self.lineStart, at: position) {
           let fresh = next(from: Self.lineStart, at: position + 1)
           if fresh > Self.matched, fresh == next(from: state, at: position + 1) {
@@ -97,7 +99,7 @@ package final class RegexAutomaton {
             isIdlePair[pair(at: end &+ 2)], isIdlePair[pair(at: end &+ 3)]
           { end &+= 4 }
           while end < last, isIdlePair[pair(at: end)] { end &+= 1 }
-          // The byte at the end may belong to one character with those after it.
+          // Stop one byte early, because the byte at `end` may be followed by a combining mark.
           position = max(position, end - 1)
           state = next(from: Self.lineStart, at: position)
         }
@@ -111,7 +113,7 @@ package final class RegexAutomaton {
     guard column < Self.width, state != Self.uncached else { return computeMove(from: state, column: column) }
     let cell = state * Self.width + column
     if table[cell] == Self.uncached {
-      // The fast path needs this move too.
+      // Also cache the transition from the start state, which `followTable` needs to detect idle pairs.
       if state != Self.lineStart { _ = move(from: Self.lineStart, column: column) }
       table[cell] = UInt16(computeMove(from: state, column: column))
     }
@@ -148,7 +150,7 @@ package final class RegexAutomaton {
     let found = classify(character)
     let column = classes.firstIndex(of: found) ?? classes.count
     if column == classes.count { classes.append(found) }
-    // Binary values have no end of different characters.
+    // Limit the cache, because binary data can contain any number of distinct characters.
     if columns.count < 90_000 { columns[character] = column }
     return column
   }

@@ -2,7 +2,7 @@
 ///
 ///     ab*     3: a, then 1     1: fork to 2 and 0     2: b, then 1     0: match
 final class RegexProgram {
-  /// What lies on one side of a place in a line.
+  /// What is next to a position, for anchors: the edge of the line, a word character, or another character.
   enum Neighbour { case edge, word, other }
 
   /// Characters that the pattern doesn't tell apart.
@@ -23,14 +23,15 @@ final class RegexProgram {
   private let isReversed: Bool
   private var steps = [Step.match]
   private var start = 0
-  /// Counted repetitions are copied, so nested ones multiply.
+  /// Limits the program's size. `x{n}` is compiled to n copies of x, so nested repetitions grow exponentially.
   private var nodesLeft = 200_000
+  /// Increases with each character, so that `visits` never has to be cleared.
   private var visit = 0
-  /// For each step, the last call of `advance` that reached it. With arrays, that function is several times slower.
+  /// The value of `visit` when each step was last reached. Unsafe buffers make `advance` several times faster.
   private var visits = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
   private var queue = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
 
-  /// - Parameter forward: makes a program that reads from right to left, and numbers its atoms as this one does.
+  /// - Parameter forward: if given, the new program matches from right to left, with the atom numbers of `forward`.
   init(_ tree: RegexTree, reversing forward: RegexProgram? = nil) throws {
     isReversed = forward != nil
     atoms = forward?.atoms ?? [:]
@@ -45,7 +46,7 @@ final class RegexProgram {
     queue.deallocate()
   }
 
-  /// Returns the first step of the tree.
+  /// Compiles a tree into steps that continue at `next`, and returns the index of the first step.
   private func add(_ tree: RegexTree, next: Int) throws -> Int {
     nodesLeft -= 1
     guard nodesLeft > 0 else { throw RegexTree.Unsupported() }
@@ -55,7 +56,9 @@ final class RegexProgram {
       atoms[atom] = number
       return add(.atom(number, next: next))
     case .anchor(let anchor): return add(.anchor(anchor, next: next))
-    case .sequence(let parts): return try (isReversed ? parts : parts.reversed()).reduce(next) { try add($1, next: $0) }
+    case .sequence(let parts):
+      let lastToFirst = isReversed ? parts : parts.reversed()
+      return try lastToFirst.reduce(next) { following, part in try add(part, next: following) }
     case .alternatives(let branches):
       let starts = try branches.map { try add($0, next: next) }
       return starts.dropFirst().reduce(starts[0]) { add(.fork($0, $1)) }
@@ -100,7 +103,7 @@ final class RegexProgram {
       switch steps[queue[done]] {
       case .match: return true
       case .atom(let number, let next):
-        // The result takes the place of the steps that are done.
+        // Collect the next active steps at the front of the queue, overwriting entries that are already processed.
         queue[advanced] = next
         if right != .edge, accepted[number] { advanced += 1 }
       case .anchor(let anchor, let next): if Self.holds(anchor, between: left, and: right) { enqueue(next) }
@@ -114,7 +117,7 @@ final class RegexProgram {
     return false
   }
 
-  /// The longest match at each position that has one. A reversed program finds them all in one pass: each path remembers
+  /// The longest match at each position that has one. A reversed program finds them all in one pass: each path records
   /// where its match ends, and of two paths that meet, the longer one continues.
   func longestMatches(in line: [CharacterClass]) -> [Range<Int>] {
     precondition(isReversed)
@@ -125,7 +128,7 @@ final class RegexProgram {
       let left = position > 0 ? line[position - 1] : CharacterClass()
       let right = position < line.count ? line[position].kind : .edge
       visit += 1
-      // The longest path is on top.
+      // Push the paths from shortest to longest, so that the longest is processed first.
       pending.append((start, position))
       pending += advanced.reversed()
       advanced.removeAll(keepingCapacity: true)

@@ -12,7 +12,7 @@ package struct RegexTokens {
       rest = rest[piece.endIndex...]
       if depth == 0 { all.append("") }
       if piece == "[:punct:]" {
-        // For Unicode, the added characters are symbols.
+        // Add the characters that POSIX counts as punctuation but Unicode classifies as symbols.
         all[all.count - 1] += #"[[:punct:]$+<=>\^`|~]"#
         continue
       }
@@ -27,6 +27,7 @@ package struct RegexTokens {
     // A `]` at the start of a bracket expression doesn't close it.
     for opening in ["[:punct:]", "[]", "[^]"] where text.hasPrefix(opening) { return text.prefix(opening.count) }
     guard text.first == "\\" else { return text.prefix(1) }
+    // An escape has two characters, except for `\Q…\E`, `\p{…}`, `\xHH` and `\cX`.
     return text.prefixMatch(of: /(?s)\\(?:Q.*?(?:\\E|$)|[pP]\{[^}]*\}|x[0-9a-fA-F]{2}|c.)/)?.output ?? text.prefix(2)
   }
 
@@ -36,13 +37,15 @@ package struct RegexTokens {
     return withoutEscapesAndBrackets.contains(/(?:[*+?]|\{[\d,]+\})\?/)
   }
 
-  /// The pattern for `Regex`, which has no anchors for the start and the end of a word.
+  /// The pattern for Swift's `Regex`, which lacks `\<` and `\>`. Each matches a word boundary or the literal bracket.
   package var swiftPattern: String {
-    all.map { [#"\<"#: #"(?:<|\b(?=\w))"#, #"\>"#: #"(?:>|\b(?!\w))"#][$0] ?? $0 }.joined()
+    let replacements = [#"\<"#: #"(?:<|\b(?=\w))"#, #"\>"#: #"(?:>|\b(?!\w))"#]
+    return all.map { replacements[$0] ?? $0 }.joined()
   }
 }
 
 extension Regex<AnyRegexOutput> {
+  /// Compiles a pattern that matches lines as grep does.
   /// By Unicode's default rules, `redis.prod.svc` would be a single word, and `.` would not match a carriage return.
   package init(forLines pattern: String, ignoresCase: Bool) throws {
     self = try Regex(pattern).ignoresCase(ignoresCase).wordBoundaryKind(.simple).dotMatchesNewlines()

@@ -18,17 +18,17 @@ package indirect enum RegexTree {
   case alternatives([RegexTree])
   case repetition(RegexTree, least: Int, most: Int?)
 
-  /// Throws for rare syntax, such as a back reference or a lookahead.
-  /// - Parameter tokens: of a pattern that `Regex` accepts, which limits the nesting of groups.
+  /// Parses a pattern. Throws for unsupported syntax, such as a back reference or a lookahead.
+  /// - Parameter tokens: a pattern that `Regex` has already accepted, so that its nesting depth is known to be safe.
   package init(_ tokens: RegexTokens, ignoresCase: Bool) throws {
     var parser = Parser(rest: tokens.all[...])
     self = try parser.readAlternatives(ignoresCase: ignoresCase)
     guard parser.rest.isEmpty else { throw Unsupported() }
   }
 
-  /// Every match contains one of these texts, which may be empty.
+  /// Returns literals for prefiltering: every match contains at least one of them. `[[]]` means that none is known.
   ///
-  /// - Parameter isUseful: chooses among the possible answers, which are offered from the longest texts down.
+  /// - Parameter isUseful: selects one of several candidate sets. The sets with the longest literals are tried first.
   package func requiredTexts(preferring isUseful: ([[UInt8]]) -> Bool) -> [[UInt8]] {
     switch self {
     case .atom, .anchor: return [[]]
@@ -46,8 +46,9 @@ package indirect enum RegexTree {
   private var literalByte: UInt8? {
     guard case .atom(let atom) = self, !atom.ignoresCase else { return nil }
     if atom.text == #"\."# { return UInt8(ascii: ".") }
-    // Unicode has a second spelling for each of the last three.
-    return atom.text.utf8.count == 1 && !".K;`".contains(atom.text) ? atom.text.utf8.first : nil
+    // The dot is a wildcard. K, ; and ` also match equivalent non-ASCII characters, such as the Kelvin sign.
+    guard atom.text.utf8.count == 1, !".K;`".contains(atom.text) else { return nil }
+    return atom.text.utf8.first
   }
 }
 
@@ -95,7 +96,7 @@ private struct Parser {
     if skip("?") { return (0, 1) }
     if skip("*") { return (0, nil) }
     if skip("+") { return (1, nil) }
-    // Any other brace is literal, as in `"spec":{"`.
+    // A brace starts a quantifier only before a digit, comma or space. Otherwise it is literal, as in `"spec":{"`.
     guard let second = rest.dropFirst().first, "0123456789, ".contains(second), skip("{") else { return nil }
     let least = readNumber()
     let most = skip(",") ? readNumber() : least
@@ -117,7 +118,7 @@ private struct Parser {
     case "$", #"\z"#: return .anchor(.lineEnd)
     case #"\b"#: return .anchor(.wordBoundary)
     case #"\B"#: return .anchor(.notWordBoundary)
-    // Released scripts may use these for the characters themselves, as in `\</a\>`.
+    // These two anchors also match the literal bracket, because existing scripts may escape it, as in `\</a\>`.
     case #"\<"#: return .alternatives([.anchor(.wordStart), atom])
     case #"\>"#: return .alternatives([.anchor(.wordEnd), atom])
     case "?", "*", "+", #"\x"#: throw RegexTree.Unsupported()

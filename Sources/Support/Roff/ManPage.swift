@@ -13,7 +13,7 @@ public struct ManPage: Sendable {
   ///   - source: the program's name and version, for the footer.
   public init(_ name: String, section: Int, source: String, summary: String) {
     text = ".TH \(name.uppercased()) \(section) \"\" \"\(source)\"\n"
-    // Hyphenated names of variables could not be searched for.
+    // Left-align the text and disable hyphenation, which would break searches for long names.
     text += ".nh\n.ad l\n"
     self.section("NAME")
     text += "\(Self.escaped(name)) \\- \(Self.escaped(summary))\n"
@@ -23,13 +23,13 @@ public struct ManPage: Sendable {
 
   public mutating func subsection(_ title: String) { text += ".SS \(Self.quoted(title))\n" }
 
-  /// Adds paragraphs, which blank lines separate. Indented lines keep their line ends.
+  /// Adds paragraphs that are separated by blank lines. A paragraph with indented lines keeps its line breaks.
   public mutating func paragraphs(_ content: String) {
     for paragraph in content.split(separator: "\n\n") {
       text += ".PP\n"
       let lines = paragraph.split(separator: "\n")
       if lines.contains(where: { $0.hasPrefix(" ") }) {
-        lineForLine(lines)
+        preformatted(lines)
       } else {
         for line in lines { text += Self.escaped(line) + "\n" }
       }
@@ -39,7 +39,7 @@ public struct ManPage: Sendable {
   /// Adds lines that are shown as they are.
   public mutating func example(_ content: String) {
     text += ".PP\n.RS 4\n"
-    lineForLine(content.split(separator: "\n", omittingEmptySubsequences: false))
+    preformatted(content.split(separator: "\n", omittingEmptySubsequences: false))
     text += ".RE\n"
   }
 
@@ -55,7 +55,7 @@ public struct ManPage: Sendable {
     text += ".RE\n"
   }
 
-  private mutating func lineForLine(_ lines: [Substring]) {
+  private mutating func preformatted(_ lines: [Substring]) {
     text += ".nf\n"
     for line in lines { text += Self.escaped(line) + "\n" }
     text += ".fi\n"
@@ -63,8 +63,8 @@ public struct ManPage: Sendable {
 
   private static func quoted(_ title: String) -> String { "\"\(escaped(title).replacing("\"", with: "\\(dq"))\"" }
 
-  /// Keeps troff from reading markup: a backslash, a line that begins with a dot or an apostrophe. It would also print a
-  /// plain hyphen as a dash, which cannot be pasted into a command line.
+  /// Escapes the characters that troff would read as markup, such as a backslash or a leading dot, and those that it
+  /// would replace with typographic forms, which cannot be pasted into a command line.
   private static func escaped(_ content: some StringProtocol) -> String {
     var result = ""
     for character in content {
