@@ -11,7 +11,7 @@ struct EmbeddedBoot {
   private let ports: EmbeddedPorts
 
   init(_ options: EmbeddedOptions, for start: LocalNodes.Start) throws {
-    let hasCluster = try start.directory.map(EmbeddedCluster.isCluster) == true
+    let hasCluster = try start.directory.map(EmbeddedCluster.isCluster) ?? false
     ports = try EmbeddedPorts(options, isCluster: hasCluster || start.nodeCount != nil)
   }
 
@@ -44,10 +44,10 @@ struct EmbeddedBoot {
     case .directory(let folder) where try EmbeddedCluster.isCluster(at: folder):
       return try await cluster(of: nil, in: folder)
     case .directory(let folder):
-      try Self.checkDepth(of: folder)
+      try Self.rejectMemberSubdirectory(folder)
       return try await single(in: folder)
     case .empty: return try await single(in: nil)
-    // The connections of other clients could not move to a cluster.
+    // A node that listens for clients can't grow into a cluster, because their connections can't be transferred.
     case .growing: return try await ports.urlsOfSingleNode().isEmpty ? growingNode() : single(in: nil)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
@@ -116,7 +116,7 @@ struct EmbeddedBoot {
     return node
   }
 
-  /// The end of the process needn't wait for each key of an in-memory node to be freed.
+  /// Deliberately leaks an in-memory node, so that the process can exit without freeing every key first.
   private func keepUntilExit(_ node: AnyObject) { _ = Unmanaged.passRetained(node) }
 
   /// Opens ports for other clients, and closes the node if that fails.
@@ -149,7 +149,7 @@ struct EmbeddedBoot {
   {
     var configuration = EmbeddedCluster.Configuration(nodeCount: count, folder: folder)
     configuration.node = ports.nodeConfiguration
-    // Nobody can replay a WAL that is in memory.
+    // Don't retain old WAL files in memory, where they can't be used for recovery.
     if folder == nil { configuration.node.retention.walCount = nil }
     if let backup {
       configuration.restore = { name, members, folder, disk throws(EtcdError) in
@@ -166,8 +166,8 @@ struct EmbeddedBoot {
     return configuration
   }
 
-  /// Refuses the directory `member` of a data directory. A new node in it would make the keys seem lost.
-  private static func checkDepth(of folder: String) throws(EtcdError) {
+  /// Throws if the path is the `member` subdirectory of a data directory, where a node would start without the keys.
+  private static func rejectMemberSubdirectory(_ folder: String) throws(EtcdError) {
     let names = (try? PosixDisk().list(folder)) ?? []
     guard names.contains("snap"), names.contains("wal"), !names.contains("member") else { return }
     let parent = PosixDisk.folder(of: folder.hasSuffix("/") ? String(folder.dropLast()) : folder)

@@ -14,7 +14,8 @@ extension LocalNodes {
   } clusterID: { restore in
     restore.clusterID
   } reusesIDs: { restore in
-    (try? SnapshotMembers(ofFile: restore.snapshot))?.areRecreated(by: restore) == true
+    guard let members = try? SnapshotMembers(ofFile: restore.snapshot) else { return false }
+    return members.areRecreated(by: restore)
   } directoryWithNewerWAL: { file in
     Backup.directoryWithNewerWAL(than: PosixDisk.withoutLinks(file))
   } members: { snapshot in

@@ -4,7 +4,7 @@ import ServerProcess
 import ShellCore
 import ShellFlags
 
-// Bytes, because a key or value on the command line need not be text.
+// Read the arguments as bytes, because a key or value on the command line need not be valid UTF-8.
 let arguments = (0..<Int(CommandLine.argc)).map { index in
   let argument = CommandLine.unsafeArgv[index]!
   return Array(UnsafeRawBufferPointer(start: argument, count: strlen(argument)))
@@ -16,7 +16,7 @@ if arguments.isEmpty {
 }
 
 do {
-  // Dispatch keeps four descriptors, and crashes if it can't briefly open a fifth. Signals need a pipe.
+  // Dispatch crashes unless it can open five descriptors, and the pipe for signal handling needs two more.
   try requireDescriptors(7)
   try ThreadStack.enlargeForTasks()
 } catch {
@@ -43,6 +43,7 @@ if isEtcd || words.dropFirst().first == "serve" {
 
 InheritedDescriptors.record()
 ProcessArguments.hide(SecretArguments.starts(in: arguments), in: arguments)
+// The shell can't import the server's modules, so it gets the list of server flags from this closure.
 let shell = Shell(localNodes: .embedded) {
   ServerFlag.effective.map { flag in
     let kind: Flag.Kind =
