@@ -184,9 +184,9 @@ final class Connector: Sendable {
         }
       }
       if let waitObserver {
-        let mayWaitLongEnough = if let deadline { deadline - now > waitObserver.patience } else { true }
+        let mayWaitLongEnough = if let deadline { deadline - now > waitObserver.reportDelay } else { true }
         if mayWaitLongEnough {
-          waiter.report = dialer.loop.scheduleTask(in: TimeAmount(waitObserver.patience)) { self.reportWait(of: id) }
+          waiter.report = dialer.loop.scheduleTask(in: TimeAmount(waitObserver.reportDelay)) { self.reportWait(of: id) }
         }
       }
       state.waiters[id] = waiter

@@ -27,7 +27,7 @@ struct FailoverEndpoints: Sendable {
   func connect(
     to endpoint: Endpoint, progress: @escaping MemberDialer.Progress
   ) async throws(ConnectionFailure) -> GRPCConnection {
-    if roster.strangers.contains(endpoint.text) {
+    if roster.foreignEndpoints.contains(endpoint.text) {
       throw ConnectionFailure(
         cause: "the server at this address belongs to a different cluster",
         remedy: "to switch to that cluster, use `connect` with this address")
@@ -37,7 +37,7 @@ struct FailoverEndpoints: Sendable {
   }
 
   /// Verifies the addresses that the roster doesn't trust yet.
-  func prove() async {
+  func verifyAddresses() async {
     guard let clusterID = roster.cluster?.id else { return }
     await withDiscardingTaskGroup { group in
       for endpoint in usable(roster.takeUnverified()) {

@@ -6,7 +6,7 @@ import Synchronization
 package final class MemberRoster: Sendable, Equatable {
   private struct State {
     var cluster: KnownCluster?
-    var strangers: Set<String> = []
+    var foreignEndpoints: Set<String> = []
     var nextVerification = ContinuousClock.now
     var verificationBackoff = Duration.zero
   }
@@ -24,9 +24,9 @@ package final class MemberRoster: Sendable, Equatable {
   package var cluster: KnownCluster? { state.withLock { $0.cluster } }
 
   /// The given endpoints that now lead to a different cluster. They are not used.
-  package var strangers: Set<String> {
-    get { state.withLock { $0.strangers } }
-    set { state.withLock { $0.strangers = newValue } }
+  package var foreignEndpoints: Set<String> {
+    get { state.withLock { $0.foreignEndpoints } }
+    set { state.withLock { $0.foreignEndpoints = newValue } }
   }
 
   func learn(_ members: [Member], from header: ResponseHeader, at given: Endpoint?) {

@@ -63,12 +63,12 @@ extension RemoteEtcd {
   /// Receives a report when a call has to wait for a connection.
   public struct WaitObserver: Sendable {
     /// The time after which a wait is reported.
-    public var patience: Duration
+    public var reportDelay: Duration
     /// Called with the reason, and with nil once there is a connection. Called on any thread.
     public var report: @Sendable (EtcdError?) -> Void
 
-    public init(patience: Duration = .seconds(10), report: @escaping @Sendable (EtcdError?) -> Void) {
-      self.patience = patience
+    public init(reportDelay: Duration = .seconds(10), report: @escaping @Sendable (EtcdError?) -> Void) {
+      self.reportDelay = reportDelay
       self.report = report
     }
   }

@@ -16,7 +16,7 @@ extension RemoteEtcd {
   /// Brings the roster up to date, and tries to verify the addresses that it doesn't trust yet.
   package func learnMembers() async {
     guard (try? await memberList(MemberListRequest())) != nil else { return }
-    await connector.failoverEndpoints?.prove()
+    await connector.failoverEndpoints?.verifyAddresses()
   }
 
   /// Switches to the first usable one of these endpoints, unless one of them is already in use. Open calls finish on

@@ -70,7 +70,7 @@ extension ResumingWatch: RemoteWatch {
       try await Task.sleep(for: .milliseconds(100))
       guard let self, let request = state.withLock({ $0.isOver ? nil : $0.position.request }) else { return }
       let sample = try await HistoryMark.Sample(of: request, on: etcd)
-      state.withLock { $0.mark.note(sample) }
+      state.withLock { $0.mark.record(sample) }
     }
   }
 
@@ -95,7 +95,7 @@ extension ResumingWatch: RemoteWatch {
     let stream: GRPCStream? = state.withLock { state in
       guard state.isEstablished, state.supportsProgressRequests, state.position.request.startRevision <= revision
       else { return nil }
-      return state.position.willAskForItself() ? state.stream : nil
+      return state.position.willAskInternally() ? state.stream : nil
     }
     try? await stream?.send(Self.progressRequest)
   }
@@ -105,7 +105,7 @@ extension ResumingWatch: RemoteWatch {
     let isDelayedByLink = Task {
       try await Task.sleep(for: Self.stallThreshold)
       if await isLinkSaturated() { return true }
-      if outage.reportedReason == nil { outage.note(Self.stalled, reportingAfter: .zero) }
+      if outage.reportedReason == nil { outage.record(Self.stalled, reportingAfter: .zero) }
       return false
     }
     let read = await outcome(of: readRevision)
@@ -115,7 +115,7 @@ extension ResumingWatch: RemoteWatch {
     let mustStay = await isDownloading()
     if case .failure(let error) = read, !mustStay {
       if wasSaturated, await isConnectionBusy() { return }
-      if let stream, error.isSilence { abandon(stream, because: error) }
+      if let stream, error.isUnavailableOrTimeout { abandon(stream, because: error) }
       return
     }
     if state.withLock({ $0.isEstablished }) { outage.end() }
@@ -159,7 +159,7 @@ extension ResumingWatch: RemoteWatch {
       let (header, change) = try await compareHistory(isThorough: false)
       if change != nil, let stream { drop(stream) }
       return header.revision
-    } catch  where !error.isSilence && error.code != .cancelled {
+    } catch  where !error.isUnavailableOrTimeout && error.code != .cancelled {
       return nil
     }
   }
@@ -176,7 +176,7 @@ extension ResumingWatch: RemoteWatch {
       }
       // Retry if a backlog delayed the read. Nothing reads the stream meanwhile, so flow control soon stops it.
       if error.code == .deadlineExceeded, await isConnectionBusy() { return try await verify(stream, created: created) }
-      let isInDoubt = error.isSilence || state.withLock { $0.mark.isAhead(of: created.header) }
+      let isInDoubt = error.isUnavailableOrTimeout || state.withLock { $0.mark.isAhead(of: created.header) }
       if isInDoubt { return abandon(stream, because: error) }
     }
     let isEstablished = state.withLock { state in
@@ -200,7 +200,7 @@ extension ResumingWatch: RemoteWatch {
       }
     }
     let (header, change) = try result.get()
-    if change == nil { state.withLock { $0.mark.note(header) } }
+    if change == nil { state.withLock { $0.mark.record(header) } }
     return (header, change)
   }
 
@@ -209,7 +209,7 @@ extension ResumingWatch: RemoteWatch {
     state.withLock { state in
       state.position.restart(after: header.revision)
       state.mark = HistoryMark()
-      state.mark.note(header)
+      state.mark.record(header)
       state.pending = WatchResponse(startingNewHistory: header)
       state.failures = 0
     }

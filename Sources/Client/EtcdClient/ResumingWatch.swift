@@ -208,7 +208,7 @@ final class ResumingWatch: Sendable {
       return .nothing
     }
     return state.withLock { state in
-      state.mark.note(response)
+      state.mark.record(response)
       return state.position.received(response)
     }
   }
@@ -258,7 +258,7 @@ final class ResumingWatch: Sendable {
   /// Drops a stream that is open, but can't be trusted.
   func abandon(_ stream: GRPCStream, because reason: EtcdError) {
     state.withLock { $0.failures += 1 }
-    outage.note(reason)
+    outage.record(reason)
     drop(stream)
   }
 
@@ -305,7 +305,7 @@ final class ResumingWatch: Sendable {
     case .local(.httpStatus, _) where status.code == .unavailable: etcd.connector.leave(live)
     default: throw EtcdError(status, facts(live))
     }
-    outage.note(EtcdError(status, facts(live)))
+    outage.record(EtcdError(status, facts(live)))
   }
 
   private func facts(_ live: Connector.Live) -> CallFacts {
@@ -363,7 +363,7 @@ final class ResumingWatch: Sendable {
       do throws(EtcdError) {
         return try await etcd.connector.connection(until: .now + .milliseconds(500), .untilDeadline)
       } catch  where error.code != .cancelled {
-        outage.note(error)
+        outage.record(error)
       }
     }
   }
@@ -386,8 +386,8 @@ final class ResumingWatch: Sendable {
     do throws(EtcdError) {
       return try await renewToken(after: refusal)
     } catch {
-      guard error.isSilence else { throw error }
-      outage.note(error)
+      guard error.isUnavailableOrTimeout else { throw error }
+      outage.record(error)
       state.withLock { state in
         state.hasRenewedToken = false
         state.failures += 1

@@ -74,7 +74,7 @@ final class ClusterRegistry: Sendable {
   func record(_ kind: LabEvent.Kind) {
     let time = runtime.now - start
     state.withLock { state in
-      state.observer(state.timeline.note(kind, at: time))
+      state.observer(state.timeline.record(kind, at: time))
     }
   }
 
@@ -129,7 +129,7 @@ final class ClusterRegistry: Sendable {
       let leader = state.timeline.leader
       for message in messages {
         guard let sender = state.slots.first(where: { $0.memberID == message.from })?.name else { continue }
-        if let event = state.timeline.see(message, from: sender, at: time) { state.observer(event) }
+        if let event = state.timeline.observe(message, from: sender, at: time) { state.observer(event) }
       }
       return state.timeline.leader == leader ? [] : updateQuorum(&state)
     }
@@ -148,7 +148,8 @@ final class ClusterRegistry: Sendable {
           state.timeline.resign(name, in: raftStatus.role == .candidate ? raftStatus.term - 1 : raftStatus.term)
           continue
         }
-        let event = state.timeline.see(leader: name, term: raftStatus.term, committed: raftStatus.committed, at: time)
+        let event = state.timeline.observe(
+          leader: name, term: raftStatus.term, committed: raftStatus.committed, at: time)
         if let event { state.observer(event) }
       }
     }
@@ -184,7 +185,7 @@ final class ClusterRegistry: Sendable {
       voterCount: voters.count, up: up.filter(voters.contains), leader: state.timeline.leader, faults: state.faults)
     state.quorum = quorum
     if before.isReached, !quorum.isReached {
-      state.observer(state.timeline.note(.quorumLost(quorum), at: runtime.now - start))
+      state.observer(state.timeline.record(.quorumLost(quorum), at: runtime.now - start))
     }
     if before != quorum { leaderWaiters.interrupt(.quorumChanged) }
     guard let leader = quorum.leader else { return [] }

@@ -18,28 +18,28 @@ struct ClusterTimeline: Sendable {
   private var committed: UInt64 = 0
 
   /// Updates the timeline from a Raft message, and returns any new event. Commits are recorded but not returned.
-  mutating func see(_ message: RaftMessage, from name: String, at time: Duration) -> LabEvent? {
+  mutating func observe(_ message: RaftMessage, from name: String, at time: Duration) -> LabEvent? {
     switch message.type {
     case .msgVote where candidacy != (name, message.term):
       candidacy = (name, message.term)
       resign(name, in: message.term)
-      return note(.campaigns(name, term: message.term), at: time)
+      return record(.campaigns(name, term: message.term), at: time)
     case .msgPreVote: resign(name, in: message.term)
     case .msgApp, .msgHeartbeat, .msgSnap:
-      return see(leader: name, term: message.term, committed: message.commit, at: time)
+      return observe(leader: name, term: message.term, committed: message.commit, at: time)
     default: break
     }
     return nil
   }
 
   /// Registers a node as the leader of a term.
-  mutating func see(leader name: String, term: UInt64, committed: UInt64, at time: Duration) -> LabEvent? {
+  mutating func observe(leader name: String, term: UInt64, committed: UInt64, at time: Duration) -> LabEvent? {
     guard term >= leaderTerm else { return nil }
     var event: LabEvent?
-    if term > leaderTerm { event = note(.leads(name, term: term), at: time) }
+    if term > leaderTerm { event = record(.leads(name, term: term), at: time) }
     leader = name
     leaderTerm = term
-    see(committed: committed, at: time)
+    observe(committed: committed, at: time)
     return event
   }
 
@@ -49,19 +49,19 @@ struct ClusterTimeline: Sendable {
   }
 
   @discardableResult
-  mutating func note(_ kind: LabEvent.Kind, at time: Duration) -> LabEvent {
+  mutating func record(_ kind: LabEvent.Kind, at time: Duration) -> LabEvent {
     let event = LabEvent(time: time, kind: kind)
     if events.count == Self.limit { events.removeFirst(Self.limit / 4) }
     events.append(event)
     return event
   }
 
-  private mutating func see(committed index: UInt64, at time: Duration) {
+  private mutating func observe(committed index: UInt64, at time: Duration) {
     guard index > committed else { return }
     if case .commits(let entries)? = events.last?.kind {
       events[events.count - 1].kind = .commits(entries.lowerBound...index)
     } else {
-      note(.commits(committed + 1...index), at: time)
+      record(.commits(committed + 1...index), at: time)
     }
     committed = index
   }

@@ -39,7 +39,7 @@ final class PendingCalls: Sendable {
     let (id, end, needsTimer) = state.withLock { state -> (Int, EtcdError?, Bool) in
       if let end = state.end { return (0, end, false) }
       state.lastID += 1
-      state.entries[state.lastID] = Entry(deadline: deadline) { answer.keep(.failure($0)) }
+      state.entries[state.lastID] = Entry(deadline: deadline) { answer.fulfill(.failure($0)) }
       let needsTimer = deadline != nil && !state.hasTimer
       if needsTimer { state.hasTimer = true }
       return (state.lastID, nil, needsTimer)
@@ -48,10 +48,10 @@ final class PendingCalls: Sendable {
     defer { _ = state.withLock { $0.entries.removeValue(forKey: id) } }
     if needsTimer { expireLater() }
     return try await withTaskCancellationHandler {
-      begin { answer.keep($0) }
+      begin { answer.fulfill($0) }
       return await answer.value
     } onCancel: {
-      answer.keep(.failure(.cancelled))
+      answer.fulfill(.failure(.cancelled))
     }.get()
   }
 
@@ -87,15 +87,15 @@ final class Promise<Value: Sendable>: Sendable {
   private enum State {
     case open
     case awaited(CheckedContinuation<Value, Never>)
-    case kept(Value)
+    case fulfilled(Value)
   }
 
   private let state = Mutex(State.open)
 
-  func keep(_ value: Value) {
+  func fulfill(_ value: Value) {
     let waiting = state.withLock { state -> CheckedContinuation<Value, Never>? in
-      if case .kept = state { return nil }
-      defer { state = .kept(value) }
+      if case .fulfilled = state { return nil }
+      defer { state = .fulfilled(value) }
       if case .awaited(let continuation) = state { return continuation }
       return nil
     }
@@ -106,10 +106,10 @@ final class Promise<Value: Sendable>: Sendable {
   var value: Value {
     get async {
       // Fast path: in a single-member cluster, the value is usually set already.
-      if case .kept(let value) = state.withLock({ $0 }) { return value }
+      if case .fulfilled(let value) = state.withLock({ $0 }) { return value }
       return await withCheckedContinuation { continuation in
         let value = state.withLock { state -> Value? in
-          if case .kept(let value) = state { return value }
+          if case .fulfilled(let value) = state { return value }
           state = .awaited(continuation)
           return nil
         }

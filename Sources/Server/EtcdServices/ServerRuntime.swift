@@ -26,7 +26,7 @@ public final class ServerRuntime: NodeRuntime {
 
   /// A dedicated thread, because a dispatch queue moves between threads. malloc keeps a heap per thread, and each of
   /// those heaps would grow to the size of the uncompacted history.
-  private static let commitThread = try? ThreadPool()
+  private static let commitThread = try? ThreadPool.reserveThread()
 
   public init(_ connections: OpenConnections, on threads: any NodeRuntime = SystemRuntime()) {
     self.connections = connections

@@ -95,7 +95,7 @@ final class OutgoingStream {
         return ended()
       }
     } else {
-      encoder.writeSignOfLife(to: &buffer)
+      encoder.writeKeepAlive(to: &buffer)
       flush()
     }
     scheduleHeartbeat()

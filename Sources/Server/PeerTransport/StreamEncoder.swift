@@ -49,7 +49,7 @@ struct StreamEncoder {
     buffer.writeFramed(message)
   }
 
-  func writeSignOfLife(to buffer: inout ByteBuffer) {
+  func writeKeepAlive(to buffer: inout ByteBuffer) {
     switch kind {
     case .append: buffer.writeInteger(Mark.keepAlive)
     case .message: buffer.writeFramed(RaftMessage.with { $0.type = .msgHeartbeat })

@@ -41,7 +41,7 @@ actor BrowsedCluster {
       answer(.reply(request, reply))
     } catch {
       if Task.isCancelled { return }
-      let isTransient = (error as? EtcdError)?.isSilence ?? false
+      let isTransient = (error as? EtcdError)?.isUnavailableOrTimeout ?? false
       let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
       let remedy = failure.remedyWithCommands.map { "remedy: \($0)" }
       let text = [failure.plainMessage ?? failure.message, failure.cause, remedy].compactMap(\.self)

@@ -45,7 +45,7 @@ public final class LineEditor: Sendable {
 
   /// Starts a thread before the terminal is taken, so that a failure leaves the terminal unchanged.
   static func reserveThread() throws(Failure) -> ThreadPool {
-    do { return try ThreadPool() } catch { throw Failure(message: error.description) }
+    do { return try ThreadPool.reserveThread() } catch { throw Failure(message: error.description) }
   }
 
   /// Starts the editor when the process reaches the foreground, because libedit changes the terminal's modes at once.

@@ -7,8 +7,8 @@ public enum CommandOutput: Sendable {
   case put(PutResponse)
   case deleteRange(DeleteRangeResponse)
   case txn(TxnResponse)
-  /// On a terminal, `lead` is printed before each event. It has the watch's number and the time.
-  case watch(WatchResponse, lead: String = "")
+  /// On a terminal, `prefix` is printed before each event. It has the watch's number and the time.
+  case watch(WatchResponse, prefix: String = "")
 
   case leaseGrant(LeaseGrantResponse)
   case leaseRevoke(id: Int64, LeaseRevokeResponse)

@@ -31,7 +31,7 @@ public struct WatchTable: Sendable {
     public var wantsDeletes: Bool
     public var wantsPrevious: Bool
     /// Whether several queued revisions may be delivered in one message when the client falls behind.
-    public var joinsRevisions = false
+    public var batchesRevisions = false
 
     public init(
       range: KeyRange, startRevision: Int64 = 0, wantsPuts: Bool = true, wantsDeletes: Bool = true,
@@ -103,7 +103,7 @@ public struct WatchTable: Sendable {
     mutating func takeBatch() -> (batch: EventBatch, revision: Int64)? {
       guard var taken = queue.first else { return nil }
       var count = 1
-      if interest.joinsRevisions, queue.count >= WatchTable.joinedCountMin {
+      if interest.batchesRevisions, queue.count >= WatchTable.joinedCountMin {
         var size = taken.batch.byteCount
         while count < queue.count, size + queue[count].batch.byteCount <= WatchTable.joinedByteLimit {
           size += queue[count].batch.byteCount

@@ -3,7 +3,7 @@ import Platform
 
 extension LogReader {
   /// An item found while scanning a log that may be damaged.
-  public enum Find {
+  public enum ScanItem {
     /// A record with the right checksum.
     case record(LogRecord, path: String, offset: Int)
     case damage(LogError)
@@ -14,8 +14,8 @@ extension LogReader {
   /// Calls `body` for each record and each place of damage, in order, and continues after damage.
   ///
   /// - Parameter index: the last entry that the caller doesn't need. Older segments are skipped.
-  public static func forEachFind<Failure: Error>(
-    in folder: String, on disk: any Disk, from index: UInt64 = 0, _ body: (Find) throws(Failure) -> Void
+  public static func scan<Failure: Error>(
+    in folder: String, on disk: any Disk, from index: UInt64 = 0, _ body: (ScanItem) throws(Failure) -> Void
   ) throws(Failure) {
     let all: [Segment]
     do throws(DiskError) {
@@ -28,7 +28,7 @@ extension LogReader {
     for segment in all[firstNeeded...] {
       var scanner = SegmentScanner(
         path: "\(folder)/\(segment.fileName)", disk: disk, isLast: segment == all.last, chain: chain)
-      while let find = scanner.next() { try body(find) }
+      while let item = scanner.next() { try body(item) }
       chain = scanner.chain
     }
   }
@@ -44,7 +44,7 @@ private struct SegmentScanner {
   var reader: SegmentReader?
   var isAtEnd = false
 
-  mutating func next() -> LogReader.Find? {
+  mutating func next() -> LogReader.ScanItem? {
     if isAtEnd { return nil }
     do throws(DiskError) {
       var reader =
@@ -52,7 +52,7 @@ private struct SegmentScanner {
       defer { self.reader = reader }
       let step = try reader.next()
       if case .record(let record) = step { return .record(record, path: path, offset: reader.recordOffset) }
-      return try find(after: step, &reader)
+      return try item(after: step, &reader)
     } catch {
       isAtEnd = true
       chain = nil
@@ -60,9 +60,9 @@ private struct SegmentScanner {
     }
   }
 
-  private mutating func find(
+  private mutating func item(
     after step: SegmentReader.Step, _ reader: inout SegmentReader
-  ) throws(DiskError) -> LogReader.Find? {
+  ) throws(DiskError) -> LogReader.ScanItem? {
     let offset = reader.offset
     let checksum = reader.chain
     var what = "records are missing"

@@ -22,7 +22,7 @@ public final class ThreadPool: Sendable {
   private let queue = Queue()
   private let threadCount: Int
 
-  public init(threadCount: Int = 1) throws(ResourceShortage) {
+  public init(threadCount: Int) throws(ResourceShortage) {
     self.threadCount = threadCount
     for _ in 0..<threadCount {
       try startDedicatedThread { [queue] in

@@ -82,7 +82,7 @@ public struct EtcdError: Error, Sendable, Equatable {
   public func `is`(_ kinds: EtcdError...) -> Bool { kinds.contains { $0.message == message } }
 
   /// Whether the server was unavailable or timed out, as opposed to rejecting the request.
-  package var isSilence: Bool { code == .unavailable || code == .deadlineExceeded }
+  package var isUnavailableOrTimeout: Bool { code == .unavailable || code == .deadlineExceeded }
 
   /// Returns the error with a cause or a remedy added. A new remedy replaces both the old text and the old commands.
   public func explained(cause: String? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = []) -> EtcdError

@@ -46,21 +46,21 @@ package struct HistoryMark: Sendable {
 
   package init() {}
 
-  package mutating func note(_ header: ResponseHeader) {
+  package mutating func record(_ header: ResponseHeader) {
     // Ignore headers without a cluster ID, from kine or etcd's gRPC proxy, because their revisions are unreliable.
     guard header.clusterID != 0 else { return }
     clusterID = header.clusterID
     revision = max(revision, header.revision)
   }
 
-  package mutating func note(_ response: WatchResponse) {
-    note(response.header)
+  package mutating func record(_ response: WatchResponse) {
+    record(response.header)
     if let put = response.events.last(where: { $0.type == .put }) { lastPut = put.kv }
   }
 
-  package mutating func note(_ sample: Sample) {
+  package mutating func record(_ sample: Sample) {
     guard sample.response.header.clusterID != 0, !isAhead(of: sample.response.header) else { return }
-    note(sample.response.header)
+    record(sample.response.header)
     self.sample = sample
     lastPut = lastPut ?? sample.newest
   }

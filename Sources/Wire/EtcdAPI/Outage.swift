@@ -18,7 +18,7 @@ package final class Outage: Sendable {
   /// The latest failure, if the outage has been reported.
   package var reportedReason: EtcdError? { state.withLock { $0.isReported ? $0.reason : nil } }
 
-  package func note(_ reason: EtcdError, reportingAfter delay: Duration = .seconds(1)) {
+  package func record(_ reason: EtcdError, reportingAfter delay: Duration = .seconds(1)) {
     state.withLock { state in
       state.reason = reason
       guard state.timer == nil else { return }

@@ -26,7 +26,7 @@ public struct WatchPosition: Sendable {
   /// The revision in the last response to an internal progress request; nil if events have arrived since.
   private var progressRevision: Int64?
   /// The unconfirmed `progressRevision` of a lost stream. Events before it may not have arrived (see
-  /// ``willAskForItself()``), so it is used only if the start revision has been compacted.
+  /// ``willAskInternally()``), so it is used only if the start revision has been compacted.
   private var previousStreamProgress: Int64?
   /// The fragments of an incomplete response. The start revision changes only when it is complete: if some events of a
   /// revision were delivered and the rest lost, the rest couldn't be requested again.
@@ -61,7 +61,7 @@ public struct WatchPosition: Sendable {
   ///
   /// - Returns: false if a request of the caller hasn't been answered yet. Don't send another: nothing would tell the two
   ///   responses apart.
-  public mutating func willAskForItself() -> Bool {
+  public mutating func willAskInternally() -> Bool {
     if let progressRevision { request.startRevision = max(request.startRevision, progressRevision + 1) }
     progressRevision = nil
     // Skip only one round for the caller's request, because etcd may never answer it if the watch is behind.

@@ -29,7 +29,7 @@ struct MemberFailoverTests {
     roster.learn([member(header.memberID, at: urls[1]), member(2)], from: header, at: try Endpoint(urls[0]))
     let list = MemberList(members: try #require(roster.cluster).members, header: header)
     etcd.memberDialer.learn(list, over: try #require(etcd.connector.live))
-    await etcd.connector.failoverEndpoints?.prove()
+    await etcd.connector.failoverEndpoints?.verifyAddresses()
     #expect(!etcd.connector.hasOthers)
     withExtendedLifetime(servers) {}
   }

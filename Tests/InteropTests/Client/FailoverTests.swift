@@ -97,7 +97,9 @@ struct FailoverTests {
     let reports = Mutex<[String?]>([])
     let etcd = try RemoteEtcd(server.clientURL) {
       $0.waitsForFirstServer = true
-      $0.waitObserver = .init(patience: .milliseconds(50)) { failure in reports.withLock { $0.append(failure?.cause) } }
+      $0.waitObserver = .init(reportDelay: .milliseconds(50)) { failure in
+        reports.withLock { $0.append(failure?.cause) }
+      }
     }
     async let answer = etcd.put(PutRequest("a", "1"))
     try await eventually { reports.withLock { !$0.isEmpty } }
@@ -114,7 +116,7 @@ struct FailoverTests {
     let isLate = Atomic(false)
     let etcd = try RemoteEtcd(server.clientURL) {
       $0.dialTimeout = .milliseconds(50)
-      $0.waitObserver = .init(patience: .milliseconds(200)) { _ in isLate.store(true, ordering: .relaxed) }
+      $0.waitObserver = .init(reportDelay: .milliseconds(200)) { _ in isLate.store(true, ordering: .relaxed) }
     }
     async let answer = etcd.put(PutRequest("a", "1"))
     try await eventually { isLate.load(ordering: .relaxed) }

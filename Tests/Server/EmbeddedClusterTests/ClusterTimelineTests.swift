@@ -15,7 +15,7 @@ import Testing
       $0.term = term
       $0.commit = commit
     }
-    return timeline.see(message, from: name, at: .zero)?.kind
+    return timeline.observe(message, from: name, at: .zero)?.kind
   }
 
   @Test("Reports each campaign and each leader once per term")
@@ -52,7 +52,7 @@ import Testing
     see(.msgApp, from: "node-1", term: 2, commit: 5)
     see(.msgHeartbeat, from: "node-1", term: 2, commit: 4)
     see(.msgApp, from: "node-1", term: 2, commit: 9)
-    timeline.note(.done(.stop("node-2")), at: .zero)
+    timeline.record(.done(.stop("node-2")), at: .zero)
     see(.msgApp, from: "node-1", term: 2, commit: 10)
     #expect(
       timeline.events.map(\.kind)

@@ -22,10 +22,10 @@ import Testing
     let calls = calls
     let task = Task {
       do throws(EtcdError) {
-        let _: Int = try await calls.wait(until: deadline) { _ in begun.keep(()) }
-        result.keep(nil)
+        let _: Int = try await calls.wait(until: deadline) { _ in begun.fulfill(()) }
+        result.fulfill(nil)
       } catch {
-        result.keep(error)
+        result.fulfill(error)
       }
     }
     await begun.value

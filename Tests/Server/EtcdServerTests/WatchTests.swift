@@ -155,12 +155,12 @@ import Testing
     let watch = try early ?? open()
     #expect(try await watch.next()?.created == true)
     guard case .behind = watch.poll() else { throw EtcdError(.internal, "the caller's thread has read the events") }
-    #expect(node.revisionTold(to: [watch]) == nil)
+    #expect(node.revisionDelivered(to: [watch]) == nil)
     try await awaitCallback { done in watch.replay { done(()) } }
     _ = try await node.put(PutRequest("k", "last"))
     #expect(try await watch.next()?.events.count == 1100)
     #expect(try await watch.next()?.values == ["last"])
-    #expect(node.revisionTold(to: [watch]) == 3)
+    #expect(node.revisionDelivered(to: [watch]) == 3)
     await node.close()
   }
 }

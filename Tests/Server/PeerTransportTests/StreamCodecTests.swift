@@ -62,8 +62,8 @@ import Testing
   @Test("Skips heartbeats of the stream", arguments: StreamKind.allCases)
   func life(kind: StreamKind) throws {
     var buffer = ByteBuffer()
-    StreamEncoder(kind).writeSignOfLife(to: &buffer)
-    StreamEncoder(kind).writeSignOfLife(to: &buffer)
+    StreamEncoder(kind).writeKeepAlive(to: &buffer)
+    StreamEncoder(kind).writeKeepAlive(to: &buffer)
     buffer.writeImmutableBuffer(bytes([append(4, [3])], kind))
     #expect(try messages(buffer, kind) == [append(4, [3])])
   }

@@ -129,7 +129,7 @@ import Testing
     }
     let style = TerminalStyle(color: false, width: 40)
     #expect(
-      try write(.watch(response, lead: "[1] 15:24:07 "), .simple, terminal: style) == """
+      try write(.watch(response, prefix: "[1] 15:24:07 "), .simple, terminal: style) == """
         [1] 15:24:07 PUT /a\\ b@27 = 9
         [1] 15:24:07 PUT /a\\ b@27 = ''
         [1] 15:24:07 PUT /a\\ b@27 = 9 (was 8)
@@ -145,7 +145,7 @@ import Testing
         a text that is too long
 
         """)
-    #expect(try write(.watch(response, lead: "x"), .simple).hasPrefix("PUT\n/a b\n9\n"))
+    #expect(try write(.watch(response, prefix: "x"), .simple).hasPrefix("PUT\n/a b\n9\n"))
   }
 
   @Test("A table that is wider than the terminal drops a column, and says so")

@@ -34,7 +34,7 @@ import Testing
     var store = Store()
     var table = WatchTable()
     var interest = WatchTable.Interest(range: .all)
-    interest.joinsRevisions = joins
+    interest.batchesRevisions = joins
     let id = table.open(interest, at: store.revision)
     for _ in 0..<count {
       store.put("a", String(repeating: "v", count: size))

@@ -41,8 +41,8 @@ extension Observation {
 
   private func condition(ofResponding probe: Probe) -> Condition {
     if probe.lacksLeader { return .leaderless }
-    if let error = probe.read?.error { return error.isSilence ? .stalled : .refusing }
-    if probe.isWriteUnanswered || probe.failure?.isSilence == true { return .stalled }
+    if let error = probe.read?.error { return error.isUnavailableOrTimeout ? .stalled : .refusing }
+    if probe.isWriteUnanswered || probe.failure?.isUnavailableOrTimeout == true { return .stalled }
     return .serving
   }
 

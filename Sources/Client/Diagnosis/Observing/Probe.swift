@@ -52,7 +52,7 @@ package struct Probe: Sendable {
   /// The leader that has confirmed this member's read with a quorum.
   var confirmedLeaderID: UInt64? { successfulRead?.term == status?.raftTerm ? status?.leader : nil }
   /// True if the write was neither completed nor rejected.
-  var isWriteUnanswered: Bool { write?.error?.isSilence == true }
+  var isWriteUnanswered: Bool { write?.error?.isUnavailableOrTimeout == true }
   /// True if the probe failed only because the server took too long.
   var mayRespondLater: Bool { failure?.isFrozenServer == true }
 

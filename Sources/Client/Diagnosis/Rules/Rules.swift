@@ -16,7 +16,7 @@ enum Rules {
       return Omission(.member, of: probe.name, "not reachable from here\(cause)\(evidence)")
     }
     for probe in observation.reached {
-      if let failure = probe.failure, !failure.isSilence {
+      if let failure = probe.failure, !failure.isUnavailableOrTimeout {
         omissions.append(Omission(.status, of: probe.name, failure.shortReason))
       }
       if let failure = probe.metricsFailure {

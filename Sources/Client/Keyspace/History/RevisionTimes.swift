@@ -26,7 +26,7 @@ package struct RevisionTimes: Sendable {
   package init() {}
 
   /// - Parameter revision: the newest revision of any member at `time`.
-  package mutating func note(_ revision: Int64, at time: ClockTime) {
+  package mutating func record(_ revision: Int64, at time: ClockTime) {
     if let latest = samples.last {
       // A member that is behind has answered, or the clock was set back.
       if revision < latest.revision || time < latest.last { return }

@@ -92,7 +92,7 @@ package final class KineAdapter: EtcdWrapper {
       isListed = Kine.isListed(in: try await base.memberList(MemberListRequest()).members)
     } catch {
       // kine never refuses to list itself, so only a missing response leaves the question open.
-      if error.isSilence || error.code == .cancelled { throw error }
+      if error.isUnavailableOrTimeout || error.code == .cancelled { throw error }
     }
     verdict.withLock { $0 = isListed }
     return isListed

@@ -137,7 +137,7 @@ package final class Journal: Sendable {
   }
 
   /// Records that `undo` restored these values, so that the next `undo` doesn't mistake them for another client's.
-  package func noteRestored(_ steps: [ChangeSet.Step], at revision: Int64) {
+  package func recordRestored(_ steps: [ChangeSet.Step], at revision: Int64) {
     state.withLock { state in
       for step in steps {
         for case let kv? in step.changes.lazy.map(\.new) {

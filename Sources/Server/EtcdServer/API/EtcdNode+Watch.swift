@@ -16,15 +16,15 @@ extension EtcdNode {
   ///
   /// - Parameters:
   ///   - id: the watch ID in its responses.
-  ///   - joinsRevisions: sends fewer responses to a reader that doesn't keep up.
+  ///   - batchesRevisions: sends fewer responses to a reader that doesn't keep up.
   public func openWatch(
-    _ request: WatchCreateRequest, id: Int64, by caller: Caller, joinsRevisions: Bool = false
+    _ request: WatchCreateRequest, id: Int64, by caller: Caller, batchesRevisions: Bool = false
   ) throws(EtcdError) -> NodeWatch {
     try checkWatch(request, by: caller)
     var interest = WatchTable.Interest(
       range: request.range, startRevision: request.startRevision, wantsPuts: !request.filters.contains(.noput),
       wantsDeletes: !request.filters.contains(.nodelete), wantsPrevious: request.prevKv)
-    interest.joinsRevisions = joinsRevisions
+    interest.batchesRevisions = batchesRevisions
     let (entry, revision) = try stateMachine.openWatch(interest)
 
     var created = WatchResponse()

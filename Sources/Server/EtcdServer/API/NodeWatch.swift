@@ -209,7 +209,7 @@ public final class NodeWatch: Sendable {
 extension EtcdNode {
   /// The revision up to which all of these watches have delivered everything; nil while one of them has something to
   /// read, or begins later. A client continues after this revision when its connection breaks.
-  public func revisionTold(to watches: some Collection<NodeWatch>) -> Int64? {
+  public func revisionDelivered(to watches: some Collection<NodeWatch>) -> Int64? {
     let revision = stateMachine.revision(deliveredTo: watches.map(\.entry))
     // Check the watches after the table, so that events on their way from the table to a watch aren't missed.
     return watches.allSatisfy(\.isDrained) ? revision : nil

@@ -86,7 +86,7 @@ final class WatchCall: CallReceiver {
       let caller = try router.caller(of: call)
       try router.node.checkWatch(request, by: caller)
       let watch = try router.node.openWatch(
-        request, id: try chooseID(request.watchID), by: caller, joinsRevisions: true)
+        request, id: try chooseID(request.watchID), by: caller, batchesRevisions: true)
       watches[watch.watchID] = watch
       ready.append(StreamWatch(watch, of: self, awoken))
       monitored?.answered(request, with: .success(watch.watchID))
@@ -140,7 +140,7 @@ final class WatchCall: CallReceiver {
       } else if !ready.isEmpty {
         guard turns.admitResponse() else { return awaitTurn() }
         sendReady()
-      } else if isProgressWanted, let revision = router.node.revisionTold(to: watches.values) {
+      } else if isProgressWanted, let revision = router.node.revisionDelivered(to: watches.values) {
         isProgressWanted = false
         var response = WatchResponse()
         response.header = router.node.header(revision: revision)

@@ -13,7 +13,7 @@ struct LogSummary {
 
   /// - Parameter index: changes up to this entry are ignored.
   init(of walDirectory: String, on disk: any Disk, after index: UInt64 = 0) throws(EtcdError) {
-    try LogReader.forEachFind(in: walDirectory, on: disk, from: index) { item throws(EtcdError) in
+    try LogReader.scan(in: walDirectory, on: disk, from: index) { item throws(EtcdError) in
       if case .damage(.disk(let error)) = item { throw BackendFile.failure(error) }
       guard case .record(let record, _, _) = item else { return }
       if record.kind == .entry, let entry = record.decodedEntry {

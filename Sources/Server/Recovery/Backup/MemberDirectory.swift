@@ -102,7 +102,7 @@ struct MemberDirectory {
   func history(after position: LogPosition) throws(EtcdError) -> (history: LogHistory, isTorn: Bool) {
     var history = LogHistory(after: position, folder: walDirectory)
     var isTorn = false
-    try LogReader.forEachFind(in: walDirectory, on: disk, from: position.index) { item throws(EtcdError) in
+    try LogReader.scan(in: walDirectory, on: disk, from: position.index) { item throws(EtcdError) in
       switch item {
       case .record(let record, let path, let offset):
         if let index = record.restoredIndex, index > position.index {

@@ -14,7 +14,7 @@ struct SalvagedLog {
   private var isDamaged = false
 
   init(_ folder: MemberDirectory) throws(EtcdError) {
-    try LogReader.forEachFind(in: folder.walDirectory, on: folder.disk) { item throws(EtcdError) in
+    try LogReader.scan(in: folder.walDirectory, on: folder.disk) { item throws(EtcdError) in
       switch item {
       case .record(let record, _, _): add(record)
       case .damage(.disk(let error)) where error.reason != .deviceFailed: throw BackendFile.failure(error)

@@ -35,7 +35,7 @@ struct CommittedLog {
   mutating func read(
     _ directory: MemberDirectory, appliedIndex: UInt64, _ body: (RaftEntry) throws(ReplayFailure) -> Void
   ) throws(ReplayFailure) {
-    try LogReader.forEachFind(in: directory.walDirectory, on: directory.disk, from: start) {
+    try LogReader.scan(in: directory.walDirectory, on: directory.disk, from: start) {
       item throws(ReplayFailure) in
       switch item {
       case .record(let record, let path, let offset):

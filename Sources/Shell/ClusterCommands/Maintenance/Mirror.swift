@@ -194,9 +194,10 @@ final class Mirror: Sendable {
         let value = try await call()
         outage.end()
         return value
-      } catch let error as EtcdError where error.isSilence || error.is(.tooManyRequests, .proposalDropped) {
+      } catch let error as EtcdError where error.isUnavailableOrTimeout || error.is(.tooManyRequests, .proposalDropped)
+      {
         guard hasAnswered else { throw error }
-        outage.note(error, reportingAfter: .zero)
+        outage.record(error, reportingAfter: .zero)
         try await Task.sleep(for: Self.retryPause)
       }
     }

@@ -21,7 +21,9 @@ package final class PrivateSocket: Sendable {
     // A client that leaves early must not end this process.
     signal(SIGPIPE, SIG_IGN)
     let thread: ThreadPool
-    do { thread = try ThreadPool() } catch { throw ShellError("cannot create the socket for \(purpose): \(error)") }
+    do { thread = try ThreadPool.reserveThread() } catch {
+      throw ShellError("cannot create the socket for \(purpose): \(error)")
+    }
     Self.removeAbandoned()
     guard let directory = UnixSocket.makePrivateDirectory(prefix: Self.directoryPrefix) else {
       throw Self.creationFailure(purpose)

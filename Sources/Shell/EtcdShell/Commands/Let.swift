@@ -55,7 +55,7 @@ extension Command {
     let session = invocation.session
     let result = KeptResult(errors: session.console)
     let output = Console(sink: result, to: .redirection())
-    let skippedCountBefore = session.script.leftOut.count
+    let skippedCountBefore = session.script.skippedSteps.count
     let trace = ValueTrace(for: invocation)
     do {
       try await invocation.runInner(on: output, tracedBy: trace)
@@ -68,7 +68,7 @@ extension Command {
         "the value for \(name.text) is larger than \(KeptResult.limit)",
         remedy: "filter the output, or write it to a file with `> FILE`", status: ExitStatus.invalidInput, at: name)
     }
-    let wasSkippedByDryRun = session.script.leftOut.count != skippedCountBefore
+    let wasSkippedByDryRun = session.script.skippedSteps.count != skippedCountBefore
     if !wasSkippedByDryRun {
       let traced = trace.result(result.value)
       session.changeVariables {

@@ -100,16 +100,16 @@ struct ScriptCheck {
     let layers = outer.layers
     var parsed = layers[layers.count - 1]
     let effects = parsed.effects
-    let leftOut = session.script.leftOut
-    defer { for layer in layers { session.script.leftOut.add(layer, session.variables) } }
+    let skippedSteps = session.script.skippedSteps
+    defer { for layer in layers { session.script.skippedSteps.add(layer, session.variables) } }
     let isKept = layers.dropLast().contains { $0.command.syntax == .assignment }
     for layer in layers { try Guards(of: session).checkForm(of: layer, isKept: isKept) }
     // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.
     let files = layers.flatMap(\.filesToRead)
     let isFileUnknown =
       !files.isEmpty
-      && (usesPlaceholders || leftOut.hasPrograms
-        || files.contains { leftOut.writes($0.text) || $0.text.hasPrefix("/dev/") })
+      && (usesPlaceholders || skippedSteps.hasPrograms
+        || files.contains { skippedSteps.writes($0.text) || $0.text.hasPrefix("/dev/") })
     let isSourceCommand = effects.contains([.runsLines, .readsFiles])
     if isSourceCommand {
       if isFileUnknown, (try? session.reader(sourcing: parsed.words[0])) == nil || usesPlaceholders { return }

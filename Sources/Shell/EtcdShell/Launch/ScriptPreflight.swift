@@ -118,14 +118,14 @@ struct ScriptPreflight {
       if usesResults { stop() } else { try await session.run(parsed) }
     } else if command === Command.source {
       // An earlier line may write the file.
-      let skipped = session.script.leftOut
+      let skipped = session.script.skippedSteps
       let file = parsed.words[0]
       guard !usesResults, !skipped.hasPrograms, !skipped.writes(file.text),
         let reader = try? session.reader(sourcing: file)
       else { return stop() }
       await read(reader)
     }
-    session.script.leftOut.add(parsed, session.variables)
+    session.script.skippedSteps.add(parsed, session.variables)
   }
 
   private mutating func report(_ error: ShellError, at first: Word?, in reader: ScriptReader) {

@@ -88,7 +88,7 @@ extension Etcd {
       try await renewed(response)
     } failed: { error, mayHaveExpired in
       if mayHaveExpired { throw error }
-      outage?.note(error)
+      outage?.record(error)
     }
   }
 

@@ -118,7 +118,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     try await invocation.confirm(question)
   }
   let outcome = try await plan.write(survey.changes, as: "restored", total: planned.stepCount) {
-    journal.noteRestored($0, at: $1)
+    journal.recordRestored($0, at: $1)
   }
   invocation.session.forget(undone: write)
   if !isAsked {

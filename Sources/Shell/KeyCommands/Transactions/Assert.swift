@@ -68,7 +68,7 @@ extension Command {
         return try await invocation.firstUnmet(of: comparisons).map { index, found in
           comparisons[index].failure(head, cause: found, under: invocation.secretPolicy, at: keyParts[index].first)
         }
-      } catch let error as EtcdError where error.isSilence && limit > .zero {
+      } catch let error as EtcdError where error.isUnavailableOrTimeout && limit > .zero {
         // The cluster may be electing a leader.
         return ShellError(error)
       }
@@ -94,10 +94,10 @@ extension Command {
     let name = inner.command.name
     // Check the session's own restrictions first, so that they don't count as the expected failure.
     try Guards(of: session).checkAllowed(inner)
-    for layer in inner.layers where !session.settings.writes.isDryRun || session.script.leftOut.count == 0 {
+    for layer in inner.layers where !session.settings.writes.isDryRun || session.script.skippedSteps.count == 0 {
       try layer.redirection?.checkInputIsReadable()
     }
-    let leftOutCount = session.script.leftOut.count
+    let leftOutCount = session.script.skippedSteps.count
     do {
       try await $isFailureExpected.withValue(true) { try await invocation.runInner() }
     } catch {
@@ -119,7 +119,7 @@ extension Command {
         at: invocation.words[0])
     }
     // A command that the dry run has skipped could not fail, so the assertion passes.
-    if session.script.leftOut.count > leftOutCount { return nil }
+    if session.script.skippedSteps.count > leftOutCount { return nil }
     return ShellError(
       "assertion failed: \(name) has succeeded",
       plainly: "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.conditionFailed,

@@ -38,7 +38,8 @@ struct ClusterComparison {
       case .health: (actual, reason) = await invocation.session.health(through: invocation.etcd)
       }
     } catch {
-      throw error.isSilence ? error.explained(remedy: "use `status` to see why the cluster does not respond") : error
+      throw error.isUnavailableOrTimeout
+        ? error.explained(remedy: "use `status` to see why the cluster does not respond") : error
     }
     if holds(for: actual) { return nil }
     let fact = "cluster(\(property)) is \(actual)"

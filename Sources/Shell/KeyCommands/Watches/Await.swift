@@ -73,7 +73,7 @@ extension Command {
       while seen < count, var response = try await stream.responses.next() {
         response.events = Array(response.events.prefix(count - seen))
         seen += response.events.count
-        check?.note(response.events)
+        check?.record(response.events)
         if response.startsNewHistory { hasHistoryChanged = true }
         do {
           if response.canceled || response.startsNewHistory || !response.events.isEmpty {

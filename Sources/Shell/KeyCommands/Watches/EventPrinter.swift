@@ -57,7 +57,7 @@ struct EventPrinter: Sendable {
     let isLate = event.kv.modRevision <= (remote?.lastLateRevision ?? openingRevision)
     let prefix = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
     if invocation.showsChanges, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: prefix) }
-    try await invocation.show(.watch(.with { $0.events = [event] }, lead: prefix))
+    try await invocation.show(.watch(.with { $0.events = [event] }, prefix: prefix))
     return 1
   }
 

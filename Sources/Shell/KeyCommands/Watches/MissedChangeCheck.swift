@@ -61,7 +61,7 @@ final class MissedChangeCheck: Sendable {
 
   deinit { initial.cancel() }
 
-  func note(_ events: [Event]) {
+  func record(_ events: [Event]) {
     countChanges.withLock { changes in
       for event in events {
         let created = event.kv.version == 1 ? 1 : 0

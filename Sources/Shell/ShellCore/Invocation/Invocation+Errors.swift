@@ -22,7 +22,7 @@ extension Invocation {
         cause: "authentication is enabled, and this session is not logged in",
         remedy: "log in as root or as another user", run: ["login root"])
     }
-    guard error.isSilence, !session.node.isEmbedded else { return error }
+    guard error.isUnavailableOrTimeout, !session.node.isEmbedded else { return error }
     let examiner = session.examiner(through: etcd)
     let seen = await CommandTimeout.$current.withValue(.seconds(1)) { await examiner.observe(.statusOnly) }
     guard let voters = seen.voters, voters.areTooFew else { return error }

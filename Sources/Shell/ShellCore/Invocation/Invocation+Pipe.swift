@@ -72,7 +72,7 @@ extension Invocation {
         adapt(&response.events[index].kv)
         if response.events[index].hasPrevKv { adapt(&response.events[index].prevKv) }
       }
-      return .watch(response, lead: lead)
+      return .watch(response, prefix: lead)
     default: return output
     }
   }

@@ -39,9 +39,9 @@ package struct KubernetesClock {
   package func times() async -> RevisionTimes {
     var times = RevisionTimes()
     _ = try? await KeyHistory(range: KeyRange(key: key), etcd: etcd).read { entry in
-      if let time = Self.time(in: entry.kv) { times.note(entry.kv.modRevision, at: time) }
+      if let time = Self.time(in: entry.kv) { times.record(entry.kv.modRevision, at: time) }
     }
-    times.note(newest, at: .now)
+    times.record(newest, at: .now)
     return times
   }
 

@@ -21,7 +21,7 @@ extension CommandTable {
   /// True if `!` followed by a space takes the rest of the line, as in `let x = ! ls -l` and `assert --fails ! ls -l`.
   /// Elsewhere it takes one argument, as in `time ! 'ls -l' > FILE`. Existing scripts rely on both forms.
   private func allowsSpaceAfterExclamationMark(after words: [Word]) -> Bool {
-    guard let first = words.first, let last = words.last, let wrapper = self[fullFirst(first.text)] else {
+    guard let first = words.first, let last = words.last, let wrapper = self[canonicalFirstWord(first.text)] else {
       return false
     }
     if wrapper.syntax == .assignment { return words.dropFirst().count == LineReader.assignmentWordCount }

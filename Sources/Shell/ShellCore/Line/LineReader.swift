@@ -110,7 +110,7 @@ struct LineReader {
       let first = words[start]
       // Building the error for an unknown command would be too slow for every keystroke.
       guard first.looksLikeFlag || table.beginsCommand(first.text) else { return .unknown }
-      let family = table.family(table.fullFirst(first.text))
+      let family = table.family(table.canonicalFirstWord(first.text))
       if start + 1 == last, !family.isEmpty { return .subcommand(family: family) }
 
       let head = try readHead(in: start..<last)

@@ -119,10 +119,10 @@ package struct PastedCommand: Sendable {
     var words = typed
     let name = parsed.command.name
     if !typed[0].looksLikeFlag {
-      let first = etcdctl.fullFirst(typed[0].text)
+      let first = etcdctl.canonicalFirstWord(typed[0].text)
       words[0].bytes = Array(first.utf8)
       if name.contains(" "), !table.family(first).isEmpty, !typed[1].looksLikeFlag {
-        words[1].bytes = Array(etcdctl.fullSecond(typed[1].text, first).utf8)
+        words[1].bytes = Array(etcdctl.canonicalSecondWord(typed[1].text, first).utf8)
       }
     }
     if name == "del", parsed.words.count == 2, let index = words.firstIndex(where: { $0.text == name }) {

@@ -26,13 +26,13 @@ package struct HeldWrites {
     }
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
     if administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) {
-      script.leftOut.add(parsed, session.variables)
+      script.skippedSteps.add(parsed, session.variables)
       report(parsed.command.name)
       return true
     }
     for file in parsed.filesToRead {
-      if script.leftOut.writes(file.text) { throw skippedFileError(file.shown, at: file) }
-      guard script.leftOut.hasPrograms else { continue }
+      if script.skippedSteps.writes(file.text) { throw skippedFileError(file.shown, at: file) }
+      guard script.skippedSteps.hasPrograms else { continue }
       let message =
         "\(file.shown) may be out of date, because the dry run skipped a program that might change the file"
       try session.warn(Warning(message, at: file))
@@ -44,10 +44,10 @@ package struct HeldWrites {
   func skips(_ line: SystemLine, named name: String, isKept: Bool) throws(ShellError) -> Bool {
     guard settings.writes.isDryRun else { return false }
     if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {
-      if let file = script.leftOut.file(namedIn: line) { throw skippedFileError(file, at: nil) }
+      if let file = script.skippedSteps.file(namedIn: line) { throw skippedFileError(file, at: nil) }
       return false
     }
-    script.leftOut.add(line, session.variables)
+    script.skippedSteps.add(line, session.variables)
     report(name)
     return true
   }
@@ -127,7 +127,7 @@ package struct HeldWrites {
     let summary =
       changes.isEmpty
       ? "not change any keys" : "create \(keyCount(created)), overwrite \(overwritten), delete \(deleted)"
-    let skippedCount = script.leftOut.count
+    let skippedCount = script.skippedSteps.count
     let rewrites = rewrittenCount == 0 ? "" : "; \(keyCount(rewrittenCount)) would be rewritten unchanged"
     let stepsWere = skippedCount == 1 ? "step was" : "steps were"
     let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(stepsWere) skipped"

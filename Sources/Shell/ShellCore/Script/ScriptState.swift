@@ -18,7 +18,7 @@ package final class ScriptState: Sendable {
     fileprivate var shownWarnings: Set<String> = []
     /// Under `--warnings-as-errors`, a warning that came too late to stop its action. It fails the next check.
     var lateWarning: ShellError?
-    var leftOut = SkippedSteps()
+    var skippedSteps = SkippedSteps()
     var nodeWarning: Warning?
     /// The clusters of the read-only contexts in ~/.etchrc, by context name. Not used at the prompt.
     var readOnlyClusters: [String: ClusterIdentity] = [:]
@@ -71,9 +71,9 @@ package final class ScriptState: Sendable {
     set { self[\.exported] = newValue }
   }
 
-  package var leftOut: SkippedSteps {
-    get { self[\.leftOut] }
-    set { self[\.leftOut] = newValue }
+  package var skippedSteps: SkippedSteps {
+    get { self[\.skippedSteps] }
+    set { self[\.skippedSteps] = newValue }
   }
 
   /// The warning for the next command that uses the node, unless the session has connected to another one by then.

@@ -21,10 +21,10 @@ extension Session {
       return
     }
     // Exclude the endpoints at which another cluster now answers.
-    roster.strangers = observation.endpointsOutside(of: cluster)
+    roster.foreignEndpoints = observation.endpointsOutside(of: cluster)
     // Ignore an observation of another cluster, which one of the user's endpoints may belong to.
     guard observation.clusterID == cluster.id else { return }
-    await remote.use(oneOf: observation.bestEndpoints(without: roster.strangers))
+    await remote.use(oneOf: observation.bestEndpoints(without: roster.foreignEndpoints))
   }
 
   /// Periodically refreshes the member list of a client from ``open(_:)``, until the task is cancelled.

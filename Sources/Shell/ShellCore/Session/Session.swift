@@ -232,7 +232,7 @@ package final class Session: Sendable {
   /// The times at which the prompt has observed revisions.
   package var revisionTimes: RevisionTimes { state.withLock { $0.revisionTimes } }
   package func recordRevision(_ revision: Int64, at time: ClockTime = .now) {
-    state.withLock { $0.revisionTimes.note(revision, at: time) }
+    state.withLock { $0.revisionTimes.record(revision, at: time) }
   }
 
   /// Forgets all revisions, because the cluster's history went back. The same numbers now stand for other writes.

@@ -77,14 +77,14 @@ extension CommandTable {
     if let command = soleCommands[first.bytes] {
       return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
     }
-    let name = fullFirst(first.text)
+    let name = canonicalFirstWord(first.text)
     let family = family(name)
     let command: Command
     if !family.isEmpty {
       let afterFirst = (position, early)
       try skipFlags(words, &position, globals, &flags, &early)
       let second = position < words.endIndex ? words[position] : nil
-      if let second, let found = self["\(name) \(fullSecond(second.text, name))"] {
+      if let second, let found = self["\(name) \(canonicalSecondWord(second.text, name))"] {
         command = found
         position += 1
       } else if let found = self[name] {
@@ -157,7 +157,7 @@ extension CommandTable {
 
   /// True if the word is a command's name, or the first of its two words.
   package func beginsCommand(_ word: String) -> Bool {
-    let name = fullFirst(word)
+    let name = canonicalFirstWord(word)
     return self[name] != nil || !family(name).isEmpty
   }
 
@@ -165,11 +165,11 @@ extension CommandTable {
   func endsInName(_ words: ArraySlice<Word>) -> Bool {
     guard let first = words.first, let last = words.last else { return false }
     guard words.count == 1 || first.looksLikeFlag else { return self["\(first.text) \(last.text)"] != nil }
-    return soleCommands[last.bytes] != nil || soleCommands[Array(fullFirst(last.text).utf8)] != nil
+    return soleCommands[last.bytes] != nil || soleCommands[Array(canonicalFirstWord(last.text).utf8)] != nil
   }
 
   /// The first word of a command as the table spells it. etcdctl accepts an unambiguous prefix, and etch any case.
-  package func fullFirst(_ typed: String) -> String {
+  package func canonicalFirstWord(_ typed: String) -> String {
     func isKnown(_ word: String) -> Bool { self[word] != nil || !family(word).isEmpty }
     if isKnown(typed) { return typed }
     switch program {
@@ -182,8 +182,8 @@ extension CommandTable {
     }
   }
 
-  /// The subcommand of `first` as the table spells it, by the same rules as ``fullFirst(_:)``.
-  package func fullSecond(_ typed: String, _ first: String) -> String {
+  /// The subcommand of `first` as the table spells it, by the same rules as ``canonicalFirstWord(_:)``.
+  package func canonicalSecondWord(_ typed: String, _ first: String) -> String {
     if self["\(first) \(typed)"] != nil { return typed }
     switch program {
     case .etch: return self["\(first) \(typed.lowercased())"] != nil ? typed.lowercased() : typed

@@ -76,7 +76,7 @@ struct Highlighter: Sendable {
   /// True if the lines that follow are the command's input rather than commands.
   private func readsOwnLines(_ statement: Statement) -> Bool {
     let words = settings.expanded(statement.words)
-    guard let command = table[table.fullFirst(words[0].text)] else { return false }
+    guard let command = table[table.canonicalFirstWord(words[0].text)] else { return false }
     return [.requests, .programAfterDashes].contains(command.syntax) && words.dropFirst().allSatisfy(\.looksLikeFlag)
   }
 
@@ -141,7 +141,7 @@ struct Highlighter: Sendable {
     case .member(let family):
       let first = String(family[0].name.prefix { $0 != " " })
       if table[first] != nil { return nil }
-      let isKnown = table["\(first) \(table.fullSecond(word.text, first))"] != nil
+      let isKnown = table["\(first) \(table.canonicalSecondWord(word.text, first))"] != nil
       return style(isKnown, among: family.map { String($0.name.dropFirst(first.count + 1)) })
     case .flag(let command):
       guard command.takesAsFlag(word), word.text != "--" else { return nil }

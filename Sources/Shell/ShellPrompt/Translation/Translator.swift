@@ -68,7 +68,8 @@ struct Translator: Sendable {
     let candidates = candidates(for: translation)
     if let best = candidates.first(where: { $0.meaning != .command || $0.isValid }) { return best }
     // No candidate is valid, so choose the most helpful error. For an etch command, the last candidate keeps its name.
-    if let first = statement.words.first, let command = table[table.fullFirst(first.text)], command.readsFlags {
+    if let first = statement.words.first, let command = table[table.canonicalFirstWord(first.text)], command.readsFlags
+    {
       return candidates.last ?? translation
     }
     return candidates.first { $0.statement != statement } ?? translation

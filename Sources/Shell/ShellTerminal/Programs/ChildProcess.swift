@@ -82,7 +82,7 @@ package final class ChildProcess: Sendable {
     let output: Pipe?
     let supervisor: ThreadPool
     do throws(ShellError) {
-      do { supervisor = try ThreadPool() } catch { throw ShellError("cannot run \(words[0]): \(error)") }
+      do { supervisor = try ThreadPool.reserveThread() } catch { throw ShellError("cannot run \(words[0]): \(error)") }
       output = console == nil ? nil : try Pipe(for: words[0])
     } catch {
       if let descriptor { close(descriptor) }

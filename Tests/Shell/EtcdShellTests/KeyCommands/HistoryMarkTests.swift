@@ -19,7 +19,7 @@ struct HistoryMarkTests {
     var mark = HistoryMark()
     while true {
       let response = try await watch.next()
-      mark.note(response)
+      mark.record(response)
       if response.events.last?.kv.modRevision == revision { return mark }
     }
   }
@@ -63,7 +63,7 @@ struct HistoryMarkTests {
         with: writes.split(separator: " ").map { ($0.first == "x" ? "x" : "/\($0.first!)", String($0)) })
     }
     var mark = HistoryMark()
-    mark.note(try await HistoryMark.Sample(of: WatchCreateRequest(prefix: "/"), on: try await node(old)))
+    mark.record(try await HistoryMark.Sample(of: WatchCreateRequest(prefix: "/"), on: try await node(old)))
     let change = try await mark.compare(with: try await node(new), reading: "/".data, isThorough: true).change
     #expect((change == nil) == isSame)
   }
@@ -77,8 +77,8 @@ struct HistoryMarkTests {
       }
     }
     var mark = HistoryMark()
-    mark.note(header(1, at: 10))
-    mark.note(header(0, at: 99))
+    mark.record(header(1, at: 10))
+    mark.record(header(0, at: 99))
     #expect(mark.isAhead(of: header(2, at: 50)))
     #expect(mark.isAhead(of: header(1, at: 9)))
     #expect(!mark.isAhead(of: header(1, at: 10)))

@@ -38,9 +38,9 @@ struct MissedChangeTests {
       let start = Bool.random(using: &random) ? try await etcd.currentRevision() + 1 : 0
       let past = try await write()
       let check = MissedChangeCheck(usesPattern ? .all : range, filter, from: start, on: etcd)
-      if start > 0 { check.note(past) }
+      if start > 0 { check.record(past) }
       try await check.verify {}
-      check.note(try await write())
+      check.record(try await write())
       let known = try await keys()
       _ = try await write()
       let revision = try await etcd.put(PutRequest("/other", "1")).header.revision
@@ -71,7 +71,7 @@ struct MissedChangeTests {
       for key in [first, "/b"] { _ = try await etcd.put(PutRequest(key, lease: 7)) }
     }
     var mark = HistoryMark()
-    mark.note(try await HistoryMark.Sample(of: WatchCreateRequest(KeyRange.all, from: 0), on: old))
+    mark.record(try await HistoryMark.Sample(of: WatchCreateRequest(KeyRange.all, from: 0), on: old))
     let change = try await mark.compare(with: IndexOnlyEtcd(base: new), reading: Data(), isThorough: true).change
     #expect(change == (firstKey == "/a" ? nil : .otherContents(at: 3)))
   }

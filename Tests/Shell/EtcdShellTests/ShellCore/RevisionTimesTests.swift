@@ -19,7 +19,7 @@ struct RevisionTimesTests {
   private static let times: RevisionTimes = {
     var times = RevisionTimes()
     for (second, revision) in [(0, 7), (1, 7), (2, 9), (3, 8), (3, 9), (1800, 40), (1801, 41)] {
-      times.note(Int64(revision), at: after(second))
+      times.record(Int64(revision), at: after(second))
     }
     return times
   }()
