@@ -34,7 +34,7 @@ extension Command {
         await cluster.perform(request, lendTerminal: { try await loop.lendTerminal(to: $0) }, answer)
       }
       guard let selection = finalState.selection else { return }
-      if session.conventions.givesAdvice {
+      if session.mode == .prompt {
         let command = finalState.isDirectory(selection) ? "ls" : "get"
         let name = Quoting.name(selection, isKey: !finalState.isDirectory(selection))
         let endOfFlags = selection.first == UInt8(ascii: "-") ? "-- " : ""

@@ -9,7 +9,8 @@ package enum TypedRevision: Equatable {
   case now
   case time(ClockTime)
 
-  /// - Parameter withTimes: whether to accept times. False in scripts, where `5m` is a key.
+  /// - Parameter withTimes: whether to accept times. Only the prompt records the times of revisions, and in a script,
+  ///   `5m` is a key.
   package init?(_ text: some Sequence<UInt8>, withTimes: Bool = false) {
     let text = String(decoding: Array(text), as: UTF8.self)
     let digits = text.hasPrefix("-") ? text.dropFirst() : text[...]

@@ -173,6 +173,6 @@ extension Invocation {
 
   /// Formats a key for use in a message.
   fileprivate func shown(_ bytes: Data) -> String {
-    audience == .person ? Quoting.name(bytes) : String(decoding: bytes, as: UTF8.self)
+    personReadsResults ? Quoting.name(bytes) : String(decoding: bytes, as: UTF8.self)
   }
 }

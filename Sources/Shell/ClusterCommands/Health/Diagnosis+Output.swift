@@ -18,7 +18,7 @@ extension Invocation {
   func examiner(through etcd: any Etcd) -> Examiner {
     let metricsURLs = flags[MetricsURLs.flag].split(separator: ",").map(String.init)
     var examiner = session.examiner(through: etcd, metricsURLs: metricsURLs)
-    if audience == .person, format == .simple { examiner.addedNames = session.addedMembers }
+    if personReadsResults, format == .simple { examiner.addedNames = session.addedMembers }
     return examiner
   }
 }
@@ -27,9 +27,9 @@ extension Diagnosis {
   /// Prints the members, the number of failures that the cluster can tolerate, and the verdict.
   func show(for invocation: Invocation, withCertificates: Bool = false) throws {
     let console = invocation.console
-    try invocation.show(invocation.audience == .person ? membersForPerson : members(isForProgram: false).forPipe)
+    try invocation.show(invocation.personReadsResults ? membersForPerson : members(isForProgram: false).forPipe)
     console.writeLine("")
-    if invocation.audience == .person {
+    if invocation.personReadsResults {
       // Certificate dates are omitted for an unhealthy cluster, to leave room for the findings.
       let expiries = withCertificates && verdict == .healthy ? certificateExpiryLines : []
       var lines = expiries.isEmpty ? [] : ["certificates expire on:"] + expiries
@@ -37,14 +37,14 @@ extension Diagnosis {
       for line in lines { console.writeLine(console.fitted(line)) }
     }
     // Fault tolerance is not reported for a single embedded node, or to a script for a single member on localhost.
-    let isAskedByPerson = invocation.audience == .person && !invocation.session.node.isEmbedded
+    let isAskedByPerson = invocation.personReadsResults && !invocation.session.node.isEmbedded
     if let tolerance = faultToleranceText,
       observation.members.count > 1 || observation.isLoneMemberOnNetwork || isAskedByPerson
     {
       invocation.writeLine(tolerance, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
     if let limit = scopeText { console.writeLine(console.fitted(limit)) }
-    let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.session.formatted)
+    let report = text(withEndpoints: !invocation.personReadsResults, formatter: invocation.session.formatted)
     let parts = report.split(separator: "\n", maxSplits: 1).map(String.init)
     invocation.writeLine(parts[0], style: verdictStyle)
     if parts.count > 1 { console.writeLine(console.fitted(parts[1])) }

@@ -26,7 +26,7 @@ extension Command {
   ) { invocation in
     let duration = invocation.words.isEmpty ? .seconds(5) : invocation.duration(at: 0)
     let console = invocation.console
-    let showsProgress = invocation.audience == .person && duration > .seconds(1)
+    let showsProgress = invocation.personReadsResults && duration > .seconds(1)
     if showsProgress { console.writeErrorLine("monitoring the cluster for \(GoValue.text(duration))") }
     var shown: [Finding] = []
     let cluster = try await invocation.examiner.sample(for: duration) { cluster in

@@ -33,7 +33,7 @@ extension Command {
     let interval = invocation.words.isEmpty ? .seconds(2) : invocation.duration(at: 0)
     let count = try invocation.isGiven(tableCount) ? invocation.count(tableCount) : nil
     let fillsScreen =
-      count == nil && invocation.audience == .person && invocation.format == .simple && LineEditor.isPossible()
+      count == nil && invocation.personReadsResults && invocation.format == .simple && LineEditor.isPossible()
     try await invocation.untilInterrupted {
       if fillsScreen {
         try await showLoad(every: interval, invocation)
@@ -46,7 +46,7 @@ extension Command {
 
 private func showTables(every interval: Duration, times count: Int64, _ invocation: Invocation) async throws {
   var last = try await invocation.examiner.sampleLoad(after: nil)
-  let isForPerson = invocation.audience == .person && invocation.format == .simple
+  let isForPerson = invocation.personReadsResults && invocation.format == .simple
   var remarks: [String] = []
   for _ in 0..<count {
     try await Task.sleep(for: interval)

@@ -42,7 +42,7 @@ extension Command {
         invocation.writeLine("no quorum: \(quorum)", style: TerminalStyle.bad)
       }
       for fault in lab.faults { invocation.writeLine(fault.text, style: TerminalStyle.warning) }
-      for failure in etcd.embeddedStorageFailures where invocation.audience == .person {
+      for failure in etcd.embeddedStorageFailures where invocation.personReadsResults {
         invocation.writeLine("\(failure.endpoint): \(failure.text)", style: TerminalStyle.bad)
       }
       invocation.showClientURLs()
@@ -255,7 +255,7 @@ private struct LabControl {
   var meansAllNodes: Bool {
     get throws(ShellError) {
       guard words.map(\.text) == ["all"] else { return false }
-      return try !lab.members.contains { $0.name == "all" || ($0.name.isEmpty && !invocation.session.isAttended) }
+      return try !lab.members.contains { $0.name == "all" || ($0.name.isEmpty && !invocation.isTypedAtPrompt) }
     }
   }
 
@@ -346,7 +346,7 @@ private struct LabControl {
     var nodes = groups[0][...]
     let listsAllNodes = members.allSatisfy { $0.condition == .unstarted || nodes.contains($0.name) }
     let sizes = groupSizesBetweenSpaces
-    if listsAllNodes || (invocation.session.isAttended && sizes.contains(where: { $0 > 1 })) {
+    if listsAllNodes || (invocation.isTypedAtPrompt && sizes.contains(where: { $0 > 1 })) {
       groups = sizes.map { size in (0..<size).compactMap { _ in nodes.popFirst() } }
     }
     guard groups[0].count < members.count else {

@@ -90,7 +90,7 @@ private struct DefragOptions: CommandOptions {
     } else if let isRolling = arguments.given(Command.rolling) {
       mode = isRolling ? .rolling : .endpoints
     } else {
-      let prefersRolling = arguments.isAttended && arguments.conventions.helpsWithMembers
+      let prefersRolling = arguments.isTypedAtPrompt && arguments.conventions.helpsWithMembers
       mode = prefersRolling ? .rollingIfSeveralMembers : .endpoints
     }
     isDryRun = arguments[RollingOperation.dryRun]

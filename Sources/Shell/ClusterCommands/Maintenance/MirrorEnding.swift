@@ -14,7 +14,7 @@ struct MirrorEnding {
     if let failure, !Task.isCancelled { throw explained(failure) }
     if let advice {
       // Start a new line after the ^C that the terminal has echoed.
-      let lineBreak = invocation.audience.hasPerson ? "\n" : ""
+      let lineBreak = invocation.personReadsMessages ? "\n" : ""
       invocation.inform(lineBreak + advice.text, run: advice.commands)
     }
     try Task.checkCancellation()

@@ -120,7 +120,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
       var refusal = ShellError(any: error)
       guide.showProcedure(isRestored: false, hasAlarm: !alarms.isEmpty)
       // The steps are enough for a person. A script also gets an error message.
-      if invocation.audience.hasPerson { throw ExitAfterReport(status: refusal.status, summary: refusal) }
+      if invocation.personReadsMessages { throw ExitAfterReport(status: refusal.status, summary: refusal) }
       refusal.remedy = "follow the steps above"
       refusal.commands = []
       throw refusal

@@ -32,7 +32,7 @@ extension Command {
       }
       throw ShellError("\(error)", remedy: "save a new snapshot under another name")
     }
-    if invocation.audience == .person, invocation.format == .simple { try showMembers(in: path, invocation) }
+    if invocation.personReadsResults, invocation.format == .simple { try showMembers(in: path, invocation) }
   }
 }
 

@@ -6,7 +6,7 @@ extension Invocation {
   /// Tells a person where other clients can reach an embedded node.
   func showClientURLs() {
     let urls = session.node.urls
-    guard audience == .person, !urls.isEmpty else { return }
+    guard personReadsResults, !urls.isEmpty else { return }
     console.writeLine(console.fitted("other clients can connect at \(urls.joined(separator: ", "))"))
   }
 }

@@ -21,7 +21,7 @@ struct MemberAddition {
     try invocation.warn(of: urlWarnings)
     // Adding a second voter loses quorum until it starts. By default, this is the only such addition that etcd allows.
     let isSecondVoter = !options.isLearner && members.count { !$0.isLearner } == 1
-    let isInteractiveLab = session.isAttended && session.node.lab != nil
+    let isInteractiveLab = session.isTypedAtPrompt && session.node.lab != nil
     if session.canGrow || isInteractiveLab { try checkIsNewName(name, among: members) }
     if isSecondVoter, session.canGrow {
       if !session.jobs.all.isEmpty {

@@ -31,7 +31,7 @@ struct MemberRemoval {
     if let impact = cluster.removalImpact(ofMember: id) {
       try await invocation.confirm("\(impact). Remove the member?")
     }
-    if !invocation.asks, !invocation[Confirmation.yes], let loss = cluster.lossOfQuorum(byRemoving: id) {
+    if !invocation.asksForConfirmation, !invocation[Confirmation.yes], let loss = cluster.lossOfQuorum(byRemoving: id) {
       throw ShellError(
         "removing \(cluster.name(of: id)) would cost the quorum",
         plainly: "the cluster would lose quorum if \(cluster.name(of: id)) were removed", cause: loss,

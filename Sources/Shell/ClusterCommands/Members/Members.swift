@@ -30,8 +30,8 @@ extension Command {
     let isSerializable = invocation[Consistency.flag] == .serializable
     var response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
     // A person sees the URLs at which an embedded node really listens. Scripts get the recorded URLs, as from etcd.
-    if invocation.audience == .person { response.members = invocation.withTrueAddresses(response.members) }
-    if invocation.audience == .person, invocation.format == .simple, !invocation.isHex {
+    if invocation.personReadsResults { response.members = invocation.withTrueAddresses(response.members) }
+    if invocation.personReadsResults, invocation.format == .simple, !invocation.isHex {
       let session = invocation.session
       let isNearMembers =
         session.node.isEmbedded || session.connection.sshDestination != nil || session.connection.localArgument != nil

@@ -23,9 +23,7 @@ struct CallPrinter: Sendable {
     self.invocation = invocation
   }
 
-  private var isForPerson: Bool { invocation.audience == .person }
-
-  var queueCapacity: Int { isForPerson ? Self.linesPerSecond : 10_000 }
+  var queueCapacity: Int { invocation.personReadsResults ? Self.linesPerSecond : 10_000 }
 
   /// Prints calls until the task is cancelled, and then prints any calls left in the queue.
   func follow(_ queue: CallQueue) async {
@@ -33,7 +31,7 @@ struct CallPrinter: Sendable {
       while invocation.console.isBackedUp, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
       let batch = queue.take()
       show(batch)
-      if isForPerson { try? await Task.sleep(for: .seconds(batch.calls.count) / Self.linesPerSecond) }
+      if invocation.personReadsResults { try? await Task.sleep(for: .seconds(batch.calls.count) / Self.linesPerSecond) }
     }
     show(queue.take())
   }
@@ -54,7 +52,7 @@ struct CallPrinter: Sendable {
     let milliseconds = Int(call.time.timeIntervalSince1970 * 1000)
     let zeroPaddedFraction = String(1000 + milliseconds % 1000).dropFirst()
     // Most clients are local, and without their host most lines fit in 80 columns.
-    let client = isForPerson ? call.client.replacing("127.0.0.1:", with: ":") : call.client
+    let client = invocation.personReadsResults ? call.client.replacing("127.0.0.1:", with: ":") : call.client
     var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(zeroPaddedFraction)", client]
     if invocation.session.node.lab != nil { words.append(call.node) }
     words.append(call.method)

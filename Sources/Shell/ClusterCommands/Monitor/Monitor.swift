@@ -87,7 +87,7 @@ extension Invocation {
       fields.rows.append(names + [.count(seconds), .records(Records(watches))])
       table.rows.append(names + [.text(GoValue.text(.seconds(seconds))), .texts(watches.map(\.text))])
     }
-    if table.rows.isEmpty, audience == .person, format == .simple {
+    if table.rows.isEmpty, personReadsResults, format == .simple {
       return console.writeErrorLine(
         prefix.isEmpty ? "no client is connected" : "no client is watching keys under \(Quoting.quoted(prefix))")
     }

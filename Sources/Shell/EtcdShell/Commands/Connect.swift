@@ -36,7 +36,7 @@ extension Command {
       throw ShellError.badArguments("\"\(word.shown)\" does not contain an endpoint", at: word)
     }
     // Only the prompt can select an embedded node by name. In a script, the name is treated as a host name.
-    if let lab = invocation.session.node.lab, invocation.session.isAttended, !options.namesHost,
+    if let lab = invocation.session.node.lab, invocation.isTypedAtPrompt, !options.namesHost,
       Set(endpoints).isSubset(of: lab.members.map(\.name) + ["all", "leader"])
     {
       return try invocation.connect(toNodes: endpoints, of: lab)

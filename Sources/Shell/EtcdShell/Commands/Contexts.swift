@@ -45,7 +45,7 @@ extension Command {
     let contexts = try session.contexts()
     guard let word = options.context else {
       // Only a person gets the extra column, because scripts may rely on the number of columns.
-      let showsReadOnly = invocation.audience == .person
+      let showsReadOnly = invocation.personReadsResults
       var records = Records(["context", "endpoints", "user"] + (showsReadOnly ? ["read-only"] : []))
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
         var row: [Records.Field] = [
@@ -122,7 +122,7 @@ extension Connection {
     var connection = self
     connection.localRoot = session.connection.localRoot
     connection = try await connection.withHostAccess(reportingTo: session.console)
-    if session.isAttended {
+    if session.isTypedAtPrompt {
       await connection.fallBackToAnotherMember(
         storedMembers: session.localNodes.storedMembers, reportingTo: session.console)
     }

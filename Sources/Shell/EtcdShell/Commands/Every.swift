@@ -42,7 +42,7 @@ extension Command {
       console.flush()
     }
     // External programs write directly to the terminal, so they can't run in the full-screen view.
-    guard invocation.audience == .person, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
+    guard invocation.personReadsResults, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
       return try await invocation.untilInterrupted {
         while true {
           await run(on: invocation.console)

@@ -26,7 +26,7 @@ extension Command {
     }
     // By default, show only what fits on the screen, because a pager would open at the oldest entry.
     var count = Int.max
-    if invocation.showsExtras, let size = Terminal.size { count = max(1, size.rows - 4) }
+    if invocation.personTypesAndReads, let size = Terminal.size { count = max(1, size.rows - 4) }
     if !invocation.words.isEmpty { count = max(0, Int(invocation.integer(at: 0))) }
     let entries: [String]
     do throws(LineEditor.Failure) {

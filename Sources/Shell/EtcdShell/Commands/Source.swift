@@ -29,7 +29,7 @@ extension Command {
     let status = try await ScriptRunner(
       session: session, reader: reader, output: invocation.divertedOutput, isSourced: true
     ).run()
-    if session.conventions.givesAdvice, reader.unreadLineCount > 0 {
+    if session.mode == .prompt, reader.unreadLineCount > 0 {
       invocation.console.writeErrorLine("the rest of \(word.shown) was not run")
     }
     if status != ExitStatus.success { throw ExitAfterReport(status: status, summary: session.script.lastFailure) }

@@ -83,7 +83,7 @@ final class Differences: Sendable {
 
   /// The evidence needed to mask a value as secret. Output that programs read needs stronger evidence.
   private var neededEvidence: SecretEvidence {
-    if invocation.showsExtras { .appearance } else if invocation.printsFields { .name } else { .token }
+    if invocation.personTypesAndReads { .appearance } else if invocation.printsFields { .name } else { .token }
   }
 
   private func write(_ lines: [LineDifference.Line], isMasked: Bool = false) {

@@ -16,11 +16,11 @@ enum WholeValues {
 extension Invocation {
   /// True if a person gets what has changed in each value. Pipes and the other formats get whole values.
   var showsChanges: Bool {
-    audience == .person && format == .simple && !isHex && !flags[WholeValues.flag]
+    personReadsResults && format == .simple && !isHex && !flags[WholeValues.flag]
   }
 
   /// A key quoted for a list of changes. Scripts depend on their quoting, so it differs from that for a person.
-  func label(ofKey key: Data) -> String { audience.hasPerson ? Quoting.name(key, isKey: true) : Quoting.quoted(key) }
+  func label(ofKey key: Data) -> String { personReadsMessages ? Quoting.name(key, isKey: true) : Quoting.quoted(key) }
 
   /// A change in one line or a few, between a head and a tail that may have colours.
   func lines(of change: KeyChange, after head: String, before tail: String = "") -> [String] {

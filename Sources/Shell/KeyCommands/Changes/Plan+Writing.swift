@@ -76,7 +76,7 @@ extension Plan {
   private func explained(_ error: any Error) async -> any Error {
     if let refusal = error as? EtcdError { return await invocation.explained(refusal) }
     guard let conflict = error as? ChangeWriter.Conflict else { return error }
-    let key = invocation.asks ? await conflict.key(on: invocation.etcd) : nil
+    let key = invocation.asksForConfirmation ? await conflict.key(on: invocation.etcd) : nil
     let example = key.map { ", such as \(invocation.quoted($0))" } ?? ""
     return ShellError(
       "these keys were changed in the meantime\(example)", plainly: "another client changed some keys\(example)",

@@ -51,7 +51,7 @@ struct Plan: Sendable {
     if isDryRun { return .dryRun }
     // A full-screen view such as `browse` asks before every change.
     if Question.askInView != nil { return .confirmed }
-    return isWide && invocation.asks ? .confirmed : .direct
+    return isWide && invocation.asksForConfirmation ? .confirmed : .direct
   }
 
   var isDryRun: Bool { invocation[DryRun.flag] }

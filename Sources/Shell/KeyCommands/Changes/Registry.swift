@@ -41,7 +41,7 @@ enum Registry {
 extension Invocation {
   /// Asks for confirmation before writing a value that would harm a Kubernetes cluster.
   func confirmHarmless(_ value: Data, at key: Data, otherwise state: String) async throws {
-    guard Registry.contains(key), asks, let harm = await harm(of: value, at: key) else { return }
+    guard Registry.contains(key), asksForConfirmation, let harm = await harm(of: value, at: key) else { return }
     try await confirm(Question("\(harm); write it anyway?"), otherwise: state)
   }
 

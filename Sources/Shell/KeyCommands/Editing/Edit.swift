@@ -131,7 +131,7 @@ private struct Editing {
   private func offerAnotherTry(after flaw: Document.Flaw, in text: Data) async throws {
     let place = flaw.place.map { "line \($0.line): " } ?? ""
     let message = place + flaw.text.escapingControls
-    guard invocation.asks else {
+    guard invocation.asksForConfirmation else {
       var error = ShellError(
         place + flaw.textWithoutContent.escapingControls, cause: unsavedNote, remedy: Self.retryRemedy)
       error.otherWordings = [message]
@@ -149,7 +149,7 @@ private struct Editing {
     let message =
       current.map { "the key was changed in the meantime, in revision \($0.modRevision)" }
       ?? "the key was deleted in the meantime"
-    guard invocation.asks else {
+    guard invocation.asksForConfirmation else {
       throw ShellError(message, cause: unsavedNote, remedy: Self.retryRemedy)
     }
     guard let current else {

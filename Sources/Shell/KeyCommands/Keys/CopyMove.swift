@@ -67,7 +67,7 @@ private struct Transfer {
     try await invocation.refusePlaceholder(at: [past])
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
     let target =
-      isPrefix || !invocation.session.isAttended ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
+      isPrefix || !invocation.isTypedAtPrompt ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
     if replaced == 0, target != nil {
       throw ShellError("\(invocation.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
     }
@@ -124,16 +124,17 @@ private struct Transfer {
     guard var outcome else { return }
     if case .unknown = lookup { outcome.areOverwritesKnown = false }
     let moved = outcome.summary.stepCount
-    let place = invocation.showsExtras && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
+    let place =
+      invocation.personTypesAndReads && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
     invocation.report("\(keyCount(moved)) \(done)\(place)", ["keys": .count(moved)] + outcome.fields)
     // Skip the notes for a script that reads JSON: it has the counts, and may parse stdout and stderr together.
-    if invocation.printsFields, !invocation.isAttended { return }
+    if invocation.printsFields, !invocation.isTypedAtPrompt { return }
     if !plan.isPreviewed { reportOverwritten(outcome.summary[.overwrite]) }
     if outcome.summary.detached.count > 0 { invocation.note(outcome.summary.detached.detachmentNote) }
   }
 
   private func reportOverwritten(_ keys: ChangeSet.Sample) {
-    if keys.count == 1, invocation.session.isAttended {
+    if keys.count == 1, invocation.isTypedAtPrompt {
       invocation.inform("\(Quoting.name(keys.first[0])) was overwritten; `undo` restores its previous value")
     } else if keys.count > 0 {
       invocation.note("overwrote \(keyCount(keys.count)): \(keys.listed)")

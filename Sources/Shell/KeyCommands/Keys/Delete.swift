@@ -33,7 +33,7 @@ extension Command {
 
     guard let response = try await invocation.delete(request) else { return }
 
-    guard invocation.audience == .person else { return try await invocation.show(.deleteRange(response)) }
+    guard invocation.personReadsResults else { return try await invocation.show(.deleteRange(response)) }
     try await invocation.showForPerson(response, of: request.range)
     if response.deleted > 0 {
       await invocation.hintAtUndo(of: response, in: request.range)
@@ -45,7 +45,7 @@ extension Command {
   /// The operation for `--batch`; nil if the line has to run by itself.
   private static func batchedDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try DeleteOptions(invocation).request(for: invocation)
-    guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, invocation.audience != .person else { return nil }
+    guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, !invocation.personReadsResults else { return nil }
     return .with { $0.requestDeleteRange = request }
   }
 }
@@ -55,7 +55,7 @@ extension Invocation {
   fileprivate func delete(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
     var plan = Plan(invocation: self, isWide: !request.range.isSingleKey)
     // A script's dry run lists the keys without a sign before them.
-    if audience != .person { plan.show = { Differences(self).showKey(of: $0, after: "") } }
+    if !personReadsResults { plan.show = { Differences(self).showKey(of: $0, after: "") } }
     guard filter.isEmpty else { return try await Removal(plan).run(request) }
     return try await plan.carryOut(request)
   }
@@ -73,7 +73,7 @@ extension Invocation {
   }
 
   fileprivate func hintAtUndo(of response: DeleteRangeResponse, in range: KeyRange) async {
-    guard conventions.givesAdvice, await canRead(range) else { return }
+    guard session.mode == .prompt, await canRead(range) else { return }
     let keys = response.deleted == 1 ? "the key" : "the keys"
     if await etcd.isFull { return hint("`undo` cannot restore \(keys) while the database is full") }
     hint("use `undo` to restore \(keys)")

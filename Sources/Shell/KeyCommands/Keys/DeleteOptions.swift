@@ -32,7 +32,7 @@ struct DeleteOptions: CommandOptions {
   private static func secondKeyError(in arguments: some Arguments) -> ShellError {
     let first = arguments.quoted(arguments.words[0].bytes)
     let second = arguments.quoted(arguments.words[1].bytes)
-    let forSeveral = arguments.isAttended ? "use `rm` to delete several keys" : "use a separate `del` for each key"
+    let forSeveral = arguments.isTypedAtPrompt ? "use `rm` to delete several keys" : "use a separate `del` for each key"
     return .badArguments(
       "del takes one key, but got a second argument: \(second)",
       cause: "etcdctl would delete every key from \(first) up to, but not including, \(second)",

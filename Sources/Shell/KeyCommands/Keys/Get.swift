@@ -72,7 +72,7 @@ extension Invocation {
 
   /// Points out that the range's end exists but isn't shown, in case `get a b` was meant to read two keys.
   fileprivate func informOfExcludedEnd(of request: RangeRequest) async throws {
-    guard audience.hasPerson else { return }
+    guard personReadsMessages else { return }
     let end = RangeRequest(KeyRange(key: request.rangeEnd), at: request.revision) { $0.countOnly = true }
     guard try await etcd.range(end).count > 0 else { return }
     let start: SuggestedCommand = request.revision == 0 ? "get" : "get --rev \(request.revision)"

@@ -35,7 +35,7 @@ struct GetPrinter {
 
     // etcdctl has the count only in -w fields, as a part of the response. etch also reports it alone.
     let reportsInJSON = invocation.printsFields
-    if options.content == .count, reportsInJSON || (isSimple && invocation.audience.hasPerson) {
+    if options.content == .count, reportsInJSON || (isSimple && invocation.personReadsMessages) {
       form = .count
     } else if invocation.format == .table, invocation.conventions.extendsArguments {
       form = .table
@@ -126,7 +126,7 @@ struct GetPrinter {
     if let decoded = invocation.pipedValue(kv.value) { return invocation.console.writeLine(decoded) }
     if let variable = invocation.console.result {
       variable.take(kv)
-    } else if invocation.audience.hasPerson, KubernetesObject(kv.value)?.isJSON == false {
+    } else if invocation.personReadsMessages, KubernetesObject(kv.value)?.isJSON == false {
       invocation.inform("this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
     }
     invocation.console.write([UInt8](kv.value))

@@ -17,7 +17,7 @@ extension Invocation {
 
   /// Asks for confirmation before a put of a value that is probably a mistake.
   func confirmValue(of put: PutRequest) async throws {
-    guard asks, !put.ignoreValue else { return }
+    guard asksForConfirmation, !put.ignoreValue else { return }
     var problem = Registry.contains(put.key) ? await harm(of: put.value, at: put.key) : nil
     if problem == nil { problem = await jsonProblem(of: put) }
     if let problem { try await confirm("\(problem); write it anyway?") }

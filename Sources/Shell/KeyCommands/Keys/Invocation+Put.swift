@@ -17,9 +17,9 @@ extension Invocation {
     try await checkObjectStays(in: request)
     let isDryRun = self[DryRun.flag]
     let isPlain = condition == nil && timeToLive == nil && !isDryRun
-    // `asks` and `isAttended` are tested here, so that a script's puts avoid the cost of two async calls.
-    if asks, !isDryRun { try await confirmValue(of: request) }
-    if isAttended, let response = try await overwriteOrCheckName(with: isPlain ? request : nil) {
+    // `asks` and `isTypedAtPrompt` are tested here, so that a script's puts avoid the cost of two async calls.
+    if asksForConfirmation, !isDryRun { try await confirmValue(of: request) }
+    if isTypedAtPrompt, let response = try await overwriteOrCheckName(with: isPlain ? request : nil) {
       return .done(response)
     }
     if isDryRun { return try await preview(request, when: condition) }

@@ -27,7 +27,7 @@ struct KeyRows {
     if kvs.contains(where: { $0.lease != 0 }) { usedWidth += Self.extraLeaseWidth }
     if ages != nil { usedWidth += Self.ageWidth }
     var free = Self.defaultPreviewWidth
-    if invocation.audience == .person, let size = Terminal.size { free = size.columns - usedWidth }
+    if invocation.personReadsResults, let size = Terminal.size { free = size.columns - usedWidth }
     let width = min(max(free, Self.previewWidths.lowerBound), Self.previewWidths.upperBound)
     return Records(
       ["key", "size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + ["beginning"],

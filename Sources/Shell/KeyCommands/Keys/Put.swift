@@ -33,7 +33,7 @@ extension Command {
     output: .plain, wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments",
     plainWrite: batchedPut, options: PutOptions.self
   ) { options, invocation in
-    if invocation.isAttended { return try await PromptPut(options: options, invocation: invocation).run() }
+    if invocation.isTypedAtPrompt { return try await PromptPut(options: options, invocation: invocation).run() }
     let request = try await options.request(for: invocation)
     switch try await invocation.put(request, when: options.writeCondition, leasedFor: options.timeToLive) {
     case .done(let response): try await invocation.show(.put(response))

@@ -20,7 +20,7 @@ enum TargetLookup {
     let isForNote = !invocation.printsFields
     if plan.isPreviewed {
       self = .exact
-    } else if isForNote, range.isSingleKey, invocation.session.isAttended {
+    } else if isForNote, range.isSingleKey, invocation.isTypedAtPrompt {
       self = .known(foundAtPrompt)
     } else if isForNote, invocation.session.settings.writes.isHeldBack {
       // With --atomic, a read would become a condition of the transaction.

@@ -110,7 +110,7 @@ struct Contender: Sendable {
     // `campaign` doesn't check whether the lease has ended meanwhile.
     guard let kv = own.kvs.first else { throw EtcdError.sessionExpired }
     // A lock's key has no value, and a person needs no empty line for it.
-    try await invocation.show(.range(own, keysOnly: invocation.audience == .person && kv.value.isEmpty))
+    try await invocation.show(.range(own, keysOnly: invocation.personReadsResults && kv.value.isEmpty))
     invocation.console.flush()
     return (
       .holder(Fence(kv)),

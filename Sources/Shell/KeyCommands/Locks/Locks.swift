@@ -22,13 +22,13 @@ extension Command {
     let names: Set<Data>
     let given = Data(invocation.words.first?.bytes ?? [])
     if !invocation.words.isEmpty, given.last != DirectoryPath.separator {
-      let keys = invocation.showsExtras ? try await etcd.contenders(in: given) : []
+      let keys = invocation.personTypesAndReads ? try await etcd.contenders(in: given) : []
       let below = keys.compactMap { lockName(of: $0.key, on: $0.lease) }
       names = below.isEmpty ? [given] : Set(below)
     } else {
       let leases = try await etcd.allLeases()
       names = Set(leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } })
-        .filter { $0.starts(with: given) || (invocation.showsExtras && $0 == given.dropLast()) }
+        .filter { $0.starts(with: given) || (invocation.personTypesAndReads && $0 == given.dropLast()) }
     }
     var records = Records(["lock", "state", "lease", "ttl", "value"])
     for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {

@@ -11,7 +11,7 @@ extension Invocation {
   /// - Parameter revisions: the revisions that the command reads; 0 is the newest.
   func refusePlaceholder(inArgument index: Int = 0, at revisions: [Int64] = [0]) async throws {
     let word = words[index]
-    guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isAttended, session.expandsPatterns,
+    guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isTypedAtPrompt, session.expandsPatterns,
       !isPattern(at: index), !command.flags.contains(where: { $0.role == .scope && isGiven($0) })
     else { return }
     let requests = revisions.map { revision in

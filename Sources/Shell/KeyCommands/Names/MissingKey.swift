@@ -30,9 +30,9 @@ extension Invocation {
     }
     let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
     // The search for a similar key costs further requests.
-    guard audience == .person || Command.isFailureExpected else { return forScript }
+    guard personReadsResults || Command.isFailureExpected else { return forScript }
     let forPerson = await missingKeyWithHint(key, isDirectory: isDirectory)
-    var error = audience == .person ? forPerson : forScript
+    var error = personReadsResults ? forPerson : forScript
     error.otherWordings = forScript.wordings + forPerson.wordings
     return error
   }
@@ -56,7 +56,7 @@ extension Invocation {
       error.commands = hint.commands
     } else if !isDirectory, let other = await misspelledKey(for: key) {
       error.plainMessage? += "; did you mean \(quoted(other))?"
-    } else if isAttended, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {
+    } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {
       error.remedy = "etch does not expand braces, so write out each name"
     }
     return error
@@ -74,7 +74,9 @@ extension Invocation {
   /// A hint for a quoted name that would match keys as a pattern without its quotes.
   private func quotingHint(for key: Data) async -> KeyHint? {
     let pattern = KeyPattern(wholeKey: Array(key))
-    guard session.isAttended, pattern.hasWildcards, words.contains(where: { $0.origin == .quoted }) else { return nil }
+    guard session.isTypedAtPrompt, pattern.hasWildcards, words.contains(where: { $0.origin == .quoted }) else {
+      return nil
+    }
     let request = RangeRequest(KeyRange(prefix: pattern.head), at: viewpoint.revision) {
       $0.keysOnly = true
       $0.limit = 1000
@@ -124,7 +126,7 @@ extension Invocation {
   private func misspelledKey(for key: Data) async -> Data? {
     let name = Data(key.reversed().prefix { $0 != DirectoryPath.separator }.reversed())
     // Any two short names look alike.
-    guard showsExtras, name.count >= 4 else { return nil }
+    guard personTypesAndReads, name.count >= 4 else { return nil }
     let directory = Data(key.dropLast(name.count))
     // The first letter is rarely wrong, and keeps the range small.
     let request = RangeRequest(KeyRange(prefix: directory + name.prefix(1)), at: viewpoint.revision) {

@@ -22,7 +22,7 @@ extension Command {
       return session.changeDirectory(to: session.previousDirectory)
     }
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
-    if directory.isEmpty, session.isAttended { return session.changeDirectory(to: []) }
+    if directory.isEmpty, session.isTypedAtPrompt { return session.changeDirectory(to: []) }
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).kv) != nil {
         invocation.console.writeErrorLine("\(Quoting.name(word.bytes)) is a key, and there are no keys below it")

@@ -55,7 +55,7 @@ struct DetailedListing {
   }
 
   mutating func show() async throws {
-    let rowsMax = invocation.audience == .person && invocation.format == .simple ? Self.rowsPerTable : .max
+    let rowsMax = invocation.personReadsResults && invocation.format == .simple ? Self.rowsPerTable : .max
     while true {
       try await read(upTo: rowsMax)
       let shown = entries.prefix(rowsMax)

@@ -125,7 +125,7 @@ private struct UsageTable {
     let bytes = Int64(entry.keyBytes + entry.valueBytes)
     let size: Records.Field = hasSizes ? .size(bytes) : .nothing
     invocation.reportRow(["key": .key(entry.name), "keys": .count(entry.count), "bytes": size]) {
-      if invocation.audience == .person {
+      if invocation.personReadsResults {
         let name: Records.Field = entry.name.isEmpty ? .text("total") : .key(invocation.nameHere(entry.name))
         if records.rows.count == DetailedListing.rowsPerTable, invocation.format == .simple {
           try? end()

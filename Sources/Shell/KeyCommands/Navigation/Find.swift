@@ -47,7 +47,7 @@ extension Command {
       if isDirectory, !search.findsDirectories { directories.add(name) } else { listing.add(name, isKey: !isDirectory) }
     }
     // A program that reads the names might delete the keys, so it gets only exact matches.
-    if listing.isEmpty, directories.count == 0, invocation.showsExtras {
+    if listing.isEmpty, directories.count == 0, invocation.personTypesAndReads {
       try await search.partial.run(by: invocation) { name, isDirectory in
         if listing.isEmpty {
           invocation.console.writeErrorLine(
@@ -60,7 +60,7 @@ extension Command {
     if listing.isEmpty, directories.count == 0 {
       invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
     }
-    guard let first = directories.first.first, listing.isEmpty || invocation.audience.hasPerson else { return }
+    guard let first = directories.first.first, listing.isEmpty || invocation.personReadsMessages else { return }
     let also = listing.isEmpty ? "" : "also "
     if directories.count == 1 {
       return invocation.inform(

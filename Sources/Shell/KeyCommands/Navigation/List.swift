@@ -71,7 +71,7 @@ extension Command {
       while let entry = try await level.next() {
         isEmpty = false
         // Scripts don't get a key named like the directory itself, because a recursive script would loop on it.
-        guard entry.name == prefix, invocation.audience != .person else {
+        guard entry.name == prefix, !invocation.personReadsResults else {
           listing.add(entry.name, isKey: entry.isKey)
           listing.directoryCounts?.add(entry, at: level.revision)
           continue
@@ -104,7 +104,7 @@ extension Invocation {
     }
     if let file = found.kv, filter.contains(file.key) { return file }
     // A person's listing omits unreadable keys, so an empty result may really mean that permission is denied.
-    if audience == .person, await !canRead(KeyRange(prefix: DirectoryPath.prefix(of: directory))) {
+    if personReadsResults, await !canRead(KeyRange(prefix: DirectoryPath.prefix(of: directory))) {
       throw EtcdError.permissionDenied
     }
     if isGiven(Scope.exclusions) { throw noMatch(for: Word(Array(directory))) }

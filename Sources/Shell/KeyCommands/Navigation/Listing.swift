@@ -60,5 +60,5 @@ struct Listing {
 
 extension Invocation {
   /// True if tables include the extra columns and totals that only a person gets.
-  var showsExtrasInTable: Bool { showsExtras && format == .simple }
+  var showsExtrasInTable: Bool { personTypesAndReads && format == .simple }
 }

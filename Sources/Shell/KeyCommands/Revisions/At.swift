@@ -51,8 +51,8 @@ private struct AtOptions: CommandOptions {
 
   init(_ arguments: some Arguments) throws {
     guard let word = arguments.words.first else { return }
-    guard let revision = TypedRevision(word.bytes, withTimes: arguments.isAttended) else {
-      throw ShellError.noRevision(word, withTimes: arguments.isAttended)
+    guard let revision = TypedRevision(word.bytes, withTimes: arguments.isTypedAtPrompt) else {
+      throw ShellError.noRevision(word, withTimes: arguments.isTypedAtPrompt)
     }
     target = (revision, word)
   }

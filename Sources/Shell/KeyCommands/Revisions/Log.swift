@@ -31,7 +31,7 @@ extension Command {
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
     var isEmpty = true
     var hasChanges = false
-    if invocation.takesTimes { invocation.session.recordRevision(try await invocation.etcd.currentRevision()) }
+    if invocation.isTypedAtPrompt { invocation.session.recordRevision(try await invocation.etcd.currentRevision()) }
     let printer = await HistoryPrinter(invocation, of: range)
     var waiting: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
     var last: KeyMap<KeyValue> = [:]
@@ -80,7 +80,7 @@ private struct HistoryPrinter {
   init(_ invocation: Invocation, of range: KeyRange) async {
     self.invocation = invocation
     writerOfRevision = invocation.session.node.writerOfRevision
-    guard invocation.showsExtras else { return }
+    guard invocation.personTypesAndReads else { return }
     times = [invocation.session.revisionTimes]
     if Registry.contains(range.key), let clock = await KubernetesClock(of: invocation.etcd) {
       times.append(await clock.times())
@@ -101,7 +101,7 @@ private struct HistoryPrinter {
     ) {
       let name = invocation.shownKey(entry.kv.key, at: entry.revision)
       let writer = writerOfRevision(entry.revision).map { " by \(Quoting.quoted(Data($0.utf8)))" } ?? ""
-      if invocation.audience == .person {
+      if invocation.personReadsResults {
         let style = invocation.terminalStyle
         var head =
           style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key) + " " + style.paint(entry.type) + writer

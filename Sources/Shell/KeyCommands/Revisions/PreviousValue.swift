@@ -23,7 +23,7 @@ extension Invocation {
   /// The error for a key that appears nowhere in the remaining history.
   func missingKey(_ key: Data, in history: KeyHistory.Extent) async -> ShellError {
     var error = await missingKey(key, at: history.last)
-    if history.compacted > 0, audience.hasPerson {
+    if history.compacted > 0, personReadsMessages {
       error.cause =
         "if the key was deleted at or before revision \(history.compacted), compaction has removed its history"
       if error.commands.isEmpty { error.remedy = session.replayAdvice }

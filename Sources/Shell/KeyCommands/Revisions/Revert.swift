@@ -64,7 +64,9 @@ extension Command {
     let outcome: Plan.Outcome?
     do {
       outcome =
-        if isPrefix || plan.isDryRun || !invocation.asks { try await plan.carryOut(changes, as: done) } else {
+        if isPrefix || plan.isDryRun || !invocation.asksForConfirmation {
+          try await plan.carryOut(changes, as: done)
+        } else {
           try await plan.revertOneKey(changes, as: done)
         }
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
@@ -113,7 +115,7 @@ extension Plan {
       try await invocation.confirm(Question(text, facts: lines))
     } else if Question.askInView != nil {
       try await invocation.confirm(Question("restore this value?", facts: lines))
-    } else if invocation.audience == .person, invocation.format == .simple {
+    } else if invocation.personReadsResults, invocation.format == .simple {
       lines.forEach(invocation.tell)
     }
     return try await write(survey.changes, as: done)

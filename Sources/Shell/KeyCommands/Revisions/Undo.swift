@@ -107,7 +107,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   let planned = survey.summary
   let isExpected = write.line == log.expectedLine
   // Undoing a single key from the previous line needs no confirmation.
-  let isAsked = invocation.asks && planned.stepCount > (isExpected ? 1 : 0)
+  let isAsked = invocation.asksForConfirmation && planned.stepCount > (isExpected ? 1 : 0)
   if isAsked {
     let line = "`\(write.text ?? write.title)`"
     let command = isExpected ? line : "the earlier command \(line)"
@@ -122,7 +122,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   }
   invocation.session.forget(undone: write)
   if !isAsked {
-    if invocation.session.isAttended, !invocation.printsFields {
+    if invocation.isTypedAtPrompt, !invocation.printsFields {
       survey.lines.forEach(invocation.announce)
     } else {
       planned.announceFirstKeys(by: invocation)

@@ -92,13 +92,13 @@ extension ValueSearch {
     decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     if form == .keys {
       objectLines = .any
-    } else if invocation.format != .yaml, !invocation.audience.hasPerson {
+    } else if invocation.format != .yaml, !invocation.personReadsMessages {
       objectLines = .storedIfText
     }
     // The status of a script's `grep -q` must not depend on a terminal.
-    if invocation.audience == .person, invocation.format == .simple, form != .nothing {
+    if invocation.personReadsResults, invocation.format == .simple, form != .nothing {
       layoutUse = form == .lines ? .alsoForDisplay : .onRequest
-    } else if invocation.session.isAttended {
+    } else if invocation.isTypedAtPrompt {
       layoutUse = .onRequest
     }
   }
@@ -111,13 +111,13 @@ extension Invocation {
     let isDirectory = hasChildren || self[Scope.directory]
     // A script gets only the directory's contents, since it may delete the results. `.` and `..` never mean a key.
     let isCurrentDirectoryOrAncestor = viewpoint.directory.starts(with: prefix(at: 1))
-    if isDirectory, !isAttended || isCurrentDirectoryOrAncestor { return nil }
+    if isDirectory, !isTypedAtPrompt || isCurrentDirectoryOrAncestor { return nil }
     do throws(EtcdError) {
       let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).kv
       return kv.flatMap { filter.contains($0.key) ? $0 : nil }
     } catch {
       // A permission for /app/ doesn't include /app.
-      guard error.code == .permissionDenied, isDirectory || audience.hasPerson else { throw error }
+      guard error.code == .permissionDenied, isDirectory || personReadsMessages else { throw error }
       return nil
     }
   }

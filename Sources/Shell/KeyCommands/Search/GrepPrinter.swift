@@ -65,7 +65,7 @@ struct GrepPrinter {
     listing.add(record) { [showsKeys, form] invocation in
       var middle = showsKeys ? separator : ""
       if let number { middle += "\(number)\(separator)" }
-      guard invocation.audience == .person, !invocation.isHex else {
+      guard invocation.personReadsResults, !invocation.isHex else {
         let name = showsKeys ? invocation.written(key) : Data()
         let end = form == .counts ? text : invocation.written(text)
         return invocation.console.writeLine(name + Array(middle.utf8) + end)

@@ -18,7 +18,7 @@ struct EmptyExport {
   func protectFile() async throws {
     guard !invocation[KeyFileFlags.allowsEmpty], hasContent(path) else { return }
     let shown = Quoting.shown(Array(path.utf8))
-    guard !invocation.session.isAttended, try await isEarlierExport() else {
+    guard !invocation.isTypedAtPrompt, try await isEarlierExport() else {
       throw ShellError(
         "\(shown) has content, and this export has no keys",
         plainly: "no keys were found, so \(shown) was not overwritten",

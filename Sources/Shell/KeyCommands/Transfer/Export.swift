@@ -94,7 +94,7 @@ extension Command {
     } else if isStandardOutput {
       pages.willExport = { invocation.willPrint($0) }
       var replacedFile = invocation.console.replacedFile
-      return try await pages.stream(marksTruncation: invocation.audience != .person) { lines, countSoFar in
+      return try await pages.stream(marksTruncation: !invocation.personReadsResults) { lines, countSoFar in
         if countSoFar == 0, let path = replacedFile.take() {
           try await EmptyExport(invocation: invocation, path: path).protectFile()
         }

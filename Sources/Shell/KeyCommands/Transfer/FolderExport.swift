@@ -82,7 +82,7 @@ struct FolderExport {
         remedy: "check the local directory and the prefix, or add --allow-empty to delete the files anyway",
         at: destination)
     }
-    if !allowsEmpty, !invocation.asks, let intended = intendedSubdirectory(among: files) {
+    if !allowsEmpty, !invocation.asksForConfirmation, let intended = intendedSubdirectory(among: files) {
       throw .badArguments(
         "--prune would delete most files in \(shown), including an earlier export in \(Quoting.quoted(intended.utf8))",
         cause: "the path ends with a slash, so a variable after the slash may be unset, as in ./$DIR",

@@ -68,7 +68,7 @@ extension Command {
     if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
-    if !plan.isDryRun || invocation.audience != .person {
+    if !plan.isDryRun || !invocation.personReadsResults {
       let unchanged = invocation.sentence("the same already", plainly: "unchanged")
       var sentence = "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
       sentence += ", \(summary.idleCount) \(unchanged)"

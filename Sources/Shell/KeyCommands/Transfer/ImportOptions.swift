@@ -77,8 +77,8 @@ struct ImportOptions: CommandOptions {
     // A shell expands "/env/$NAME" to "/env/" if the variable is unset. The prompt is safe, because it asks first.
     var targets = isPrefix ? [] : names
     if names.isEmpty, let word { targets = [word] }
-    let asks = arguments.isAttended && !arguments.flags[Confirmation.yes]
-    if !asks, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
+    let asksForConfirmation = arguments.isTypedAtPrompt && !arguments.flags[Confirmation.yes]
+    if !asksForConfirmation, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
       throw .badArguments(
         "with --prune, \(names.isEmpty ? "--into" : "a name") must not end in a slash",
         cause: "if $NAME is unset, /env/$NAME becomes /env/, and --prune would apply to that whole directory",

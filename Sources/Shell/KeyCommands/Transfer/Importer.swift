@@ -41,7 +41,7 @@ struct Importer {
     limit = options.limit
     // An empty --into may come from an unset variable. In scripts, `Guards` detects that, so they aren't checked here.
     let session = invocation.session
-    let refusesEmptyTarget = session.isAttended || (session.settings.isStrict && session.mode == .oneShot)
+    let refusesEmptyTarget = session.isTypedAtPrompt || (session.settings.isStrict && session.mode == .oneShot)
     if refusesEmptyTarget, renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
       throw .badArguments(
         "--into is empty", cause: "the keys would keep their original names, and could overwrite existing keys",

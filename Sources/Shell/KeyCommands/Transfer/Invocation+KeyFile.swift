@@ -107,7 +107,7 @@ extension Invocation {
     }
     var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)
     file.isForPruning = self[KeyFileFlags.prunes]
-    file.warnsOfRelativeNames = !session.isAttended && !isGiven(KeyFileFlags.strip)
+    file.warnsOfRelativeNames = !session.isTypedAtPrompt && !isGiven(KeyFileFlags.strip)
     return file
   }
 

@@ -24,7 +24,7 @@ extension Command {
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
     }
-    guard invocation.session.isAttended else { return }
+    guard invocation.isTypedAtPrompt else { return }
     let prefix = DirectoryPath.prefix(of: directory)
     invocation.session.declaredDirectories.insert(prefix)
     invocation.console.writeErrorLine(

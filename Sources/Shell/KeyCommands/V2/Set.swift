@@ -179,7 +179,7 @@ private struct V2Writer {
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
       try await invocation.show(.deleteRange(response)) {
-        if invocation.showsExtras,
+        if invocation.personTypesAndReads,
           response.prevKvs.contains(where: { invocation.secretPolicy.hides($0.value, named: key) })
         {
           return invocation.console.writeLine("deleted \(Quoting.name(key, isKey: true))")
@@ -222,7 +222,7 @@ private struct V2Writer {
           $0.deleted = deleted
         })
     ) {
-      if invocation.audience == .person { invocation.console.writeLine("deleted \(keyCount(Int(deleted)))") }
+      if invocation.personReadsResults { invocation.console.writeLine("deleted \(keyCount(Int(deleted)))") }
     }
   }
 }

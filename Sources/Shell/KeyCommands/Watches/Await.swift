@@ -45,7 +45,7 @@ extension Command {
     // Flushing turns off the pager, which would hold back later changes.
     invocation.console.flush()
     let (seen, hasHistoryChanged) = try await invocation.waiting {
-      invocation.audience.hasPerson ? "waiting for a change of \(name)" : nil
+      invocation.personReadsMessages ? "waiting for a change of \(name)" : nil
     } _: {
       try await showChanges(on: stream, upTo: count, by: printer, on: invocation.console, check: check)
     }

@@ -22,7 +22,7 @@ struct EventPrinter: Sendable {
     self.range = range
     remote = stream.remote
     openingRevision = created.header.revision
-    guard !showsAll, invocation.audience == .person, invocation.format == .simple else { return }
+    guard !showsAll, invocation.personReadsResults, invocation.format == .simple else { return }
     limit = EventLimit(isInBackground: invocation.isBackground) { skipped in
       let changes = skipped.count == 1 ? "change" : "changes"
       let outlook = skipped.continues ? "; only counting until they slow down" : ""
@@ -44,7 +44,7 @@ struct EventPrinter: Sendable {
       for event in response.events { invocation.console.writeLine(invocation.pipedLine(of: event)) }
     } else if let limit {
       try await limit.show(response.events, by: showToPerson)
-    } else if invocation.audience == .person, invocation.format == .simple {
+    } else if invocation.personReadsResults, invocation.format == .simple {
       for event in response.events { _ = try await showToPerson(event) }
     } else {
       try await invocation.show(.watch(response))

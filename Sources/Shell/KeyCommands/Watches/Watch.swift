@@ -80,7 +80,7 @@ extension Invocation {
   /// Describes the watched keys for the watch's title. Scripts get only the first argument.
   fileprivate func subject(of request: WatchCreateRequest) -> String {
     let typed = words[0].bytes
-    guard audience.hasPerson else { return Quoting.quoted(typed) }
+    guard personReadsMessages else { return Quoting.quoted(typed) }
     if isPattern(at: 0) { return "the pattern \(Quoting.quoted(typed))" }
     let name = Quoting.name(typed, isKey: request.rangeEnd.isEmpty)
     if request.rangeEnd.isEmpty { return "only the key \(name)" }
@@ -90,7 +90,7 @@ extension Invocation {
 
   fileprivate func hintIfNoKeyIsWatched(by request: WatchCreateRequest) async {
     // `watch DIR/` in a script has already printed a note about this.
-    guard audience == .person, !waitsForLiteralDirectory else { return }
+    guard personReadsResults, !waitsForLiteralDirectory else { return }
     if request.rangeEnd.isEmpty { return await hintAtDirectory(request.key) }
     guard isPattern(at: 0) else { return }
     var names = scan(request.range, keysOnly: true)

@@ -17,7 +17,7 @@ extension Command {
         invocation.console.writeLine("[\(job.number)] \(job.title)")
       }
     }
-    if !jobs.isEmpty, invocation.showsExtras, !invocation.printsFields {
+    if !jobs.isEmpty, invocation.personTypesAndReads, !invocation.printsFields {
       invocation.inform("to stop a job, use `unwatch` with its number")
     }
   }
@@ -83,7 +83,7 @@ private struct UnwatchOptions: CommandOptions {
 extension Invocation {
   /// The " to run PROGRAM" ending of a background job's title, which tells similar jobs apart. Empty for scripts.
   func jobSuffix(running program: [String]) -> String {
-    guard audience.hasPerson, isBackground, !program.isEmpty else { return "" }
+    guard personReadsMessages, isBackground, !program.isEmpty else { return "" }
     return " to run " + program.map { Quoting.quoted(Array($0.utf8)) }.joined(separator: " ").truncated(to: 40)
   }
 }

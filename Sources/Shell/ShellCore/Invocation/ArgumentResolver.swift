@@ -99,7 +99,7 @@ extension Invocation {
 
   fileprivate func flaggedRevision(at word: Word) async throws -> Int64 {
     let isExtended = session.conventions.extendsArguments
-    func isAllowed(_ typed: TypedRevision) -> Bool { typed == .now ? isExtended : takesTimes }
+    func isAllowed(_ typed: TypedRevision) -> Bool { typed == .now ? isExtended : isTypedAtPrompt }
     if let typed = try flags.revision(of: Revision.start, isAllowed: isAllowed) {
       return try await revision(typed, at: word)
     }
@@ -114,18 +114,18 @@ extension Invocation {
   ///
   /// A key that itself ends like that can be followed by another revision: `mail@7@now`.
   package func keyAtRevision(_ word: Word, of parameter: Parameter) async throws -> (key: Data, revision: Int64?) {
-    guard let (key, typed) = word.splitAtRevision(withTimes: takesTimes) else { return (word.data, nil) }
+    guard let (key, typed) = word.splitAtRevision(withTimes: isTypedAtPrompt) else { return (word.data, nil) }
     if session.expandsPatterns, !word.activeSymbols.contains(key.count) { return (word.data, nil) }
     let isFromVariable = word.valueParts.contains { $0.contains(key.count) }
     if parameter.kind != .pastKey, parameter.kind != .revision {
       // A person may paste the `KEY@REVISION` that `log` prints. In a script, `user@2` is just a key.
       let acceptsRevisionSuffix =
-        session.expandsPatterns || (audience == .person && command.effects.subtracting(.readsKeys).isEmpty)
+        session.expandsPatterns || (personReadsResults && command.effects.subtracting(.readsKeys).isEmpty)
       guard acceptsRevisionSuffix, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange else {
         return (word.data, nil)
       }
       if await exists(word.data, as: parameter, at: viewpoint.revision) == true {
-        if session.isAttended, await exists(Data(key), as: parameter, at: viewpoint.revision) == true {
+        if session.isTypedAtPrompt, await exists(Data(key), as: parameter, at: viewpoint.revision) == true {
           inform("using the key \(Quoting.name(word.bytes)); for a revision of \(Quoting.name(key)), use --rev")
         }
         return (word.data, nil)

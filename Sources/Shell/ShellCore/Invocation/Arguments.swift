@@ -13,12 +13,14 @@ package protocol Arguments {
   var format: OutputFormat { get }
   var conventions: Conventions { get }
   /// True if a person has typed the line at the prompt.
-  var isAttended: Bool { get }
+  var isTypedAtPrompt: Bool { get }
 }
 
 extension Arguments {
   /// Quotes a key for an error message. Scripts may match the message, so only the prompt uses backslash escapes.
-  package func quoted(_ key: some Collection<UInt8>) -> String { isAttended ? Quoting.name(key) : Quoting.quoted(key) }
+  package func quoted(_ key: some Collection<UInt8>) -> String {
+    isTypedAtPrompt ? Quoting.name(key) : Quoting.quoted(key)
+  }
 
   // MARK: Flags
 

@@ -1,3 +1,5 @@
+import ShellFlags
+import ShellInput
 import ShellTerminal
 
 /// Who reads a command's output. This affects the formatting and the notes that are printed, but not the results.
@@ -12,15 +14,57 @@ package enum Audience: Equatable, Sendable {
   case etcdctl
 
   package var isPipe: Bool { if case .pipe = self { true } else { false } }
-
-  /// True if a person reads standard error.
-  package var hasPerson: Bool { self == .person || self == .pipe(atTerminal: true) }
 }
 
+// The tests for a person differ in these cases, all of which are run at a terminal:
+//
+//                                at the prompt                              in a system shell
+//                                del -r /a   del -r /a | wc   source FILE   etch del -r /a
+//     session.mode == .prompt    yes         yes              yes           no
+//     isTypedAtPrompt            yes         yes              no            no
+//     asksForConfirmation        yes         yes              no            no
+//     personReadsResults         yes         no               yes           yes
+//     personReadsMessages        yes         yes              yes           yes
+//     personTypesAndReads        yes         no               no            no
+
 extension Session {
-  package func audience(of output: Console) -> Audience {
+  /// True if a person has typed the running line at the prompt. Unlike the audience, this can change what the line
+  /// does, because it also decides wildcards, times as revisions and some exit statuses.
+  package var isTypedAtPrompt: Bool { mode == .prompt && input.person != nil }
+}
+
+extension Invocation {
+  package var audience: Audience {
     guard conventions.program == .etch else { return .etcdctl }
-    if output.isRedirected { return settings.isEtcdctlLine ? .etcdctl : .pipe(atTerminal: console.isTerminal) }
-    return console.isTerminal ? .person : .script
+    if console.isRedirected {
+      return session.settings.isEtcdctlLine ? .etcdctl : .pipe(atTerminal: session.console.isTerminal)
+    }
+    return session.console.isTerminal ? .person : .script
+  }
+
+  package var isTypedAtPrompt: Bool { session.isTypedAtPrompt }
+
+  /// True if a person reads standard output, so results can be formatted for a terminal.
+  package var personReadsResults: Bool { audience == .person }
+
+  /// True if a person reads standard error, even if the line sends its results to a pipe or a file.
+  package var personReadsMessages: Bool {
+    switch audience {
+    case .person: true
+    case .pipe(let atTerminal): atTerminal
+    case .script, .etcdctl: false
+    }
+  }
+
+  /// True if no script can depend on the results, which may therefore include extra details.
+  package var personTypesAndReads: Bool { personReadsResults && isTypedAtPrompt }
+
+  /// True if `confirm` would ask the user: for a typed line without `--yes`, or in a full-screen view.
+  package var asksForConfirmation: Bool { personToAsk != nil || Question.askInView != nil }
+
+  /// The input from which to read the answer to a question; nil in scripts and with `--yes`.
+  var personToAsk: (any LineInput)? {
+    guard session.mode == .prompt, !flags[Confirmation.yes] else { return nil }
+    return session.input.person
   }
 }

@@ -72,7 +72,7 @@ extension Invocation {
   package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
     // If the warning would stop the command, no change may pass until every exclusion has matched.
-    let holdsBack = session.isAttended || session.settings.isStrict || session.settings.treatsWarningsAsErrors
+    let holdsBack = session.isTypedAtPrompt || session.settings.isStrict || session.settings.treatsWarningsAsErrors
     return ChangeSet(isRepeatable: changes.isRepeatable) { take in
       var held: [ChangeSet.Step] = []
       var nearMatches: [[UInt8]: (key: Data, isMistake: Bool)] = [:]

@@ -8,9 +8,6 @@ import ShellOutput
 import ShellTerminal
 
 extension Invocation {
-  /// True if `confirm` would ask the user. Otherwise callers can skip the work of preparing a question.
-  package var asks: Bool { person != nil || Question.askInView != nil }
-
   package func confirm(_ question: String) async throws { try await confirm(Question(question)) }
 
   /// Returns if the user confirms, and immediately in a script or with `--yes`. Throws if the user declines, which also
@@ -25,7 +22,7 @@ extension Invocation {
 
   /// Asks for confirmation if leaving the embedded node would lose its keys.
   package func confirmLeaving() async throws {
-    guard asks, let loss = await session.lossOnLeaving() else { return }
+    guard asksForConfirmation, let loss = await session.lossOnLeaving() else { return }
     let kind = session.node.isInMemory ? "in-memory" : "embedded"
     try await confirm(Question("\(loss). Continue?"), otherwise: "still using the \(kind) node")
   }
@@ -35,7 +32,9 @@ extension Invocation {
     try session.checkScriptMayLeaveNode()
     let urls = session.node.urls.joined(separator: ",")
     if urls.isEmpty { return try await confirmLeaving() }
-    guard asks else { return inform("connecting stops the embedded node, which serves clients at \(urls)") }
+    guard asksForConfirmation else {
+      return inform("connecting stops the embedded node, which serves clients at \(urls)")
+    }
     let loss = await session.lossOnLeaving().map { "\($0). " } ?? ""
     try await confirm(
       Question("\(loss)Clients at \(urls) will be disconnected. Continue?"), otherwise: "still using the embedded node")
@@ -43,7 +42,7 @@ extension Invocation {
 
   private func isConfirmed(_ question: Question) async throws -> Bool {
     if let asker = Question.askInView { return await asker.ask(question) }
-    guard let person else { return true }
+    guard let person = personToAsk else { return true }
     question.facts.forEach(tell)
     while true {
       // A long question is wrapped between words. The line editor shows a prompt of one line.
@@ -74,7 +73,7 @@ extension Invocation {
   }
 
   private func page(_ list: @escaping @Sendable ((String) -> Void) async throws -> Void) async throws {
-    guard audience == .person, divertedOutput == nil, session.settings.isPaging, let page = Page(on: session.console)
+    guard personReadsResults, divertedOutput == nil, session.settings.isPaging, let page = Page(on: session.console)
     else { return try await list(tell) }
     var failure: (any Error)?
     do {
@@ -86,11 +85,6 @@ extension Invocation {
     }
     await page.end()
     if let failure { throw failure }
-  }
-
-  /// The person to ask; nil in scripts and with `--yes`.
-  private var person: (any LineInput)? {
-    session.conventions.asksQuestions && !flags[Confirmation.yes] ? session.input.person : nil
   }
 }
 

@@ -92,7 +92,7 @@ extension Invocation {
     }
     if isReplaced { return suggestedName(word.data) }
     // A name is written with quotes or backslashes, which would make its wildcards and its revision literal.
-    let hasRevision = parameter.kind == .revision && word.splitAtRevision(withTimes: takesTimes) != nil
+    let hasRevision = parameter.kind == .revision && word.splitAtRevision(withTimes: isTypedAtPrompt) != nil
     if isPattern(at: index) || hasRevision { return nil }
     return suggestedName(word.data, isKey: !word.endsBare)
   }

@@ -16,7 +16,7 @@ extension Invocation {
     {
       return error.explained(cause: Kine.description, remedy: Kine.remedy)
     }
-    guard session.conventions.givesAdvice else { return error }
+    guard session.mode == .prompt else { return error }
     if error.is(.userEmpty, .maintenanceUserEmpty) {
       return error.explained(
         cause: "authentication is enabled, and this session is not logged in",
@@ -38,7 +38,7 @@ extension Invocation {
     let namesRevision =
       viewpoint.revision != 0 || command.flags.contains { $0.name == "rev" && isGiven($0) }
       || zip(command.parameters, words).contains { parameter, word in
-        [.revision, .integer].contains(parameter.kind) || word.splitAtRevision(withTimes: takesTimes) != nil
+        [.revision, .integer].contains(parameter.kind) || word.splitAtRevision(withTimes: isTypedAtPrompt) != nil
       }
     guard namesRevision else {
       return error.explained(

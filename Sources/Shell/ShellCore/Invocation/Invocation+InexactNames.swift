@@ -59,7 +59,8 @@ extension Invocation {
   /// Throws if the key in a comparison such as `mod(app/x) = 3` lacks its leading slash.
   package func checkSlash(of key: Data, inComparison word: Word) async throws {
     let evidence = NameEvidence(name: key, isPrefix: false, mayLackSlash: mayLackSlash(key))
-    guard session.isAttended, word.isBare, evidence.mayLackSlash, try await gather(evidence).lacksLeadingSlash else {
+    guard session.isTypedAtPrompt, word.isBare, evidence.mayLackSlash, try await gather(evidence).lacksLeadingSlash
+    else {
       return
     }
     let keyOffset = word.bytes.prefix { $0 != UInt8(ascii: "(") }.count + 1
@@ -129,7 +130,7 @@ extension Invocation {
   /// Before a write, throws if the name lacks its leading slash, and asks for confirmation if it names a directory.
   func checkWrittenName(at index: Int, for use: Parameter.KeyUse, _ known: NameEvidence? = nil) async throws {
     var evidence = known ?? evidence(at: index)
-    let mayAsk = use == .creates && asks && !flags[DryRun.flag]
+    let mayAsk = use == .creates && asksForConfirmation && !flags[DryRun.flag]
     guard evidence.mayLackSlash || mayAsk else { return }
     if evidence.counts.isEmpty { evidence = try await gather(evidence) }
     if evidence.lacksLeadingSlash { throw missingSlash(before: words[index].data, in: words[index]) }

@@ -37,27 +37,24 @@ extension Invocation {
   package func nameHere(_ key: Data) -> Data {
     // Without its slash, /app would look like the different key app.
     if viewpoint.directory == [DirectoryPath.separator] { return key }
-    guard audience == .person, key.starts(with: viewpoint.directory) else { return key }
+    guard personReadsResults, key.starts(with: viewpoint.directory) else { return key }
     let name = key.dropFirst(viewpoint.directory.count)
     // A leading dash would begin a flag.
     guard !name.isEmpty, name.first != UInt8(ascii: "-") else { return key }
     return viewpoint.key(Array(name)) == Array(key) ? Data(name) : key
   }
 
-  /// True if a time can be typed in the place of a revision.
-  package var takesTimes: Bool { session.takesTimes }
-
   /// The times of revisions, for a column with the age of each key. Nil in scripts, or if no time is known.
   package var knownAges: RevisionTimes? {
-    guard showsExtras, format == .simple || format == .table else { return nil }
+    guard personTypesAndReads, format == .simple || format == .table else { return nil }
     let times = session.revisionTimes
     return times.hasTimes ? times : nil
   }
 
   /// Nil if the word is neither a revision nor, at the prompt, a time.
-  package func typedRevision(_ word: Word) -> TypedRevision? { TypedRevision(word.bytes, withTimes: takesTimes) }
+  package func typedRevision(_ word: Word) -> TypedRevision? { TypedRevision(word.bytes, withTimes: isTypedAtPrompt) }
 
-  package func noRevision(_ word: Word) -> ShellError { .noRevision(word, withTimes: takesTimes) }
+  package func noRevision(_ word: Word) -> ShellError { .noRevision(word, withTimes: isTypedAtPrompt) }
 
   /// - Returns: the revision; 0 for the newest.
   package func revision(_ typed: TypedRevision, at word: Word) async throws -> Int64 {
@@ -106,7 +103,7 @@ extension Invocation {
 
   /// The client for listing keys. For a person with limited permissions, it returns the readable keys and says so.
   package var listedEtcd: any Etcd {
-    guard session.isAttended || audience == .person, let user = session.node.user else { return etcd }
+    guard session.isTypedAtPrompt || personReadsResults, let user = session.node.user else { return etcd }
     return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
   }
 

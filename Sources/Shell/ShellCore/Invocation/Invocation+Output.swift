@@ -4,8 +4,6 @@ import ShellOutput
 import ShellTerminal
 
 extension Invocation {
-  package var audience: Audience { session.audience(of: console) }
-
   /// Throws if the chosen format cannot print the command's kind of result.
   package func checkFormat() throws(ShellError) {
     do { try format.check(canWrite: command.output) } catch { throw ShellError(error) }
@@ -49,7 +47,7 @@ extension Invocation {
   }
 
   private var outputWriter: OutputWriter {
-    OutputWriter(format: format, hex: isHex, terminal: audience == .person ? terminalStyle : nil)
+    OutputWriter(format: format, hex: isHex, terminal: personReadsResults ? terminalStyle : nil)
   }
 
   // MARK: Sentences with fields
@@ -85,7 +83,7 @@ extension Invocation {
 
   /// Prints a line that a person sees in this style, wrapped at the width of the terminal.
   package func writeLine(_ text: String, style: String) {
-    guard audience == .person else { return console.writeLine(text) }
+    guard personReadsResults else { return console.writeLine(text) }
     for line in console.fitted(text.escapingControls).split(separator: "\n") {
       console.writeRaw(terminalStyle.paint(String(line), style) + "\n")
     }
@@ -119,7 +117,7 @@ extension Invocation {
   /// - Parameter isKey: true if a final slash belongs to a single key, as it always does with a revision.
   package func shownKey(_ key: Data, at revision: Int64? = nil, isKey: Bool = false) -> Data {
     let suffix = Array((revision.map { "@\($0)" } ?? "").utf8)
-    guard audience == .person, !isHex else { return written(key) + suffix }
+    guard personReadsResults, !isHex else { return written(key) + suffix }
     return Data(Quoting.name(key, isKey: isKey || revision != nil).utf8) + suffix
   }
 

@@ -19,17 +19,17 @@ extension Invocation {
 
   /// Prints a message only if a person reads the output, for example to explain an empty result.
   package func hint(_ text: String, run commands: [SuggestedCommand] = []) {
-    if audience == .person { inform(text, run: commands) }
+    if personReadsResults { inform(text, run: commands) }
   }
 
   /// Runs `body` only if hints are shown, so that scripts don't pay for the requests behind a hint.
   package func findHints(_ body: () async throws -> Void) async rethrows {
-    if audience == .person { try await body() }
+    if personReadsResults { try await body() }
   }
 
   /// Tells a person at the terminal what the command is waiting for, even if its output is redirected.
   package func announceWait(_ title: String) {
-    if audience.hasPerson { inform("\(title); press Ctrl-C to stop") }
+    if personReadsMessages { inform("\(title); press Ctrl-C to stop") }
   }
 
   /// Prints the notice with which etcdctl points to etcdutl.
@@ -39,25 +39,22 @@ extension Invocation {
 
   /// Chooses between a result that scripts depend on and a clearer version for a terminal.
   package func sentence(_ stable: String, plainly plain: String) -> String {
-    audience == .person && !printsFields ? plain : stable
+    personReadsResults && !printsFields ? plain : stable
   }
 
   /// Prints a response, or for a person a sentence about it.
   package func show(_ output: CommandOutput, saying sentence: String) async throws {
-    guard audience == .person, format == .simple else { return try await show(output) }
+    guard personReadsResults, format == .simple else { return try await show(output) }
     console.writeLine(sentence)
   }
 
   /// Prints stored bytes as they are for a program. A person gets them escaped, and in this style.
   package func writeLine(_ bytes: Data, after sign: String, style: String?) {
-    guard audience == .person else { return console.writeLine(bytes, after: sign) }
+    guard personReadsResults else { return console.writeLine(bytes, after: sign) }
     let line = sign + Quoting.pastable(bytes)
     console.writeRaw((style.map { terminalStyle.paint(line, $0) } ?? line) + "\n")
   }
 
   /// Throws `error` only if the line was typed at the prompt. A script may use the same line on purpose.
-  package func refuseIfTyped(_ error: ShellError) throws(ShellError) { if session.isAttended { throw error } }
-
-  /// True if a person has typed the line and reads its result, which may then have more in it than a script expects.
-  package var showsExtras: Bool { audience == .person && session.isAttended }
+  package func refuseIfTyped(_ error: ShellError) throws(ShellError) { if session.isTypedAtPrompt { throw error } }
 }

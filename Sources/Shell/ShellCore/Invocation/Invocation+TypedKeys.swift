@@ -47,15 +47,15 @@ extension Invocation {
     if KeyPattern(wholeKey: patternText(at: index)).hasWildcards {
       try checkPattern(word, for: use)
       invocation.usePattern(at: index)
-      if session.isAttended { await informOfKey(namedLikePattern: word, as: parameter) }
-    } else if use == .names, session.isAttended, word.endsBare, word.bytes.last == DirectoryPath.separator {
+      if session.isTypedAtPrompt { await informOfKey(namedLikePattern: word, as: parameter) }
+    } else if use == .names, session.isTypedAtPrompt, word.endsBare, word.bytes.last == DirectoryPath.separator {
       try explainFinalSlash(of: word, as: parameter)
     } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !isExact {
       if word.endsBare, word.bytes.last == DirectoryPath.separator {
         invocation.flags.switchOn(Scope.directory.flag, word: word)
       }
     }
-    if session.isAttended, word.isBare, !isExact {
+    if session.isTypedAtPrompt, word.isBare, !isExact {
       if isTriedAsTyped {
         invocation.isFirstNameUnchecked = true
       } else if onlyReads {
@@ -182,7 +182,7 @@ extension Invocation {
 
   package func noMatch(for word: Word) -> ShellError {
     // At the prompt, `informOfKey(namedLikePattern:as:)` has already given this advice.
-    let mayBeName = !session.isAttended && word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "["))
+    let mayBeName = !session.isTypedAtPrompt && word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "["))
     let remedy = mayBeName ? "if this is a key's name, quote it" : nil
     return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word)
   }

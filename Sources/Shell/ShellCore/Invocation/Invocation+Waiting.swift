@@ -26,9 +26,9 @@ extension Invocation {
     for describe: @escaping @Sendable () async throws -> String?, _ body: () async throws -> Value
   ) async rethrows -> Value {
     let notice = Task {
-      try await Task.sleep(for: audience.hasPerson ? .milliseconds(300) : .seconds(2))
+      try await Task.sleep(for: personReadsMessages ? .milliseconds(300) : .seconds(2))
       guard audience != .etcdctl, let text = try await describe(), !Task.isCancelled else { return }
-      if audience.hasPerson { announceWait(text) } else { inform(text) }
+      if personReadsMessages { announceWait(text) } else { inform(text) }
     }
     defer { notice.cancel() }
     return try await body()

@@ -47,7 +47,7 @@ package struct Invocation: Arguments, Sendable {
     divertedOutput: Console? = nil, etcd: any Etcd
   ) {
     command = parsed.command
-    words = parsed.words(from: viewpoint, withTimes: session.takesTimes)
+    words = parsed.words(from: viewpoint, withTimes: session.isTypedAtPrompt)
     wordsBeforeDashes = parsed.wordsBeforeDashes
     nesting = parsed.nesting
     redirection = parsed.redirection
@@ -98,7 +98,7 @@ package struct Invocation: Arguments, Sendable {
 
   /// The text after `|`, if the line was typed at the prompt and was not written for etcdctl.
   package var typedPipeline: String? {
-    guard let output = redirection?.output, output.sign.sign == .pipe, session.isAttended, audience.isPipe else {
+    guard let output = redirection?.output, output.sign.sign == .pipe, session.isTypedAtPrompt, audience.isPipe else {
       return nil
     }
     return output.line.text
@@ -131,7 +131,6 @@ package struct Invocation: Arguments, Sendable {
   }
 
   package var conventions: Conventions { session.conventions }
-  package var isAttended: Bool { session.isAttended }
 
   // Faster, non-generic overloads: across modules, the generic subscript looks up type metadata on every call.
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }

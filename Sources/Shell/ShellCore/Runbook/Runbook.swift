@@ -92,7 +92,7 @@ package struct Runbook: Sendable {
         expand: expanded
       )
       .verify(needsSameEndpoints: false)
-    } catch  where !session.isAttended {
+    } catch  where !session.isTypedAtPrompt {
       try session.warn(
         .syntax(
           "`export` does not change the connection, so etch still uses \(connected.node.name)",

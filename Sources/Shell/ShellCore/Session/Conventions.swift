@@ -34,13 +34,10 @@ package struct Conventions: Sendable {
 
   // MARK: A prompt, a script, or a single command
 
-  var asksQuestions: Bool { mode == .prompt }
   /// Whether long output goes to a pager. Outside the prompt, only that of `etch help` does.
   func pagesOutput(of command: Command) -> Bool {
     mode == .prompt || (mode == .oneShot && program == .etch && command.name == "help")
   }
-  /// Whether to suggest what to type next, which may cost further requests.
-  package var givesAdvice: Bool { mode == .prompt }
   /// Whether Ctrl-C ends only the current command, instead of the process.
   var survivesInterrupts: Bool { mode == .prompt }
   /// Whether the output of background programs is printed above the line being typed.

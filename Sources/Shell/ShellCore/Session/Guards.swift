@@ -85,7 +85,7 @@ package struct Guards {
 
   /// Rejects prompt-only flags and extra names outside the prompt. The parser accepts them everywhere.
   private func checkArgumentCount(of parsed: CommandTable.Parsed) throws(ShellError) {
-    if parsed.command.takesSeveralNames || !parsed.command.promptFlags.isEmpty, !session.isAttended {
+    if parsed.command.takesSeveralNames || !parsed.command.promptFlags.isEmpty, !session.isTypedAtPrompt {
       if parsed.words.count > parsed.command.maximumWords { throw parsed.tooManyArguments() }
       for flag in parsed.command.promptFlags where parsed.flags.isGiven(flag) {
         throw ShellError("unknown flag: --\(flag.name)", at: parsed.flags.word(of: flag))

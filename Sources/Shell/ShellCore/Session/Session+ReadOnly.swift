@@ -16,7 +16,7 @@ extension Session {
     if let context, context != connection.context {
       console.writeErrorLine(
         "the session is read-only, because this appears to be the cluster of the read-only context \(context)")
-    } else if wasReadOnly, !settings.isReadOnly, conventions.givesAdvice {
+    } else if wasReadOnly, !settings.isReadOnly, mode == .prompt {
       console.writeErrorLine("the session is no longer read-only")
     }
   }

@@ -13,7 +13,7 @@ extension Session {
     if let line = plainLine(statement) { return line }
     var variables = variables
     // At the prompt, `$NAME` is always expanded, even before the first `let`.
-    if conventions.asksQuestions, isAttended { variables.areInUse = true }
+    if isTypedAtPrompt { variables.areInUse = true }
     return Line(statement, table, settings, variables)
   }
 
@@ -44,7 +44,7 @@ extension Session {
   }
 
   func run(_ line: Line, on other: Console?) async throws {
-    if isAttended { beginUndoGroup(for: line) }
+    if isTypedAtPrompt { beginUndoGroup(for: line) }
     do {
       try await run(try review(line), on: other)
     } catch {
@@ -100,7 +100,7 @@ extension Session {
     var recorder: WriteRecorder?
     if mayWrite, conventions.keepsJournal, !effects.contains(.undoes) {
       recorder = WriteRecorder(
-        etcd, title: parsed.command.name, isReversible: !effects.contains(.administers), keepsValues: isAttended)
+        etcd, title: parsed.command.name, isReversible: !effects.contains(.administers), keepsValues: isTypedAtPrompt)
     }
     if let recorder { etcd = recorder }
     let invocation = Invocation(
@@ -127,7 +127,7 @@ extension Session {
 
     if let write = recorder?.write { record(write, of: parsed.command, effects) }
     // Save the values for `undo` before waiting for the pager, which may stay open beyond the next compaction.
-    let undoWarning = isAttended ? await savePreviousValues() : nil
+    let undoWarning = isTypedAtPrompt ? await savePreviousValues() : nil
     if let page { await page.end() }
     noteHiddenValues()
     if let undoWarning { console.writeErrorLine(undoWarning) }

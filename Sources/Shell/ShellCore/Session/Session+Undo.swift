@@ -23,16 +23,16 @@ extension Session {
   }
 
   /// What `undo` reverses: the last command in a script, and the last line at the prompt.
-  package var lastWrite: RecordedWrite? { withWriteLog { $0.journal }.last(wholeLine: isAttended) }
+  package var lastWrite: RecordedWrite? { withWriteLog { $0.journal }.last(wholeLine: isTypedAtPrompt) }
 
   /// The commands after the last write, which `undo` skips because they changed no keys.
   package var commandsAfterLastWrite: [String] {
-    guard isAttended, let lastWrite, lastWrite.mayHaveChangedKeys else { return [] }
+    guard isTypedAtPrompt, let lastWrite, lastWrite.mayHaveChangedKeys else { return [] }
     return withWriteLog { $0.journal }.skippedCommands
   }
 
   package func forget(undone write: RecordedWrite) {
-    withWriteLog { $0.journal }.removeLast(wholeLine: isAttended)
+    withWriteLog { $0.journal }.removeLast(wholeLine: isTypedAtPrompt)
     withWriteLog { $0.recordUndone(write) }
   }
 

@@ -276,21 +276,14 @@ package final class Session: Sendable {
   package var inputDepth: Int { state.withLock { $0.inputs.count } }
   package func pop() { _ = state.withLock { $0.inputs.removeLast() } }
 
-  /// True if a person has typed the line that runs.
-  package var isAttended: Bool { conventions.asksQuestions && input.person != nil }
-
-  /// True if a time can be typed in the place of a revision. Only the prompt records the times of revisions, and in a
-  /// script, `5m` is a key.
-  package var takesTimes: Bool { isAttended }
-
   /// True if unquoted wildcards in a key's name are expanded, and a trailing slash selects a directory.
   package var expandsPatterns: Bool {
-    let isAttended = isAttended
-    return state.withLock { (isAttended || $0.settings.expandsPatterns) && !$0.settings.isEtcdctlLine }
+    let isTypedAtPrompt = isTypedAtPrompt
+    return state.withLock { (isTypedAtPrompt || $0.settings.expandsPatterns) && !$0.settings.isEtcdctlLine }
   }
 
   /// True if reading a missing key is an error. It isn't for a script's `etcdctl …` lines, to match etcdctl.
-  package var failsOnMissingKey: Bool { conventions.failsOnMissingKey && (isAttended || !settings.isEtcdctlLine) }
+  package var failsOnMissingKey: Bool { conventions.failsOnMissingKey && (isTypedAtPrompt || !settings.isEtcdctlLine) }
 
   package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }
 
@@ -353,7 +346,7 @@ package final class Session: Sendable {
   }
 
   /// True if `member add` may turn the standalone node into an embedded cluster. Only a typed line can do that.
-  package var canGrow: Bool { node.growIntoCluster != nil && isAttended }
+  package var canGrow: Bool { node.growIntoCluster != nil && isTypedAtPrompt }
 
   /// Turns the standalone node into an embedded cluster of one. Background jobs keep running. If this throws, nothing
   /// has changed.

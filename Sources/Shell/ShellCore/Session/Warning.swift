@@ -127,9 +127,9 @@ extension Session {
   private func refuses(_ warning: Warning) -> Bool {
     switch warning.refusal {
     case .always: true
-    case .strictOrTyped: settings.isStrict || isAttended
+    case .strictOrTyped: settings.isStrict || isTypedAtPrompt
     case .strict: settings.isStrict
-    case .typed: isAttended
+    case .typed: isTypedAtPrompt
     case .never: false
     }
   }
@@ -137,7 +137,7 @@ extension Session {
   private func show(_ warning: Warning) {
     let problem = warning.problem
     if warning.repetition == .once, !script.recordShown(problem) { return }
-    if warning.repetition == .limited, !isAttended {
+    if warning.repetition == .limited, !isTypedAtPrompt {
       script[\.warningCount] += 1
       let count = script[\.warningCount]
       if count == Self.warningLimit + 1 {

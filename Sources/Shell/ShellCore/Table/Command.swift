@@ -117,7 +117,9 @@ package final class Command: Sendable {
     var run = body
     if let loss {
       run = { invocation in
-        if invocation.asks, let question = try await loss(invocation) { try await invocation.confirm(question) }
+        if invocation.asksForConfirmation, let question = try await loss(invocation) {
+          try await invocation.confirm(question)
+        }
         try await body(invocation)
       }
     }

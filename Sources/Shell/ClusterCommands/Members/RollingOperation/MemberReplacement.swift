@@ -316,7 +316,7 @@ struct MemberReplacement {
   private func showStartSettings(of new: Member, in cluster: Observation) {
     let steps = MemberRejoin(name: name, invocation: invocation).steps(for: new, in: cluster)
     // Scripts read etcdctl's four settings. A person needs only the complete list in the steps.
-    if steps.isEmpty || invocation.audience != .person || invocation.format != .simple {
+    if steps.isEmpty || !invocation.personReadsResults || invocation.format != .simple {
       reportSettings(of: new, in: cluster)
     }
     if steps.isEmpty { return }
