@@ -32,6 +32,7 @@ struct EmbeddedBoot {
       return node
     } catch {
       ports.removeTemporaryFiles()
+      // If the user tried to open a data directory that is in use, suggest other ways to reach its keys.
       if case .copy = start { throw error }
       guard let error = error as? EtcdError, error.code == .failedPrecondition else { throw error }
       throw start.directory.map(error.explainingUse) ?? error
@@ -45,10 +46,10 @@ struct EmbeddedBoot {
       return try await cluster(of: nil, in: folder)
     case .directory(let folder):
       try Self.rejectMemberSubdirectory(folder)
-      return try await single(in: folder)
-    case .empty: return try await single(in: nil)
+      return try await singleNode(in: folder)
+    case .empty: return try await singleNode(in: nil)
     // A node that listens for clients can't grow into a cluster, because their connections can't be transferred.
-    case .growing: return try await ports.urlsOfSingleNode().isEmpty ? growingNode() : single(in: nil)
+    case .growing: return try await ports.urlsOfSingleNode().isEmpty ? growingNode() : singleNode(in: nil)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
       let backup: Backup
@@ -63,13 +64,16 @@ struct EmbeddedBoot {
 
   private func copy(of backup: Backup, in folder: String?, nodeCount: Int?) async throws -> LocalNodes.Node {
     var node =
-      if nodeCount == nil { try await single(in: folder, copying: backup) } else {
+      if nodeCount == nil {
+        try await singleNode(in: folder, copying: backup)
+      } else {
         try await cluster(of: nodeCount, in: folder, copying: backup)
       }
     if !backup.notes.isEmpty { node.notice = backup.notes.joined(separator: "\n") }
     return node
   }
 
+  /// Replays a WAL, on top of a backup if there is one, and starts nodes with the recovered data.
   private func replay(
     _ options: ReplayOptions, onto source: BackupSource, in folder: String?, nodeCount: Int?
   ) async throws -> LocalNodes.Node {
@@ -81,7 +85,7 @@ struct EmbeddedBoot {
     return node
   }
 
-  private func single(in folder: String?, copying backup: Backup? = nil) async throws -> LocalNodes.Node {
+  private func singleNode(in folder: String?, copying backup: Backup? = nil) async throws -> LocalNodes.Node {
     let urls = try ports.urlsOfSingleNode()
     let configuration = ports.nodeConfiguration.embedded(in: folder, clientURLs: urls)
     let booted: EtcdNode
@@ -94,7 +98,7 @@ struct EmbeddedBoot {
       booted = try EtcdNode.boot(configuration)
       keepUntilExit(booted)
     }
-    var node = try await opened(booted, at: urls)
+    var node = try await serve(booted, at: urls)
     node.notice = booted.brokenLogCopy.map {
       "removed an incomplete write from the end of the WAL; the removed part is saved in \($0)"
     }
@@ -102,6 +106,7 @@ struct EmbeddedBoot {
     return node
   }
 
+  /// Starts a standalone in-memory node that can later become the first member of a cluster.
   private func growingNode() throws -> LocalNodes.Node {
     let growing = GrowingNode(try EtcdNode.boot(ports.nodeConfiguration.embedded(in: nil, clientURLs: [])))
     keepUntilExit(growing)
@@ -120,7 +125,7 @@ struct EmbeddedBoot {
   private func keepUntilExit(_ node: AnyObject) { _ = Unmanaged.passRetained(node) }
 
   /// Opens ports for other clients, and closes the node if that fails.
-  private func opened(_ node: EtcdNode, at urls: [String]) async throws -> LocalNodes.Node {
+  private func serve(_ node: EtcdNode, at urls: [String]) async throws -> LocalNodes.Node {
     if urls.isEmpty { return LocalNodes.Node(node) }
     do {
       let open = try await ports.open(at: urls, for: node)
@@ -182,9 +187,11 @@ extension EtcdError {
   fileprivate func explainingUse(of folder: String) -> EtcdError {
     // The nodes of a cluster have a subdirectory each.
     let candidates = [folder] + ((try? PosixDisk().list(folder)) ?? []).map { "\(folder)/\($0)" }
-    let used = candidates.compactMap { path in DataDirectoryUser(of: path).map { (path: path, urls: $0.clientURLs) } }
-    guard let path = used.first?.path else { return self }
-    let endpoints = used.flatMap(\.urls).joined(separator: ",")
+    let directoriesInUse = candidates.compactMap { path in
+      DataDirectoryUser(of: path).map { (path: path, urls: $0.clientURLs) }
+    }
+    guard let path = directoriesInUse.first?.path else { return self }
+    let endpoints = directoriesInUse.flatMap(\.urls).joined(separator: ",")
     if endpoints.isEmpty {
       return explained(
         remedy: "if that process accepts clients, connect to it with --endpoints; otherwise open a copy of its keys",

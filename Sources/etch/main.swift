@@ -31,7 +31,7 @@ while let text = entry.pointee {
   entry += 1
 }
 
-// Runs a server without creating a shell.
+// Run a server instead of the shell for `etch serve`, or if the program is installed under the name `etcd`.
 let words = arguments.map { String(decoding: $0, as: UTF8.self) }
 let isEtcd = words.first?.split(separator: "/").last == "etcd"
 if isEtcd || words.dropFirst().first == "serve" {

@@ -36,6 +36,7 @@ extension Diagnosis {
     while let finding = remaining.popFirst() {
       let similar = remaining.prefix(while: finding.canBeGrouped(with:))
       remaining = remaining.dropFirst(similar.count)
+      // One line may stand for several findings: all with the same shared text, or a run that differs only by member.
       var text = finding.text
       if let sharedText = finding.sharedText {
         text = sharedText
@@ -63,7 +64,8 @@ extension Diagnosis {
 
   private var headline: String {
     // Scripts compare this line of `status`, so only `health` adds the number of warnings.
-    guard verdict == .healthy, observation.window != nil else { return verdict.sentence }
+    let isHealthCommand = observation.window != nil
+    guard verdict == .healthy, isHealthCommand else { return verdict.sentence }
     switch findings.count(where: { $0.severity == .warning }) {
     case 0: return verdict.sentence
     case 1: return "\(verdict.sentence), with a warning"

@@ -86,17 +86,19 @@ package struct Diagnosis: Sendable {
     self.omissions = omissions
   }
 
+  /// Drops the findings that another finding explains, or that would mislead.
   private static func removingEffects(from findings: [Finding], _ observation: Observation) -> [Finding] {
     let causes = findings.filter { $0.severity >= .degraded }
     let hasDelays =
       causes.contains { $0.code == .slowAnswers } || observation.reached.contains(where: causes.explainDelays)
     let hasLongWaits = findings.contains { $0.code == .longWaits }
+    // A cluster-wide `staleEndpoint` finding says that the cluster seems to have shrunk to one member.
     let hasLostMembers = findings.contains { $0.code == .staleEndpoint && $0.member == nil }
     let hasProblems = findings.contains { $0.code != .recentStart }
     return findings.filter { finding in
       // On its own, a recent start is usually a rolling restart.
       if finding.code == .recentStart { return hasProblems }
-      // etcd counts a read that waited for other members as a slow request.
+      // Delays explain slow requests, because etcd counts a read that waited for other members as slow.
       if hasDelays, finding.code == .slowRequests { return false }
       if hasLongWaits, finding.code == .slowRequests, finding.severity == .note { return false }
       // The advice to omit an endpoint would hide that its member is missing.

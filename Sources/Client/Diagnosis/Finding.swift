@@ -51,9 +51,9 @@ package struct Finding: Sendable, Equatable {
   package var member: String?
   /// The member's ID, which safety checks prefer because names need not be unique; nil if only the name is known.
   private var memberID: UInt64?
-  package let text: String
+  package let text: String  // The wording that reports show.
   /// The wording that `cluster-health` uses when it fails with this finding. Scripts may match it, so it must stay
-  /// stable. Reports show ``text``, which is the same unless the initializer is given a `plainly` argument.
+  /// stable. It equals ``text`` unless the initializer's `plainly` argument supplies a clearer text.
   package let message: String
   /// Supporting lines, such as log excerpts, that a report prints below the text.
   package var evidence: [String] = []

@@ -14,7 +14,7 @@ package struct Notices {
     var member: String?
   }
 
-  /// The findings that are announced, each with the notice for its resolution.
+  /// The findings that are announced, each with its resolution notice. A bare predicate follows the member's name.
   private static let resolutions: [Finding.Code: String] = [
     .noSpaceAlarm: "the NOSPACE alarm was cleared: writes are accepted again",
     .corruptAlarm: "the CORRUPT alarm was cleared",
@@ -64,7 +64,7 @@ package struct Notices {
         downSince[probe.endpoint] = probe.time
         let reason = probe.failure?.reason ?? "a different member is now using this address"
         var notice = "\(probe.endpoint) is not responding: \(reason)"
-        // If the session has never worked, its settings may be wrong.
+        // Add the remedy if the session has never worked, because its settings may be wrong.
         if !hasAnyMemberResponded, let remedy = probe.failure?.remedy { notice += "\n  remedy: \(remedy)" }
         sentences.append(notice)
       } else if condition.isRunning, let since = downSince.removeValue(forKey: probe.endpoint) {
@@ -124,11 +124,11 @@ package struct Notices {
     var notices: [String] = []
     var current: Set<Subject> = []
     for finding in diagnosis.findings where Self.resolutions[finding.code] != nil {
-      let isAboutDatabase = finding.code.has(.clusterWide)
-      let subject = Subject(code: finding.code, member: isAboutDatabase ? nil : finding.member)
+      let isClusterWide = finding.code.has(.clusterWide)
+      let subject = Subject(code: finding.code, member: isClusterWide ? nil : finding.member)
       current.insert(subject)
       // Other findings must last for two polls: a member that has just started also has no leader, for example.
-      let isConfirmed = isAboutDatabase || previousSubjects.contains(subject)
+      let isConfirmed = isClusterWide || previousSubjects.contains(subject)
       guard isConfirmed, !announced.contains(subject) else { continue }
       if isFreeingSpace, [.noSpaceAlarm, .quota].contains(finding.code) { continue }
       announced.append(subject)
@@ -147,7 +147,7 @@ package struct Notices {
 
   private static func resolutionNotice(for subject: Subject, _ observation: Observation) -> String? {
     guard let resolution = resolutions[subject.code] else { return nil }
-    // A finding also disappears when the problem gets worse, which has its own notice.
+    // Say nothing if the finding is gone only because things got worse: an alarm was raised, or the member failed.
     if subject.code == .quota, observation.isRaised(.nospace) { return nil }
     if observation.probes.contains(where: { $0.name == subject.member && observation.condition(of: $0) != .serving }) {
       return nil

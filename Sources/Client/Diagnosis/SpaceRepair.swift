@@ -78,13 +78,13 @@ package struct SpaceRepair: Sendable {
     let obstacle = diagnosis.findings.first { finding in
       switch finding.code {
       case .noSpaceAlarm: false
-      case .notPermitted, .onlyLearner: true
+      case .notPermitted, .onlyLearner: true  // The cluster could not be checked.
       default: finding.severity == .unhealthy
       }
     }
     guard let obstacle else { return }
     if obstacle.commands.isEmpty, let remedy = obstacle.remedy { throw refusal(cause: obstacle.text, remedy: remedy) }
-    throw refusal(cause: obstacle.text)
+    throw refusal(cause: obstacle.text)  // Refers to `status`, which shows a remedy together with its commands.
   }
 
   private static func refusal(cause: String, remedy: String = "see `status` for details") -> EtcdError {

@@ -22,21 +22,21 @@ final class Authenticator: Sendable {
   }
 
   let user: RemoteEtcd.User?
-  private let userIsIgnored: @Sendable () -> Void
+  private let onAuthDisabled: @Sendable () -> Void
   private let requiresLeader: @Sendable () -> Bool
   private let metadataWithoutUser: Metadata
   private let state = Mutex(State())
 
   /// - Parameters:
   ///   - token: a token that was issued elsewhere; used if there is no user.
-  ///   - userIsIgnored: called if authentication is disabled.
+  ///   - onAuthDisabled: called if authentication is disabled.
   ///   - requiresLeader: whether a member without a leader has to refuse at once, because there are others to ask.
   init(
-    _ user: RemoteEtcd.User?, token: String? = nil, userIsIgnored: @escaping @Sendable () -> Void,
+    _ user: RemoteEtcd.User?, token: String? = nil, onAuthDisabled: @escaping @Sendable () -> Void,
     requiresLeader: @escaping @Sendable () -> Bool
   ) {
     self.user = user
-    self.userIsIgnored = userIsIgnored
+    self.onAuthDisabled = onAuthDisabled
     self.requiresLeader = requiresLeader
     metadataWithoutUser = token.map { [("token", $0)] } ?? []
   }
@@ -73,7 +73,7 @@ final class Authenticator: Sendable {
       fields = .success([("token", try await requestToken(user, over: live, timeout))])
     } catch  where error.is(.authNotEnabled) {
       // Like etcd's own client, ignore the user if authentication is disabled.
-      userIsIgnored()
+      onAuthDisabled()
       fields = .success([])
     } catch {
       fields = .failure(error)
@@ -102,8 +102,7 @@ final class Authenticator: Sendable {
     do throws(GRPCStatus) {
       answer = try await live.connection.unary(
         path: RPCs.authenticate.path, metadata: requiresLeader() ? RemoteEtcd.requireLeaderMetadata : [],
-        message: message,
-        timeout: timeout)
+        message: message, timeout: timeout)
     } catch {
       throw EtcdError(
         error,

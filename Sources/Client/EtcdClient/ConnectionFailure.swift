@@ -91,6 +91,7 @@ extension ConnectionFailure {
     case .tlsFailed(let refusal as CertificateRefusal, _):
       self.init(cause: refusal.cause, remedy: refusal.remedy, kind: .certificate)
     case .tlsFailed(let error, peerCertificate: .some) where "\(error)".contains("ALERT"):
+      // An alert after the server's certificate means that the server has rejected this client.
       self.init(refusedWith: tls)
       kind = .certificate
     case .tlsFailed(let error as IOError, _):
@@ -107,7 +108,8 @@ extension ConnectionFailure {
         remedy:
           "if this is a forwarded port, check that etcd is running at the other end; otherwise \(Remedy.clientURL)")
     case .notHTTP2(let firstBytes):
-      let text = String(decoding: firstBytes.readableBytesView.prefix { !"\r\n".utf8.contains($0) }, as: UTF8.self)
+      let firstLine = firstBytes.readableBytesView.prefix { !"\r\n".utf8.contains($0) }
+      let text = String(decoding: firstLine, as: UTF8.self)
       self.init(
         cause: text.hasPrefix("HTTP/1")
           ? """

@@ -25,7 +25,7 @@ final class Connector: Sendable {
     let waitPolicy: WaitPolicy
     var timer: Scheduled<Void>?
     /// Reports a long wait to the observer.
-    var report: Scheduled<Void>?
+    var reportTimer: Scheduled<Void>?
   }
 
   private struct State {
@@ -37,7 +37,7 @@ final class Connector: Sendable {
     var attempts: [Int: Task<Void, Never>] = [:]
     var histories: [Int: DialHistory] = [:]
     var waiters: [UInt64: Waiter] = [:]
-    var nextWaiter: UInt64 = 0
+    var lastWaiterID: UInt64 = 0
     var retryTimer: Scheduled<Void>?
     var hasConnected = false
     var hasReportedWait = false
@@ -53,7 +53,7 @@ final class Connector: Sendable {
     }
   }
 
-  let given: [Endpoint]
+  let given: [Endpoint]  // The endpoints that the user specified.
   let failoverEndpoints: FailoverEndpoints?
   private let dialer: MemberDialer
   private let waitObserver: RemoteEtcd.WaitObserver?
@@ -96,8 +96,8 @@ final class Connector: Sendable {
   ) async throws(EtcdError) -> Live {
     if let live { return live }
     let id = state.withLock { state in
-      state.nextWaiter += 1
-      return state.nextWaiter
+      state.lastWaiterID += 1
+      return state.lastWaiterID
     }
     let result = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
@@ -151,7 +151,7 @@ final class Connector: Sendable {
     }
     live?.connection.close(graceful: false)
     for attempt in attempts.values { attempt.cancel() }
-    for waiter in waiters.values { answer(waiter, .failure(.closedLocally)) }
+    for waiter in waiters.values { resume(waiter, .failure(.closedLocally)) }
   }
 
   // MARK: Waiters
@@ -186,7 +186,9 @@ final class Connector: Sendable {
       if let waitObserver {
         let mayWaitLongEnough = if let deadline { deadline - now > waitObserver.reportDelay } else { true }
         if mayWaitLongEnough {
-          waiter.report = dialer.loop.scheduleTask(in: TimeAmount(waitObserver.reportDelay)) { self.reportWait(of: id) }
+          waiter.reportTimer = dialer.loop.scheduleTask(in: TimeAmount(waitObserver.reportDelay)) {
+            self.reportWait(of: id)
+          }
         }
       }
       state.waiters[id] = waiter
@@ -198,7 +200,7 @@ final class Connector: Sendable {
   }
 
   private func failWaiter(_ id: UInt64, with error: EtcdError) {
-    if let waiter = state.withLock({ $0.waiters.removeValue(forKey: id) }) { answer(waiter, .failure(error)) }
+    if let waiter = state.withLock({ $0.waiters.removeValue(forKey: id) }) { resume(waiter, .failure(error)) }
   }
 
   private func timeOut(_ id: UInt64) {
@@ -215,9 +217,9 @@ final class Connector: Sendable {
     if let failures { waitObserver?.report(combined(failures)) }
   }
 
-  private func answer(_ waiter: Waiter, _ result: Result<Live, EtcdError>) {
+  private func resume(_ waiter: Waiter, _ result: Result<Live, EtcdError>) {
     waiter.timer?.cancel()
-    waiter.report?.cancel()
+    waiter.reportTimer?.cancel()
     waiter.continuation.resume(returning: result)
   }
 
@@ -240,12 +242,12 @@ final class Connector: Sendable {
       guard !state.isClosed else { return }
       state.retryTimer = dialer.loop.scheduleTask(in: delay) { [weak self] in
         guard let self else { return }
-        self.perform(
-          self.state.withLock { state in
-            guard state.waiters.isEmpty else { return state.balancer.wake(at: .now) }
-            state.balancer.pause()
-            return []
-          })
+        let steps: [EndpointBalancer.Step] = self.state.withLock { state in
+          if !state.waiters.isEmpty { return state.balancer.wake(at: .now) }
+          state.balancer.pause()
+          return []
+        }
+        self.perform(steps)
       }
     }
   }
@@ -278,8 +280,9 @@ final class Connector: Sendable {
     }
   }
 
+  /// Hands the first connection to the waiters and cancels the other attempts. A later connection is closed.
   private func connected(_ live: Live) {
-    let won: (waiters: [Waiter], losers: [Task<Void, Never>], endsReportedWait: Bool)? = state.withLock { state in
+    let race: (waiters: [Waiter], losers: [Task<Void, Never>], endsReportedWait: Bool)? = state.withLock { state in
       guard !state.isClosed, state.live == nil else { return nil }
       defer {
         state.hasReportedWait = false
@@ -295,10 +298,10 @@ final class Connector: Sendable {
       state.retryTimer?.cancel()
       return (Array(state.waiters.values), Array(state.attempts.values), state.hasReportedWait)
     }
-    guard let won else { return live.connection.close(graceful: true) }
-    if won.endsReportedWait { waitObserver?.report(nil) }
-    for loser in won.losers { loser.cancel() }
-    for waiter in won.waiters { answer(waiter, .success(live)) }
+    guard let race else { return live.connection.close(graceful: true) }
+    if race.endsReportedWait { waitObserver?.report(nil) }
+    for loser in race.losers { loser.cancel() }
+    for waiter in race.waiters { resume(waiter, .success(live)) }
   }
 
   private func failed(_ index: Int, _ failure: ConnectionFailure) {
@@ -323,7 +326,7 @@ final class Connector: Sendable {
     }
     guard !oneRoundWaiters.isEmpty else { return }
     let error = combined(failures)
-    for waiter in oneRoundWaiters { answer(waiter, .failure(error)) }
+    for waiter in oneRoundWaiters { resume(waiter, .failure(error)) }
   }
 
   private func combined(_ failures: [Int: ConnectionFailure]) -> EtcdError {

@@ -9,7 +9,7 @@ struct DialHistory {
 
   mutating func dialled(timeoutFailure: ConnectionFailure) {
     self.timeoutFailure = timeoutFailure
-    if lastFailure?.reason.kind == .refused { lastFailure = nil }
+    if lastFailure?.reason.kind == .refused { lastFailure = nil }  // The port accepts connections now.
   }
 
   mutating func failed(_ reason: ConnectionFailure, at time: ContinuousClock.Instant) {

@@ -52,11 +52,8 @@ struct Endpoint: Sendable, Hashable {
   private static func split(_ text: String) -> (scheme: String?, rest: Substring) {
     if let colon = text.utf8.firstIndex(of: UInt8(ascii: ":")) {
       let scheme = text[..<colon].lowercased()
-      var rest = text[text.index(after: colon)...]
-      if rest.hasPrefix("//") {
-        rest = rest.dropFirst(2)
-        return (scheme, rest)
-      }
+      let rest = text[text.index(after: colon)...]
+      if rest.hasPrefix("//") { return (scheme, rest.dropFirst(2)) }
       if scheme == "unix" || scheme == "unixs" { return (scheme, rest) }
     }
     return (nil, text[...])
@@ -64,7 +61,7 @@ struct Endpoint: Sendable, Hashable {
 
   private static func hostAndPort(_ authority: Substring, of text: String) throws(EtcdError) -> NetworkAddress {
     var host = authority
-    var port = ""[...]
+    var port: Substring = ""  // Includes the leading colon.
     if authority.hasPrefix("[") {
       guard let close = authority.firstIndex(of: "]") else {
         throw invalid(text, "the IPv6 address has no closing ']'")
@@ -91,15 +88,17 @@ struct Endpoint: Sendable, Hashable {
 
   private static func invalid(_ text: String, _ cause: String) -> EtcdError {
     let rest = split(text).rest
+    // Mask the password in `USER:PASSWORD@HOST`, whatever made the endpoint invalid.
     if let colon = rest.firstIndex(of: ":"), let at = rest[colon...].lastIndex(of: "@") {
       return EtcdError(
         .invalidArgument, "'\(text[...colon])***\(text[at...])' is not a valid endpoint",
         cause: "an endpoint can't contain a user name and password", remedy: "pass the credentials with --user")
     }
     if text.hasPrefix("ssh://") {
+      let destination = rest.contains(":") ? text : String(rest)  // Only the URL form can include a port.
       return EtcdError(
         .invalidArgument, "'\(text)' is not a valid endpoint", cause: cause,
-        remedy: "to connect through SSH, use `--ssh \(rest.contains(":") ? text : String(rest)) --local`")
+        remedy: "to connect through SSH, use `--ssh \(destination) --local`")
     }
     return EtcdError(
       .invalidArgument, "'\(text)' is not a valid endpoint", cause: cause,

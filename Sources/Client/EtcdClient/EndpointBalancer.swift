@@ -86,7 +86,7 @@ struct EndpointBalancer: Sendable {
     backOff(endpoint, at: now)
     guard case .racing = phase else { return [] }
     if let next = tryNext(at: now) { return next }
-    return isConnecting ? [.wake(at: soonest())] : endRound(at: now)
+    return isConnecting ? [.wake(at: earliestBackoffEnd())] : endRound(at: now)
   }
 
   /// Call this at the time of a `wake` step.
@@ -97,7 +97,7 @@ struct EndpointBalancer: Sendable {
     // A silent endpoint takes long to fail. Meanwhile, try those again that have failed.
     queue = states.indices.filter { if case .backingOff(let until) = states[$0] { until <= now } else { false } }
     if let next = tryNext(at: now) { return next }
-    return isBackingOff ? [.wake(at: soonest())] : []
+    return isBackingOff ? [.wake(at: earliestBackoffEnd())] : []
   }
 
   private var isConnecting: Bool { states.contains { if case .connecting = $0 { true } else { false } } }
@@ -126,7 +126,7 @@ struct EndpointBalancer: Sendable {
     let order = states.indices.map { (first + $0) % states.count }
     let ready = order.filter { isReady($0, at: now) }
     // If all of them are backing off, there is nothing to do but wait.
-    guard !ready.isEmpty else { return [.wake(at: soonest())] }
+    guard !ready.isEmpty else { return [.wake(at: earliestBackoffEnd())] }
     queue = ready
     return tryNext(at: now) ?? []
   }
@@ -140,7 +140,7 @@ struct EndpointBalancer: Sendable {
 
   private mutating func endRound(at now: Instant) -> [Step] {
     first = 0
-    return [.wake(at: soonest()), .allFailed]
+    return [.wake(at: earliestBackoffEnd()), .allFailed]
   }
 
   private func isReady(_ endpoint: Int, at now: Instant) -> Bool {
@@ -148,7 +148,8 @@ struct EndpointBalancer: Sendable {
     return true
   }
 
-  private func soonest() -> Instant {
+  /// - Precondition: at least one endpoint is backing off.
+  private func earliestBackoffEnd() -> Instant {
     states.compactMap { if case .backingOff(let until) = $0 { until } else { nil } }.min()!
   }
 }

@@ -97,7 +97,7 @@ extension EtcdError {
   }
 
   private func explained(_ facts: CallFacts) -> EtcdError {
-    // gRPC refuses very large requests before etcd can.
+    // gRPC refuses very large requests before etcd can, so look up the explanation of etcd's own error for them.
     let key = message.hasPrefix("grpc: received message larger than max") ? EtcdError.requestTooLarge.message : message
     if self.is(.invalidAuthToken), facts.user == nil {
       return explained(
@@ -155,9 +155,7 @@ extension EtcdError {
 
   private static let explanations: [String: (cause: String, remedy: String)] = [
     streamWithOrder.message: ("streamed results are always sorted by key", "omit --stream"),
-    streamWithFilter.message: (
-      "streamed results can't be filtered by revision", "omit --stream"
-    ),
+    streamWithFilter.message: ("streamed results can't be filtered by revision", "omit --stream"),
     noLeader.message: (
       "the member responds, but its cluster has no leader: too few members are up and connected",
       quorumRemedy
@@ -249,7 +247,7 @@ extension CallFacts {
     isWrite ? "check whether the write was applied before retrying; \(remedy)" : remedy
   }
 
-  /// Whether repeating the call could do harm.
+  /// Whether repeating the call could do harm. Calls of the Maintenance service, such as Defragment, are repeatable.
   var isWrite: Bool { method.effect == .writes && method.service != RPCs.defragment.method.service }
 }
 

@@ -36,10 +36,11 @@ package struct KnownCluster: Sendable {
   mutating func learn(_ members: [Member], from member: UInt64, at trusted: Endpoint?) {
     self.members = members.filter { !$0.isProxy }
     source = self.members.first { $0.id == member }
-    if let trusted { memberIDsByEndpoint[trusted] = member }
-    if let trusted, let source, source.clientUrls.contains(where: { (try? Endpoint($0))?.address == trusted.address }) {
-      trustsAll = true
-    }
+    guard let trusted else { return }
+    memberIDsByEndpoint[trusted] = member
+    guard let source else { return }
+    let wasReachedAtAdvertisedURL = source.clientUrls.contains { (try? Endpoint($0))?.address == trusted.address }
+    if wasReachedAtAdvertisedURL { trustsAll = true }
   }
 
   /// The member that last responded at a trusted endpoint, which need not be an address that it advertises.

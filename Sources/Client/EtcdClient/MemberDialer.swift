@@ -65,7 +65,7 @@ final class MemberDialer: Sendable {
     let connection = try await dialer.connect(to: endpoint, whenDialled: progress)
     if isGiven(endpoint) { return connection }
     progress(.unresponsive)
-    // A busy member may take long. The calls that wait for this connection have their own deadlines.
+    // Allow a busy member plenty of time, since the calls that wait for this connection have their own deadlines.
     let server = ServerIdentity(endpoint: endpoint, connection: connection, dialer: dialer, timeout: .seconds(600))
     do throws(ConnectionFailure) {
       let candidates = if let cluster { [Listing(cluster: cluster)] } else { allListings }
@@ -125,6 +125,7 @@ final class MemberDialer: Sendable {
     _ server: ServerIdentity, among candidates: [Listing]
   ) async throws(ConnectionFailure) -> (memberID: UInt64, matches: [Listing]) {
     guard let header = try await server.header() else {
+      // A learner may return no header, so look for a learner's ID in the server's metrics.
       let learners = candidates.flatMap(\.cluster.members).filter(\.isLearner)
       guard let learner = await server.memberInMetrics(among: learners) else {
         throw .unidentified(at: server.endpoint)
@@ -133,7 +134,7 @@ final class MemberDialer: Sendable {
     }
     let matches = candidates.filter { $0.cluster.isMember(header) }
     if !matches.isEmpty { return (header.memberID, matches) }
-    // etcd's gRPC proxy lists no IDs, but passes on those of the cluster behind it.
+    // An empty listing comes from etcd's gRPC proxy. Compare with the cluster ID that it passes on in other responses.
     for listing in candidates where listing.cluster.members.isEmpty {
       if try await listing.source?.header()?.clusterID == header.clusterID { return (header.memberID, [listing]) }
     }
@@ -148,8 +149,8 @@ final class MemberDialer: Sendable {
     // A member that is behind or cut off is never in sync. In that case, check that the source responds at its own
     // advertised address, which shows that the advertised addresses lead to the right servers from this machine.
     for url in listing.cluster.source?.clientUrls ?? [] where !isProven && url != server.endpoint.text {
-      guard let own = try? Endpoint(url) else { continue }
-      isProven = await examine(own) { await $0.isInSync(with: source) }
+      guard let advertised = try? Endpoint(url) else { continue }
+      isProven = await examine(advertised) { await $0.isInSync(with: source) }
     }
     guard isProven else { return false }
     listings.withLock { listings in

@@ -25,7 +25,7 @@ struct PageRequest {
   ///
   /// The dial timeout limits both the time for connecting and each pause in the response.
   func answer() async throws -> PageResponse {
-    let target = try dialer.tls.target(for: endpoint, over: .one)
+    let target = try dialer.tls.target(for: endpoint, over: .one)  // HTTP/1 rather than gRPC's HTTP/2.
     let head = HTTPRequestHead(
       version: .http1_0, method: .GET, uri: path,
       headers: ["Host": endpoint.authority, "Accept": "text/plain", "Accept-Encoding": "gzip"])
@@ -94,7 +94,7 @@ struct PageRequest {
 
     func handlerRemoved(context: ChannelHandlerContext) {
       timer?.cancel()
-      promise.fail(malformedResponse)
+      promise.fail(malformedResponse)  // Has no effect if the response was complete.
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {

@@ -28,7 +28,7 @@ struct ProxyRules: Sendable {
   func proxy(for address: NetworkAddress) throws(EtcdError) -> HTTPProxy? {
     guard let url, case .host(let host, let port) = address else { return nil }
     let name = host.lowercased()
-    if name == "localhost" || Self.isIn("127.0.0.0/8", name) || Self.isIn("::1/128", name) { return nil }
+    if name == "localhost" || Self.isHost(name, in: "127.0.0.0/8") || Self.isHost(name, in: "::1/128") { return nil }
     if exceptions.contains(where: { Self.exception($0, covers: name, port) }) { return nil }
     guard let proxy = Self.proxy(at: url) else {
       // Don't quote the value in the error, because any part of it may be a password.
@@ -58,10 +58,11 @@ struct ProxyRules: Sendable {
 
   private static func exception(_ entry: String, covers host: String, _ port: Int) -> Bool {
     if entry == "*" { return true }
-    if entry.contains("/") { return isIn(entry, host) }
+    if entry.contains("/") { return isHost(host, in: entry) }
     var name = entry
     if NetworkAddress.bytes(ofIP: entry) == nil, let colon = entry.lastIndex(of: ":") {
-      guard [":", ":\(port)"].contains(entry[colon...]) else { return false }
+      let entryPort = entry[colon...].dropFirst()
+      guard entryPort.isEmpty || entryPort == String(port) else { return false }
       name = entry[..<colon].filter { $0 != "[" && $0 != "]" }
     }
     if let address = NetworkAddress.bytes(ofIP: host) { return address == NetworkAddress.bytes(ofIP: name) }
@@ -71,7 +72,7 @@ struct ProxyRules: Sendable {
   }
 
   /// True if a host is an address of a network such as `10.0.0.0/8`.
-  private static func isIn(_ network: String, _ host: String) -> Bool {
+  private static func isHost(_ host: String, in network: String) -> Bool {
     let parts = network.split(separator: "/")
     guard parts.count == 2, let prefix = NetworkAddress.bytes(ofIP: String(parts[0])), let length = Int(parts[1]),
       (0...prefix.count * 8).contains(length), let address = NetworkAddress.bytes(ofIP: host),

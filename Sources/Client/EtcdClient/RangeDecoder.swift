@@ -14,7 +14,7 @@ struct RangeDecoder {
   /// True for `RangeStream`, each of whose messages has a `RangeResponse` in a field.
   private let isNested: Bool
   private var bytes = ByteBuffer()
-  /// The bytes that are left of the present `RangeResponse`.
+  /// The bytes that are left of the current `RangeResponse`. Without nesting, it has no limit but the end of the input.
   private var remaining: Int
   private var response = RangeResponse()
 

@@ -8,21 +8,22 @@ extension RemoteEtcd {
   public func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response {
-    let single = try endpoint.map(connector(at:))
+    let pinned = try endpoint.map(connector(at:))
     let message = request.encoded()
     let size = request.responseSize
-    let answer = try await attempt(rpc.method, at: single, needsLeader: !request.isServedLocally) {
-      (live, metadata, left) async throws(GRPCStatus) -> ByteBuffer in
+    let answer = try await attempt(rpc.method, at: pinned, needsLeader: !request.isServedLocally) {
+      (live, metadata, timeLeft) async throws(GRPCStatus) -> ByteBuffer in
       if CommandTimeout.excludesUpload {
-        return try await live.connection.upload(path: rpc.path, metadata: metadata, message: message, timeout: left)
+        return try await live.connection.upload(path: rpc.path, metadata: metadata, message: message, timeout: timeLeft)
       }
       return try await live.connection.unary(
-        path: rpc.path, metadata: metadata, message: message, timeout: left, expecting: size)
+        path: rpc.path, metadata: metadata, message: message, timeout: timeLeft, expecting: size)
     }
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
     if let list = MemberList(in: response) {
-      if single == nil { connector.failoverEndpoints?.learn(list, at: answer.live.endpoint) }
-      if single == nil || connector.given.contains(answer.live.endpoint) { memberDialer.learn(list, over: answer.live) }
+      // Ignore the list from an endpoint that the caller chose, unless the user configured that endpoint too.
+      if pinned == nil { connector.failoverEndpoints?.learn(list, at: answer.live.endpoint) }
+      if pinned == nil || connector.given.contains(answer.live.endpoint) { memberDialer.learn(list, over: answer.live) }
     }
     return response
   }
@@ -39,18 +40,18 @@ extension RemoteEtcd {
   /// Runs `body` until it succeeds or may no longer be retried, connecting and logging in as needed.
   ///
   /// - Parameters:
-  ///   - single: the connector of a specific endpoint; nil for any.
+  ///   - pinned: the connector of a specific endpoint; nil for any.
   ///   - needsLeader: whether a member without a leader can't answer.
   ///   - fallback: a connection that still serves an open stream. The first attempt uses it if there is no current one.
   func attempt<Result>(
-    _ method: EtcdMethod, at single: Connector? = nil, needsLeader: @autoclosure () -> Bool = false,
+    _ method: EtcdMethod, at pinned: Connector? = nil, needsLeader: @autoclosure () -> Bool = false,
     fallback: Connector.Live? = nil, _ body: Attempt<Result>
   ) async throws(EtcdError) -> (result: Result, live: Connector.Live) {
-    if let single, memberDialer.needsMemberList(for: single.given[0]) { _ = try await memberList(MemberListRequest()) }
-    let connector = single ?? self.connector
+    if let pinned, memberDialer.needsMemberList(for: pinned.given[0]) { _ = try await memberList(MemberListRequest()) }
+    let connector = pinned ?? self.connector
     try await awaitStartup(of: connector)
-    let hasOthers = connector.hasOthers
-    let requiresLeader = hasOthers && needsLeader()
+    let canFailOver = connector.hasOthers
+    let requiresLeader = canFailOver && needsLeader()
     let timeout = commandTimeout
     let callStart = ContinuousClock.now
     var deadline = callStart + timeout
@@ -59,27 +60,27 @@ extension RemoteEtcd {
     /// True once a connection was refused. It stays true while the restarting server accepts but doesn't answer.
     var wasRefused = false
     /// The server's last error. If the time runs out after it, it explains more than a timeout does.
-    var refusal: (status: GRPCStatus, facts: CallFacts)?
+    var lastServerError: (status: GRPCStatus, facts: CallFacts)?
     var loginFailure: EtcdError?
     while true {
       let live: Connector.Live
-      if let present = connector.live {
-        live = present
+      if let current = connector.live {
+        live = current
       } else if let fallback, attempts == 0 {
         live = fallback
       } else {
         do throws(EtcdError) {
-          live = try await connection(of: connector, isSingle: single != nil, until: deadline)
+          live = try await connection(of: connector, isPinned: pinned != nil, until: deadline)
         } catch {
           guard error.code == .unavailable else { throw error }
           if error.connectionProblem == .refused { wasRefused = true }
-          if single == nil, wasRefused, let later = deadlineAfterStop(ofCallAt: callStart, timeout: timeout),
-            later > deadline
+          if pinned == nil, wasRefused, let extendedDeadline = deadlineAfterStop(ofCallAt: callStart, timeout: timeout),
+            extendedDeadline > deadline
           {
-            deadline = later
+            deadline = extendedDeadline
             continue
           }
-          if let refusal { throw EtcdError(refusal.status, refusal.facts) }
+          if let lastServerError { throw EtcdError(lastServerError.status, lastServerError.facts) }
           throw loginFailure ?? error
         }
       }
@@ -87,7 +88,7 @@ extension RemoteEtcd {
         do throws(EtcdError) {
           try await logIn(after: 0, over: live, of: connector, until: deadline)
         } catch {
-          guard hasOthers, error.code == .unavailable, deadline > .now else { throw error }
+          guard canFailOver, error.code == .unavailable, deadline > .now else { throw error }
           loginFailure = error
           connector.leave(live)
           continue
@@ -115,10 +116,10 @@ extension RemoteEtcd {
           code: error.isBroken ? .unavailable : EtcdError.Code(rawValue: error.code.rawValue) ?? .unknown,
           message: error.message,
           isUnsent: lacksLeader || (error.isSafeToRetry && error.code == .unavailable),
-          hasUser: authenticator.user != nil, hasRenewedToken: hasRenewedToken, hasOthers: hasOthers)
+          hasUser: authenticator.user != nil, hasRenewedToken: hasRenewedToken, hasOthers: canFailOver)
         // Restart the timeout, because it excludes upload time, and the token may have expired during the upload.
         if decision == .againWithNewToken, CommandTimeout.excludesUpload { deadline = .now + timeout }
-        // An election can take longer than the permitted number of attempts.
+        // Ignore the attempt limit while there is no leader, because an election can outlast it.
         let isExhausted = deadline <= .now || (attempts >= RetryPolicy.attemptsMax && !lacksLeader)
         switch decision {
         case .againWithNewToken where !isExhausted:
@@ -126,16 +127,17 @@ extension RemoteEtcd {
           hasRenewedToken = true
         case .again where !isExhausted:
           connector.leave(live)
-          if attempts % connector.endpoints.count == 0 { try await pause(until: deadline) }
+          let hasCompletedRound = attempts % connector.endpoints.count == 0
+          if hasCompletedRound { try await pause(until: deadline) }
         default:
-          throw await failure(error, facts, after: refusal, over: live, of: connector)
+          throw await failure(error, facts, after: lastServerError, over: live, of: connector)
         }
-        if error.isResponse { refusal = (error, facts) }
+        if error.isResponse { lastServerError = (error, facts) }
       }
     }
   }
 
-  /// Requests a token. The password goes only to a trusted endpoint, because the token is valid on every member.
+  /// Requests a token. The password goes only to a trusted endpoint, which suffices: tokens work on every member.
   private func logIn(
     after generation: Int, over live: Connector.Live, of owner: Connector, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {
@@ -166,14 +168,13 @@ extension RemoteEtcd {
     hasConnected.store(true, ordering: .relaxed)
   }
 
-  /// Waits for a connection.
   private func connection(
-    of connector: Connector, isSingle: Bool, until deadline: ContinuousClock.Instant
+    of connector: Connector, isPinned: Bool, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) -> Connector.Live {
     var waitPolicy: Connector.WaitPolicy?
     if configuration.waitsForFirstServer, !hasConnected.load(ordering: .relaxed) {
       waitPolicy = .untilDeadline
-    } else if isSingle {
+    } else if isPinned {
       waitPolicy = .oneRound
     }
     let live = try await connector.connection(until: deadline, waitPolicy)
@@ -183,12 +184,12 @@ extension RemoteEtcd {
 
   /// The error of a call that isn't repeated. The next call goes to another endpoint if this one is unavailable.
   private func failure(
-    _ status: GRPCStatus, _ facts: CallFacts, after refusal: (status: GRPCStatus, facts: CallFacts)?,
+    _ status: GRPCStatus, _ facts: CallFacts, after lastServerError: (status: GRPCStatus, facts: CallFacts)?,
     over live: Connector.Live, of connector: Connector
   ) async -> EtcdError {
-    if case .local(.deadlineExceeded, _) = status.origin, let refusal {
+    if case .local(.deadlineExceeded, _) = status.origin, let lastServerError {
       connector.leave(live)
-      return EtcdError(refusal.status, refusal.facts)
+      return EtcdError(lastServerError.status, lastServerError.facts)
     }
     let failure = EtcdError(status, facts)
     switch failure.code {
@@ -233,7 +234,7 @@ extension RemoteEtcd {
   ) async -> EtcdError {
     var isDead = false
     defer { connector.leave(live, isDead: isDead) }
-    let before = await live.connection.receivedBytes
+    let bytesBefore = await live.connection.receivedBytes
     do throws(GRPCStatus) {
       try await requestStatus(over: live)
       return timeout.explained(cause: "the member is up and has a leader, but didn't complete the request in time")
@@ -247,7 +248,7 @@ extension RemoteEtcd {
         return timeout.explained(cause: "the member is up, but didn't complete the request in time")
       }
       isDead = !Task.isCancelled
-      guard await live.connection.receivedBytes - before > Self.idleTrafficBytesMax else {
+      guard await live.connection.receivedBytes - bytesBefore > Self.idleTrafficBytesMax else {
         return timeout.explained(cause: ConnectionFailure.unresponsive.cause)
       }
       return timeout.explained(cause: "data is still arriving: the network may be too slow for a response of this size")

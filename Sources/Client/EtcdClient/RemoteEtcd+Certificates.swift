@@ -25,7 +25,7 @@ extension RemoteEtcd {
     case failsHandshake
     /// The URL says http and the server uses TLS, or the reverse.
     case wrongScheme(serverUsesTLS: Bool)
-    case silent
+    case silent  // No response, or any other failure.
   }
 
   /// Connects to a client or peer port, and sends no request.
@@ -50,7 +50,7 @@ extension RemoteEtcd {
       switch error {
       case .refused: return .refused
       case .notHTTP2(let bytes) where bytes.readableBytesView.starts(with: "HTTP/".utf8): return .open(nil)
-      case .tlsFailed(let result as TLSSetup.ProbeResult, _):
+      case .tlsFailed(let result as TLSSetup.ProbeResult, _):  // A probe aborts the handshake once it has the chain.
         return .open(CertificateChain(result.certificates, known: authorities))
       case .tlsFailed(let cause, nil) where "\(cause)".contains("ALERT"): return .failsHandshake
       default: return .silent

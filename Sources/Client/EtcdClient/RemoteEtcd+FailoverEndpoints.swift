@@ -7,7 +7,7 @@ extension RemoteEtcd {
   /// The endpoints of the configuration, whether they are in use or not.
   package var givenEndpoints: [String] { configuration.endpoints }
 
-  /// The address of the member to which the client has failed over; nil while it uses a given endpoint.
+  /// The address of the member to which the client has failed over; nil while it uses a configured endpoint.
   package var failover: String? {
     guard roster != nil, let last = connector.lastEndpoint, !connector.given.contains(last) else { return nil }
     return last.text
@@ -21,11 +21,12 @@ extension RemoteEtcd {
 
   /// Switches to the first usable one of these endpoints, unless one of them is already in use. Open calls finish on
   /// the old connection. Watches move at once, because on a frozen member they would hang until the connection fails.
-  package func use(oneOf texts: [String]) async {
+  package func use(oneOf urls: [String]) async {
     let usable = connector.endpoints
-    let wanted = texts.compactMap { try? Endpoint($0) }.filter(usable.contains)
+    let wanted = urls.compactMap { try? Endpoint($0) }.filter(usable.contains)
     guard let first = wanted.first else { return }
-    if !wanted.contains(connector.lastEndpoint ?? connector.given[0]) {
+    let current = connector.lastEndpoint ?? connector.given[0]
+    if !wanted.contains(current) {
       connector.leave(for: first)
       _ = try? await connector.connection(until: .now + commandTimeout, .oneRound)
     }

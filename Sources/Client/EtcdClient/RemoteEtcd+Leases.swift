@@ -7,10 +7,11 @@ extension RemoteEtcd: LeaseRenewalSource {
     var stream: RenewalStream?
     /// The number of tasks in ``RemoteEtcd/keepingRenewalStream(_:)``.
     var keeperCount = 0
-    /// Whether an endpoint is etcd's gRPC proxy; false until it has answered.
+    /// Whether each endpoint is etcd's gRPC proxy. The entry is absent before the check, and false during it.
     var isProxy: [String: Bool] = [:]
   }
 
+  /// Runs `body` while renewals share one open stream, which a server still serves after it has begun to shut down.
   package func keepingRenewalStream(_ body: () async throws -> Void) async throws {
     renewals.withLock { $0.keeperCount += 1 }
     await openStreamInAdvance()
@@ -41,7 +42,7 @@ extension RemoteEtcd: LeaseRenewalSource {
     }
   }
 
-  /// etcd waits seven seconds for open streams when it stops, with its default election timeout.
+  /// Covers the seven seconds that a stopping etcd waits for open streams, with its default election timeout.
   private static let stopDelayMax = Duration.seconds(10)
 
   /// Extends the deadline of a call that waits for a server to restart. A stopping etcd refuses connections, but keeps
@@ -49,7 +50,7 @@ extension RemoteEtcd: LeaseRenewalSource {
   ///
   /// - Returns: the deadline of a call that began at `start`, and whose connections were refused; nil for no change.
   func deadlineAfterStop(ofCallAt start: ContinuousClock.Instant, timeout: Duration) -> ContinuousClock.Instant? {
-    // Shorter limits belong to probes, whose callers need a prompt answer.
+    // Don't extend a shortened timeout: it belongs to a probe, whose caller needs a prompt answer.
     guard timeout >= configuration.commandTimeout, let stream = renewals.withLock({ $0.stream }) else { return nil }
     return min(stream.lastOpen, start + Self.stopDelayMax) + timeout
   }
@@ -66,7 +67,7 @@ extension RemoteEtcd: LeaseRenewalSource {
     guard openRenewalStream == nil, let live = connector.live, let login = authenticator.metadata else { return }
     let metadata = login.fields + (connector.hasOthers ? Self.requireLeaderMetadata : [])
     guard let stream = try? await RenewalStream(over: live, metadata, on: dialer.loop) else { return }
-    await keepOrClose(stream)
+    await saveForReuseOrClose(stream)
   }
 
   private func renew(
@@ -77,14 +78,14 @@ extension RemoteEtcd: LeaseRenewalSource {
       do throws(GRPCStatus) {
         return try await stream.renew(request, until: deadline)
       } catch {
-        // Other errors may concern only that stream, as when its token has expired.
+        // Retry on a new stream if there is time, because the error may affect only this one, as an expired token does.
         if error == .deadlineExceeded || Task.isCancelled { throw error }
       }
     }
     let stream = try await RenewalStream(over: live, metadata, on: dialer.loop)
     do throws(GRPCStatus) {
       let response = try await stream.renew(request, until: deadline)
-      await keepOrClose(stream)
+      await saveForReuseOrClose(stream)
       return response
     } catch {
       await stream.close()
@@ -92,13 +93,13 @@ extension RemoteEtcd: LeaseRenewalSource {
     }
   }
 
-  private func keepOrClose(_ stream: RenewalStream) async {
-    let isKept = renewals.withLock { renewals in
+  private func saveForReuseOrClose(_ stream: RenewalStream) async {
+    let isSavedForReuse = renewals.withLock { renewals in
       guard renewals.keeperCount > 0, renewals.isProxy[stream.live.endpoint.text] != true else { return false }
       if let old = exchange(&renewals.stream, with: stream) { Task { await old.close() } }
       return true
     }
-    if !isKept { await stream.close() }
+    if !isSavedForReuse { await stream.close() }
   }
 
   private func detectProxyOnce(at live: Connector.Live, _ metadata: Authenticator.Metadata) {
@@ -117,10 +118,10 @@ extension RemoteEtcd: LeaseRenewalSource {
     guard try MemberListResponse.decoded(from: list, of: live.endpoint).members.contains(where: \.isProxy) else {
       return
     }
-    let kept = renewals.withLock { renewals in
+    let sharedStream = renewals.withLock { renewals in
       renewals.isProxy[live.endpoint.text] = true
       return renewals.stream.take()
     }
-    await kept?.close()
+    await sharedStream?.close()
   }
 }

@@ -4,15 +4,15 @@ import NIOCore
 
 extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
-  public func metrics(at text: String) async throws(EtcdError) -> String {
-    try await metricsResponse(at: text).text
+  public func metrics(at url: String) async throws(EtcdError) -> String {
+    try await metricsResponse(at: url).text
   }
 
   /// - Parameter extendedDeadline: a later deadline that replaces the command timeout once the page begins to arrive.
-  package func metricsResponse(at text: String, extendedDeadline: ContinuousClock.Instant? = nil)
+  package func metricsResponse(at url: String, extendedDeadline: ContinuousClock.Instant? = nil)
     async throws(EtcdError) -> PageResponse
   {
-    let endpoint = try Endpoint(text)
+    let endpoint = try Endpoint(url)
     do {
       let request = PageRequest(
         dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout, extendedDeadline: extendedDeadline)

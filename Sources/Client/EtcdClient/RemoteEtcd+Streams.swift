@@ -11,6 +11,7 @@ extension RemoteEtcd {
     try await responses(to: request, of: RPCs.snapshot, at: endpoint)
   }
 
+  /// Reads a range with `RangeStream`, and joins the parts into one response.
   public func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
     // Don't stream a read with only a sort target: etcd 3.7.1 sorts each part separately, and repeats or skips keys.
     if request.sortOrder == .none, request.sortTarget != .key { return try await range(request) }
@@ -39,7 +40,7 @@ extension RemoteEtcd {
     let (fragments, endpoint) = try await open(
       isStreamed ? RPCs.rangeStream.method : RPCs.range.method, with: request.encoded(), at: nil,
       expecting: .unbounded(window: window), eachWithin: commandTimeout)
-    let decoder = Mutex<RangeDecoder?>(RangeDecoder(isNested: isStreamed))
+    let decoder = Mutex<RangeDecoder?>(RangeDecoder(isNested: isStreamed))  // nil once finished or cancelled
     return ResponseStream { () async throws(EtcdError) -> RangeResponse? in
       while true {
         let fragment = try await fragments.next()
@@ -102,15 +103,15 @@ extension RemoteEtcd {
     }
     let live = opened.live
     let (stream, first) = opened.result
-    let reading = Reading(first)
+    let readState = ReadState(first)
     let responses = ResponseStream { () async throws(EtcdError) -> ByteBuffer? in
-      if let first = reading.takeFirst() { return first }
+      if let first = readState.takeFirst() { return first }
       let timer = timeout.map { StreamTimer(stream, $0, on: loop) }
       defer { timer?.stop() }
       do throws(GRPCStatus) {
         return try await stream.next()
       } catch {
-        if reading.isCancelled { return nil }
+        if readState.isCancelled { return nil }
         throw EtcdError(
           timer?.hasFired == true ? .deadlineExceeded : error,
           CallFacts(
@@ -118,7 +119,7 @@ extension RemoteEtcd {
             commandTimeout: self.commandTimeout))
       }
     } cancel: {
-      reading.cancel()
+      readState.cancel()
       stream.cancel()
     }
     return (responses, live.endpoint)
@@ -126,7 +127,7 @@ extension RemoteEtcd {
 }
 
 /// The state of reading a stream whose first message was read when opening it.
-private final class Reading: Sendable {
+private final class ReadState: Sendable {
   private let state: Mutex<(first: ByteBuffer?, isCancelled: Bool)>
 
   init(_ first: ByteBuffer?) { state = Mutex((first, false)) }

@@ -12,7 +12,7 @@ import Synchronization
 /// according to ``RetryPolicy``. Before the first connection, a call fails as soon as all endpoints have failed, unless
 /// the configuration says to wait; later it waits for one to return, within its time limit.
 public final class RemoteEtcd: Etcd {
-  /// The given endpoints, or the member to which the client has failed over.
+  /// The configured endpoints, or the member to which the client has failed over.
   public var endpoints: [String] { if let failover { [failover] } else { givenEndpoints } }
   let configuration: Configuration
   let authenticator: Authenticator
@@ -31,7 +31,7 @@ public final class RemoteEtcd: Etcd {
     try self.init(configuration, sharing: nil)
   }
 
-  /// - Parameter shared: another client's dialer, which knows the endpoints that the user has given.
+  /// - Parameter shared: another client's dialer, which knows the endpoints that the user configured.
   init(_ configuration: Configuration, sharing shared: MemberDialer?) throws(EtcdError) {
     guard !configuration.endpoints.isEmpty else {
       throw EtcdError(
@@ -62,7 +62,7 @@ public final class RemoteEtcd: Etcd {
     self.memberDialer = memberDialer
     self.connector = connector
     authenticator = Authenticator(
-      configuration.user, token: configuration.token, userIsIgnored: configuration.userIsIgnored,
+      configuration.user, token: configuration.token, onAuthDisabled: configuration.userIsIgnored,
       requiresLeader: { connector.hasOthers })
   }
 
@@ -108,7 +108,7 @@ public final class RemoteEtcd: Etcd {
   private func closeAll() {
     renewals.withLock { $0.stream.take() }?.cancel()
     connector.close()
-    for single in (endpointConnectors.withLock { $0.take() } ?? [:]).values { single.close() }
+    for pinned in (endpointConnectors.withLock { $0.take() } ?? [:]).values { pinned.close() }
   }
 
   /// The connector for a single endpoint.
@@ -116,17 +116,18 @@ public final class RemoteEtcd: Etcd {
   /// - Throws: if `text` isn't a valid endpoint, or the client is closed.
   func connector(at text: String) throws(EtcdError) -> Connector {
     let endpoint = try Endpoint(text)
-    let single = endpointConnectors.withLock { endpointConnectors -> Connector? in
-      if let single = endpointConnectors?[text] { return single }
+    let pinned = endpointConnectors.withLock { endpointConnectors -> Connector? in
+      if let cached = endpointConnectors?[text] { return cached }
+      // Share the main connector if it can never connect to any other endpoint.
       if connector.given == [endpoint], roster == nil {
         endpointConnectors?[text] = connector
       } else {
-        let single = Connector([endpoint], dialer: memberDialer, waitObserver: configuration.waitObserver)
-        endpointConnectors?[text] = single
+        let dedicated = Connector([endpoint], dialer: memberDialer, waitObserver: configuration.waitObserver)
+        endpointConnectors?[text] = dedicated
       }
       return endpointConnectors?[text]
     }
-    guard let single else { throw .closedLocally }
-    return single
+    guard let pinned else { throw .closedLocally }
+    return pinned
   }
 }

@@ -10,7 +10,7 @@ final class RenewalStream: Sendable {
   private struct State {
     /// The renewals that await a response, by lease ID, in the order of their requests.
     var waiters: [Int64: [Waiter]] = [:]
-    var end: GRPCStatus?
+    var endStatus: GRPCStatus?
     var endTime: ContinuousClock.Instant?
   }
 
@@ -28,7 +28,7 @@ final class RenewalStream: Sendable {
     Task { end(with: await readResponses()) }
   }
 
-  var isOpen: Bool { state.withLock { $0.end == nil } }
+  var isOpen: Bool { state.withLock { $0.endStatus == nil } }
   /// The last time at which the stream was open.
   var lastOpen: ContinuousClock.Instant { state.withLock { $0.endTime } ?? .now }
 
@@ -38,7 +38,7 @@ final class RenewalStream: Sendable {
   ) async throws(GRPCStatus) -> LeaseKeepAliveResponse {
     let waiter: Waiter = ended.futureResult.eventLoop.makePromise()
     state.withLock { state in
-      if let end = state.end { waiter.fail(end) } else { state.waiters[request.id, default: []].append(waiter) }
+      if let end = state.endStatus { waiter.fail(end) } else { state.waiters[request.id, default: []].append(waiter) }
     }
     // Send in a separate task, as cancelling a send would end the stream. `readResponses` reports any failure.
     Task { try? await stream.send(request.encoded()) }
@@ -53,7 +53,7 @@ final class RenewalStream: Sendable {
     }
   }
 
-  /// Half-closes the stream. etcd counts a stream that is reset as a failed request, which raises its alerts.
+  /// Half-closes the stream and waits briefly for its end, because etcd counts a reset stream as a failed request.
   func close() async {
     stream.finish()
     let timer = StreamTimer(stream, Self.closeTimeout, on: ended.futureResult.eventLoop)
@@ -88,7 +88,7 @@ final class RenewalStream: Sendable {
 
   private func end(with status: GRPCStatus) {
     let waiters = state.withLock { state in
-      if state.end == nil { state.end = status }
+      if state.endStatus == nil { state.endStatus = status }
       if state.endTime == nil { state.endTime = .now }
       return exchange(&state.waiters, with: [:])
     }

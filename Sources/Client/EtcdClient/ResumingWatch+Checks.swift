@@ -44,7 +44,7 @@ extension ResumingWatch: RemoteWatch {
   func startPolling() {
     let interval = etcd.configuration.watchProgressInterval
     let task = Task { [weak self] in
-      var readsNext = false
+      var isReadDue = false
       while self != nil {
         // Hold no strong reference during the sleep, so that the watch can be released.
         self?.state.withLock { $0.suspension.expectWakeUp(after: interval) }
@@ -53,10 +53,10 @@ extension ResumingWatch: RemoteWatch {
           state.suspension.didWakeUp()
           let hadNewEvents = exchange(&state.hasNewEvents, with: false)
           let isQuiet = !hadNewEvents && state.isEstablished && state.isReaderWaiting
-          return isQuiet && (readsNext || !state.supportsProgressRequests)
+          return isQuiet && (isReadDue || !state.supportsProgressRequests)
         }
         if shouldRead { await checkMember() } else { await requestOwnProgress() }
-        readsNext = !shouldRead
+        isReadDue = !shouldRead
       }
     }
     state.withLock { $0.poller = task }
@@ -74,16 +74,17 @@ extension ResumingWatch: RemoteWatch {
     }
   }
 
+  /// Waits until the watch has reached the cluster's current revision. Throws if it is disconnected or stays behind.
   func catchUp() async throws(EtcdError) {
     if let reason = outage.reportedReason { throw reason }
     guard let revision = try await readRevision() else { return }
-    // The read goes to another member if the watch's own has no leader.
+    // Follow the read, which went to another member if the watch's member has no leader.
     if let live = etcd.connector.live { move(to: live) }
     for pauses in 0..<Self.catchUpPausesMax {
       await requestOwnProgress(unlessAfter: revision)
       let isCurrent = state.withLock { state in
-        let cannotTell = !state.supportsProgressRequests && pauses > 0
-        return state.isEstablished && (state.position.request.startRevision > revision || cannotTell)
+        let isAssumedCurrent = !state.supportsProgressRequests && pauses > 0
+        return state.isEstablished && (state.position.request.startRevision > revision || isAssumedCurrent)
       }
       if isCurrent { return }
       do { try await Task.sleep(for: Self.catchUpPause) } catch { throw .cancelled }
@@ -100,17 +101,18 @@ extension ResumingWatch: RemoteWatch {
     try? await stream?.send(Self.progressRequest)
   }
 
+  /// Tests the member with a read. Reports a stall or abandons the stream, unless a busy network explains the delay.
   private func checkMember() async {
     let stream = state.withLock { $0.stream }
-    let isDelayedByLink = Task {
+    let stallTimer = Task {
       try await Task.sleep(for: Self.stallThreshold)
       if await isLinkSaturated() { return true }
       if outage.reportedReason == nil { outage.record(Self.stalled, reportingAfter: .zero) }
       return false
     }
     let read = await outcome(of: readRevision)
-    isDelayedByLink.cancel()
-    let wasSaturated = (try? await isDelayedByLink.value) == true
+    stallTimer.cancel()
+    let wasSaturated = (try? await stallTimer.value) == true
     // Stay on this stream while a large response is arriving, because a new stream would start it over.
     let mustStay = await isDownloading()
     if case .failure(let error) = read, !mustStay {
@@ -193,7 +195,7 @@ extension ResumingWatch: RemoteWatch {
     isThorough: Bool
   ) async throws(EtcdError) -> (header: ResponseHeader, change: HistoryChange?) {
     let (mark, key) = state.withLock { ($0.mark, $0.position.request.key) }
-    // The command that has opened the watch may have no time limit.
+    // Use the configured timeout, because the command that opened the watch may have none.
     let result = await CommandTimeout.$current.withValue(etcd.configuration.commandTimeout) {
       await outcome { () async throws(EtcdError) in
         try await mark.compare(with: etcd, reading: key, isThorough: isThorough)

@@ -37,7 +37,7 @@ final class ResumingWatch: Sendable {
     var hasNewEvents = false
     var isReaderWaiting = false
     var suspension = SuspensionDetector()
-    var lastLateRevision: Int64 = 0
+    var lastLateRevision: Int64 = 0  // Events up to this revision are a backlog, not live changes.
     var isOver = false
   }
 
@@ -202,7 +202,8 @@ final class ResumingWatch: Sendable {
 
   private func receive(_ fragment: ByteBuffer) async throws(EtcdError) -> WatchPosition.Outcome {
     guard let response = try await response(completedBy: fragment) else { return .nothing }
-    if response.created, !response.canceled, state.withLock({ $0.position.isCreated }) {
+    let confirmsReopening = response.created && !response.canceled && state.withLock { $0.position.isCreated }
+    if confirmsReopening {
       guard let stream = state.withLock({ $0.stream }) else { return .nothing }
       try await untilCancelled { () async throws(EtcdError) in try await self.verify(stream, created: response) }
       return .nothing
@@ -294,7 +295,7 @@ final class ResumingWatch: Sendable {
     return nil
   }
 
-  /// Throws if reopening the watch can't help.
+  /// Throws if reopening the watch can't help. Otherwise records the outage, and leaves an endpoint that is at fault.
   private func throwIfPermanent(_ status: GRPCStatus, over live: Connector.Live) throws(EtcdError) {
     switch status.origin {
     case .local(.refused, _), .local(.reset, _): break

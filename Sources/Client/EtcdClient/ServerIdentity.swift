@@ -37,7 +37,7 @@ struct ServerIdentity {
 
   /// A header with the server's cluster ID and member ID; nil if the server refuses to tell.
   func header() async throws(ConnectionFailure) -> ResponseHeader? {
-    // etcd's gRPC proxy answers this request itself, without IDs.
+    // Ignore a header without IDs, which comes from etcd's gRPC proxy.
     if let header = try await response(to: RPCs.memberList)?.header, header.clusterID != 0 { return header }
     return try await position()?.header
   }
@@ -57,7 +57,7 @@ struct ServerIdentity {
         path: RPCs.status.path, metadata: RemoteEtcd.requireLeaderMetadata, message: ByteBuffer(), timeout: timeout)
       summary.hasLeader = true
     } catch {
-      // A member checks that it has a leader before it checks the user.
+      // Any other refusal implies a leader, because a member checks for one before it checks the user.
       summary.hasLeader = error.isResponse && error.message != EtcdError.noLeader.message
     }
     return summary
@@ -79,6 +79,7 @@ struct ServerIdentity {
         let after = try? await trusted.position()
       else { return false }
       positions.append(own)
+      // Check the earlier positions too, because the trusted server may only now have caught up with them.
       if positions.contains(where: { $0.lies(between: before, and: after) }) {
         if own.header.memberID == after.header.memberID, let isSame = await isSameProcess(as: trusted) { return isSame }
         // Equal revisions prove nothing at revision 1, which every empty cluster has. The indexes must then be known.
@@ -93,10 +94,10 @@ struct ServerIdentity {
   private func isSameProcess(as other: ServerIdentity) async -> Bool? {
     async let first = process()
     async let second = other.process()
-    // A load balancer may have passed the request to another member.
-    guard let own = await first, let others = await second, own.memberID == others.memberID, own.startTime != nil
+    // Compare the member IDs again, because a load balancer may have passed a request to another member.
+    guard let own = await first, let theirs = await second, own.memberID == theirs.memberID, own.startTime != nil
     else { return nil }
-    return own.startTime == others.startTime
+    return own.startTime == theirs.startTime
   }
 
   private func process() async -> (memberID: UInt64, startTime: Substring?)? {
@@ -113,7 +114,7 @@ struct ServerIdentity {
     if let status = try await response(to: RPCs.status) {
       return Position(header: status.header, index: status.raftIndex)
     }
-    let watch = WatchRequest.with { $0.createRequest.key = .init("health".utf8) }
+    let watch = WatchRequest.with { $0.createRequest.key = .init("health".utf8) }  // Only the header matters.
     let response: WatchResponse? = try await unlessRefused { () async throws(GRPCStatus) in
       let stream = try await connection.open(path: RPCs.watch.path, metadata: [])
       let timer = StreamTimer(stream, timeout, on: dialer.loop)

@@ -48,19 +48,19 @@ public struct ServiceDiscovery: Sendable, Equatable {
     var answer = [UInt8](repeating: 0, count: 65536)
     let length = resolver_query_services(name, &answer, Int32(answer.count))
     if length < 0 { return resolver_found_nothing() != 0 ? [] : nil }
-    var found: [(service: resolver_service, host: String)] = []
+    var records: [(service: resolver_service, host: String)] = []
     var service = resolver_service()
     var host = [CChar](repeating: 0, count: Int(NS_MAXDNAME))
     for index in Int32(0)... {
       // The result is positive for an SRV record, 0 for another kind of record, and negative after the last one.
       let result = resolver_read_service(answer, length, index, &service, &host, Int32(host.count))
       if result < 0 { break }
-      if result > 0 { found.append((service, host.withUnsafeBufferPointer { String(cString: $0.baseAddress!) })) }
+      if result > 0 { records.append((service, host.withUnsafeBufferPointer { String(cString: $0.baseAddress!) })) }
     }
-    found.sort { first, second in
+    records.sort { first, second in
       if first.service.priority != second.service.priority { return first.service.priority < second.service.priority }
       return first.service.weight > second.service.weight
     }
-    return found.map { ($0.host, $0.service.port) }
+    return records.map { ($0.host, $0.service.port) }
   }
 }

@@ -19,7 +19,7 @@ final class TLSSetup: Sendable {
   private struct State: Sendable {
     /// Nil until TLS is needed.
     var contents: Contents?
-    /// The files as they were when they were last read, usable or not.
+    /// The files' stamps at the last attempt to read them, even if it failed.
     var stamps: [FileStamp?] = []
     /// Why the changed files can't be used.
     var problem: EtcdError?
@@ -34,7 +34,7 @@ final class TLSSetup: Sendable {
   init(_ options: RemoteEtcd.TLS?, for endpoints: [Endpoint], through tunnel: SSHTunnel?) throws(EtcdError) {
     self.tunnel = tunnel
     self.options = options
-    if options != nil || endpoints.contains(where: { $0.security == .tls }) { _ = try current() }
+    if options != nil || endpoints.contains(where: { $0.security == .tls }) { _ = try currentContents() }
   }
 
   var serverName: String? { options?.serverName }
@@ -50,16 +50,16 @@ final class TLSSetup: Sendable {
   var refusalOfOwnCertificate: CertificateRefusal? {
     guard let contents = state.withLock({ $0.contents }) else { return nil }
     let trusted = contents.authorities ?? TrustedCAs(systemOr: "--cacert")
-    let shown = contents.ownChain.compactMap { try? $0.toDERBytes() }
+    let chainAsDER = contents.ownChain.compactMap { try? $0.toDERBytes() }
     do {
-      try CertificateVerifier(of: "the client", for: .clientAuth, trusting: trusted).verify(shown)
+      try CertificateVerifier(of: "the client", for: .clientAuth, trusting: trusted).verify(chainAsDER)
       return nil
     } catch {
       return error
     }
   }
 
-  /// Why the files can't be used since they were changed; nil if they can.
+  /// The error from reloading the changed files; nil if there was none.
   var reloadError: EtcdError? { state.withLock { $0.problem } }
 
   func isUsed(for endpoint: Endpoint) -> Bool {
@@ -84,7 +84,7 @@ final class TLSSetup: Sendable {
   func target(for endpoint: Endpoint, over http: HTTPVersion = .two) throws(EtcdError) -> GRPCTarget {
     var target = try plainTarget(for: endpoint)
     guard isUsed(for: endpoint) else { return target }
-    let contents = try current()
+    let contents = try currentContents()
     var configuration = contents.configuration
     configuration.applicationProtocols = [http.rawValue]
     var verifier: CertificateVerifier?
@@ -135,6 +135,7 @@ final class TLSSetup: Sendable {
     if let serverName { return serverName }
     switch endpoint.address {
     case .host(let host, _): return host
+    // The socket's file name stands for the host: `/run/localhost:2379` gives `localhost`.
     case .unix(let path): return String(path.split(separator: "/").last?.prefix { $0 != ":" } ?? "")
     }
   }
@@ -163,7 +164,7 @@ final class TLSSetup: Sendable {
 
   /// The contents of the files. If they have changed and can't be used, the contents before that stay in use: someone
   /// may be replacing them, one after the other.
-  private func current() throws(EtcdError) -> Contents {
+  private func currentContents() throws(EtcdError) -> Contents {
     let files = [options?.caFile, options?.certificateFile, options?.keyFile]
     let stamps = files.map { $0.flatMap(FileStamp.init) }
     let result: Result<Contents, EtcdError> = state.withLock { state in

@@ -41,11 +41,11 @@ struct WatchDecoder {
   /// Takes all events but those of the newest revision, which may be incomplete. A watch can't resume mid-revision.
   private mutating func takeWholeRevisions() -> WatchResponse? {
     guard let newest = response.events.last?.kv.modRevision,
-      let count = response.events.firstIndex(where: { $0.kv.modRevision == newest }), count > 0
+      let startOfNewest = response.events.firstIndex(where: { $0.kv.modRevision == newest }), startOfNewest > 0
     else { return nil }
     var part = response
-    response.events = Array(part.events[count...])
-    part.events.removeSubrange(count...)
+    response.events = Array(part.events[startOfNewest...])
+    part.events.removeSubrange(startOfNewest...)
     bytesSinceLastPart = 0
     return part
   }

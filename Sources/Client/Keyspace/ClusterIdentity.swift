@@ -52,15 +52,18 @@ package struct ClusterIdentity: Sendable {
     machines.formUnion(other.machines)
   }
 
+  /// True if both may be the same cluster, judging by their CAs, then their IDs, and then their hosts and addresses.
   package func mayBe(_ other: ClusterIdentity) -> Bool {
     let areAuthoritiesKnown = !authorities.isEmpty && !other.authorities.isEmpty
     if sshHost != other.sshHost, areAuthoritiesKnown, authorities.isDisjoint(with: other.authorities) { return false }
     if let id, let otherID = other.id {
       if id != otherID { return false }
-      if sshHost == other.sshHost || !isOnOneMachine { return true }
+      let mayShareIDByChance = isOnOneMachine && sshHost != other.sshHost
+      if !mayShareIDByChance { return true }
     }
     if hasMember(onHostOf: other) || other.hasMember(onHostOf: self) { return true }
     let shared = reached.union(advertised).intersection(other.reached.union(other.advertised))
+    // Across SSH hosts, ignore local addresses, because they refer to different machines.
     guard sshHost == other.sshHost else { return shared.contains { !$0.isEmpty && !Self.isLocal(String($0)) } }
     return !shared.isEmpty || (configuration != nil && configuration == other.configuration)
   }
@@ -90,7 +93,7 @@ package struct ClusterIdentity: Sendable {
   }
 
   package func isCertainly(_ other: ClusterIdentity) -> Bool {
-    // Separate networks often use the same private addresses.
+    // Require the same SSH host, because separate networks often use the same private addresses.
     guard sshHost == other.sshHost else { return false }
     let listEachOther = !reached.isDisjoint(with: other.advertised) && !advertised.isDisjoint(with: other.reached)
     return id != nil && id == other.id && (listEachOther || !numericAddresses.isDisjoint(with: other.numericAddresses))

@@ -14,8 +14,9 @@ package enum DirectoryPath {
 
   /// The directories that contain `key` but not `other`, the outermost first.
   package static func directories(of key: Data, notContaining other: Data) -> [Data] {
-    let shared = zip(key, other).prefix { $0 == $1 }.count
-    return key.indices.dropFirst(max(shared, 1)).filter { key[$0] == separator }.map { Data(key[...$0]) }
+    let sharedLength = zip(key, other).prefix { $0 == $1 }.count
+    // Skip at least one byte, because a leading slash doesn't end a directory.
+    return key.indices.dropFirst(max(sharedLength, 1)).filter { key[$0] == separator }.map { Data(key[...$0]) }
   }
 
   /// The entry directly below a prefix that a key belongs to: the key itself, or its directory with the slash.

@@ -56,7 +56,8 @@ package struct KeyRange: Sendable, Equatable {
       if other.isSingleKey { return contains(other.key) ? other : nil }
       let start = key.lexicographicallyPrecedes(other.key) ? other.key : key
       let part = KeyRange(key: start, end: endsBefore(other) ? end : other.end)
-      return part.contains(part.key) ? part : nil
+      let isEmpty = !part.contains(start)
+      return isEmpty ? nil : part
     }
   }
 }

@@ -10,10 +10,11 @@ struct Pace: Sendable {
   private(set) var bytes = 256 << 10
 
   mutating func learn(that size: Int, took time: Duration) {
-    // The time of a small call is that of the round trip, and says nothing about the link's rate.
+    // Ignore a small call, because its duration reflects the link's latency and not its bandwidth.
     guard size >= bytes / 2 else { return }
-    let fitting = Double(size) * min(Self.growthFactorMax, Self.targetDuration / max(time, .microseconds(1)))
-    bytes = min(max(Int(fitting), Self.bounds.lowerBound), Self.bounds.upperBound)
+    let bytesInTargetDuration =
+      Double(size) * min(Self.growthFactorMax, Self.targetDuration / max(time, .microseconds(1)))
+    bytes = min(max(Int(bytesInTargetDuration), Self.bounds.lowerBound), Self.bounds.upperBound)
   }
 
   /// Shrinks the size by a fixed factor, because a timeout doesn't show how slow the link is.

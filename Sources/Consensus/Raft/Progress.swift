@@ -42,7 +42,8 @@ struct Progress: Sendable {
     case .probe(let isPaused): return !isPaused
     case .replicate:
       if needsProbe { return true }
-      return !inflight.isFull && (next <= lastIndex || min(committed, next - 1) > sentCommit)
+      if inflight.isFull { return false }
+      return next <= lastIndex || min(committed, next - 1) > sentCommit
     case .snapshot: return false
     }
   }
@@ -95,7 +96,7 @@ struct Progress: Sendable {
   /// Records that the member's log doesn't match at `index`.
   /// - Parameter hint: the last index at which it may match.
   mutating func rejected(_ index: UInt64, hint: UInt64) {
-    // An old response: the member has since acknowledged that index.
+    // Ignore a stale rejection: the member has since acknowledged that index.
     guard index > match else { return }
     switch state {
     case .replicate: becomeProbe()

@@ -13,7 +13,7 @@ extension Raft {
   mutating func campaign(isTransfer: Bool) {
     guard role != .leader, isPromotable else { return }
     guard !log.hasUnappliedMembershipChange else {
-      hasDeferredTransfer = isTransfer
+      hasDeferredTransfer = isTransfer  // `applied(to:)` retries a transfer.
       return
     }
     if settings.hasPreVote && !isTransfer { becomePreCandidate() } else { becomeCandidate(isTransfer: isTransfer) }
@@ -91,8 +91,8 @@ extension Raft {
     case .pending: break
     case .lost: becomeFollower(in: term)
     case .won where role == .preCandidate: becomeCandidate(isTransfer: false)
-    // A candidate waits until its own vote is on disk. Otherwise it could crash, forget that vote and win the same term
-    // again, with different entries at the same indices.
+    // Wait until this member's own vote is on disk, which clears `ownVote`. Otherwise it could crash, forget that vote
+    // and win the same term again, with different entries at the same indices.
     case .won: if ownVote == nil { becomeLeader() }
     }
   }
@@ -101,11 +101,10 @@ extension Raft {
     reset(term)
     role = .leader
     leader = id
-    // The log may hold a membership change of an earlier leader that isn't applied yet.
+    // Block membership changes until the whole log is applied, because it may hold one from an earlier leader.
     pendingConfIndex = log.lastIndex
     acknowledgeOwnEntries()
-    // Only an entry of the current term can be committed by counting replicas (paper, 5.4.2); it commits all entries
-    // before it.
+    // Append an empty entry, because older entries can be committed only through one of this term (paper, 5.4.2).
     append([RaftEntry()])
   }
 }

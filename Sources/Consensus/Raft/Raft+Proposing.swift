@@ -51,7 +51,7 @@ extension Raft {
   public mutating func propose(_ entries: [RaftEntry]) throws(ProposalError) -> ProposalPlace? {
     guard role == .leader else {
       guard leader != 0 else { throw .noLeader }
-      // An empty proposal makes etcd's leader panic.
+      // Don't forward an empty proposal, because it makes etcd's leader panic.
       guard !entries.isEmpty else { return nil }
       var message = RaftMessage()
       message.type = .msgProp
@@ -81,9 +81,9 @@ extension Raft {
     do throws(ProposalError) {
       try propose(message.entries)
     } catch {
-      // A refused membership change must not take other proposals in the same message with it.
-      let others = message.entries.filter { $0.type == .entryNormal }
-      if !others.isEmpty, others.count < message.entries.count { _ = try? propose(others) }
+      // Retry without the membership changes, so that refusing one doesn't drop the message's normal entries.
+      let normalEntries = message.entries.filter { $0.type == .entryNormal }
+      if !normalEntries.isEmpty, normalEntries.count < message.entries.count { _ = try? propose(normalEntries) }
     }
   }
 

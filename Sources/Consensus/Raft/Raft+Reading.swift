@@ -101,7 +101,7 @@ extension Raft {
 
   mutating func answerConfirmedReads() {
     let number = configuration.voters.reachedByQuorum { voter in
-      if voter == id { return .max }
+      if voter == id { return .max }  // The leader itself confirms every read.
       guard let position = position(of: voter) else { return 0 }
       return progress[position].confirmedRead
     }

@@ -40,7 +40,7 @@ extension Raft {
 
   /// Sends a snapshot's metadata. The sender of the message adds the state, as of the last entry applied.
   private mutating func sendSnapshot(to position: Int) -> Bool {
-    // Don't send a snapshot to a member that isn't responding.
+    // Don't send a snapshot to a member that isn't responding, or while `confState` is ahead of the applied index.
     guard progress[position].isActive, !isChangingMembership else { return false }
     let index = log.applied
     guard let term = log.term(at: index), index > 0 else { return false }
@@ -57,7 +57,7 @@ extension Raft {
   mutating func broadcastHeartbeat() {
     let context = reads.beginRound().map { Data(readNumber: $0) } ?? Data()
     for position in progress.indices where progress[position].id != id {
-      // Beyond `match`, the member's log may hold other entries.
+      // Cap the commit index at `match`, because the member's later entries may conflict with the leader's.
       let commit = min(progress[position].match, log.committed)
       progress[position].sentCommit = max(progress[position].sentCommit, commit)
       send(.msgHeartbeat, to: progress[position].id) {

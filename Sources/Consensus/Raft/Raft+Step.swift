@@ -3,12 +3,12 @@ import EtcdAPI
 extension Raft {
   /// Handles a message from another member.
   public mutating func step(_ message: RaftMessage) {
-    guard lostIndex == nil else { return }
+    guard lostIndex == nil else { return }  // A member that has lost acknowledged entries must not take part.
     // Ignore responses from removed members, whose later term would otherwise make this member step down.
     if message.isResponse, position(of: message.from) == nil { return }
     if message.term > term {
       guard adoptTerm(for: message) else { return }
-    } else if message.term < term, message.term != 0 {
+    } else if message.term < term, message.term != 0 {  // Forwarded proposals and reads have no term.
       return rejectStaleTerm(message)
     }
     switch message.type {
@@ -47,7 +47,7 @@ extension Raft {
       if hasLeader && !isTransfer { return false }
       if message.type == .msgVote { becomeFollower(in: message.term) }
     case .msgPreVoteResp where !message.reject:
-      // The response carries the term that this member would begin but hasn't begun yet.
+      // Keep the current term, because a granted pre-vote only echoes the term that this member proposed.
       break
     case .msgApp, .msgHeartbeat, .msgSnap: becomeFollower(in: message.term, leader: message.from)
     default: becomeFollower(in: message.term)

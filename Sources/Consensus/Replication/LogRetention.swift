@@ -12,20 +12,19 @@ public struct LogRetention: Sendable {
   static let markLimit = 20
 
   private var marks: [UInt64] = []
-  private var entries = 0
-  private var bytes = 0
+  private var entriesInChunk = 0
+  private var bytesInChunk = 0
 
   /// Counts applied entries.
   /// - Parameter needed: the first entry that an active member still lacks.
   /// - Returns: the entry up to which the log can be compacted now; nil if none can go.
   mutating func applied(_ new: [RaftEntry], needed: UInt64?) -> UInt64? {
-    entries += new.count
-    for entry in new { bytes += entry.data.count }
-    guard entries >= Self.entryCount || bytes >= Self.byteCount, let last = new.last else { return nil }
-    (entries, bytes) = (0, 0)
+    entriesInChunk += new.count
+    for entry in new { bytesInChunk += entry.data.count }
+    guard entriesInChunk >= Self.entryCount || bytesInChunk >= Self.byteCount, let last = new.last else { return nil }
+    (entriesInChunk, bytesInChunk) = (0, 0)
     marks.append(last.index)
-    // Always keep the newest chunk.
-    var removable = marks.count - 1
+    var removable = marks.count - 1  // Always keep the newest chunk.
     if marks.count <= Self.markLimit, let needed { removable = min(removable, marks.prefix { $0 < needed }.count) }
     guard removable > 0 else { return nil }
     defer { marks.removeFirst(removable) }

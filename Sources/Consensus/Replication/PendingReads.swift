@@ -26,7 +26,7 @@ struct PendingReads<Reader: Sendable>: Sendable {
   private let member: UInt64
   private var requestNumber: UInt64
   private var term: UInt64 = 0
-  private var isOverdue = false
+  private var isRetryDue = false
 
   init(member: UInt64, seed: UInt64) {
     self.member = member
@@ -35,15 +35,15 @@ struct PendingReads<Reader: Sendable>: Sendable {
 
   mutating func add(_ readers: [Reader], due: Int) { new.append(Batch(readers: readers, due: due)) }
 
-  /// The context of a read request to the leader on behalf of all new readers; nil if there are none.
+  /// The context of a new read-index request for all new readers; nil if there are none and no retry is due.
   mutating func ask(at now: Int, term: UInt64) -> ReadContext? {
     if term != self.term {
-      // The leader that was asked doesn't lead any more.
+      // Ask again for all readers, because requests from an earlier term may never be answered.
       self.term = term
       forgetUnconfirmed()
     }
-    if new.isEmpty, !isOverdue { return nil }
-    isOverdue = false
+    if new.isEmpty, !isRetryDue { return nil }
+    isRetryDue = false
     requestNumber &+= 1
     var context = Data(capacity: 16)
     for part in [member, requestNumber] { withUnsafeBytes(of: part.bigEndian) { context.append(contentsOf: $0) } }
@@ -71,13 +71,13 @@ struct PendingReads<Reader: Sendable>: Sendable {
   mutating func forgetUnconfirmed() {
     new = asked.flatMap { $0.batches } + new
     asked = []
-    isOverdue = false
+    isRetryDue = false
   }
 
   /// Makes the next `ask` retry if readers are still unconfirmed and the last request was made before `time`.
   mutating func repeatUnconfirmed(askedBefore time: Int) {
-    asked.removeFirst(asked.prefix { $0.batches.isEmpty }.count)
-    isOverdue = asked.last.map { $0.time < time } ?? false
+    asked.removeFirst(asked.prefix { $0.batches.isEmpty }.count)  // Drop leading requests that have no readers left.
+    isRetryDue = asked.last.map { $0.time < time } ?? false
   }
 
   /// - Parameter all: whether to expire every reader, however new.

@@ -17,8 +17,8 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
 
   /// In ascending order of index. Batches never overlap.
   private var placed: [Batch] = []
-  /// The number of finished batches at the front of `placed`.
-  private var start = 0
+  /// The index in `placed` of the first unfinished batch.
+  private var head = 0
   private var forwarded: [UInt64: Request] = [:]
   private var forwardedByDue: [(due: Int, term: UInt64, ids: [UInt64])] = []
   private var held: [(entry: RaftEntry, request: Request, due: Int)] = []
@@ -51,13 +51,13 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
   /// - Returns: earlier requests whose entries these have replaced.
   mutating func place(_ requests: [Request], at place: ProposalPlace, due: Int) -> [Request] {
     var lost: [Request] = []
-    while placed.count > start, let last = placed.last,
+    while placed.count > head, let last = placed.last,
       last.nextIndex + UInt64(last.requests.count) > place.indices.lowerBound
     {
-      let kept = Int(max(place.indices.lowerBound, last.nextIndex) - last.nextIndex)
-      lost = last.requests.dropFirst(kept) + lost
-      placed[placed.count - 1].requests = last.requests.prefix(kept)
-      if kept > 0 { break }
+      let keptCount = place.indices.lowerBound > last.nextIndex ? Int(place.indices.lowerBound - last.nextIndex) : 0
+      lost = last.requests.dropFirst(keptCount) + lost
+      placed[placed.count - 1].requests = last.requests.prefix(keptCount)
+      if keptCount > 0 { break }
       placed.removeLast()
     }
     placed.append(Batch(nextIndex: place.indices.lowerBound, term: place.term, requests: requests[...], due: due))
@@ -68,11 +68,11 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
 
   /// Removes the request that waits for the entry at an index. Call it for every entry in order.
   mutating func take(_ index: UInt64, term: UInt64) -> Match {
-    guard start < placed.count, placed[start].nextIndex == index else { return .none }
-    let request = placed[start].requests.removeFirst()
-    placed[start].nextIndex += 1
-    let isOurs = placed[start].term == term
-    if placed[start].requests.isEmpty { dropFirst() }
+    guard head < placed.count, placed[head].nextIndex == index else { return .none }
+    let request = placed[head].requests.removeFirst()
+    placed[head].nextIndex += 1
+    let isOurs = placed[head].term == term
+    if placed[head].requests.isEmpty { dropFirst() }
     return isOurs ? .request(request) : .lost(request)
   }
 
@@ -98,12 +98,12 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
   /// Removes the requests whose entries a snapshot has replaced. Their outcome stays unknown.
   mutating func forget(through index: UInt64) -> [Request] {
     var forgotten: [Request] = []
-    while start < placed.count, placed[start].nextIndex <= index {
-      let count = min(placed[start].requests.count, Int(index - placed[start].nextIndex + 1))
-      forgotten += placed[start].requests.prefix(count)
-      placed[start].requests.removeFirst(count)
-      placed[start].nextIndex += UInt64(count)
-      if !placed[start].requests.isEmpty { break }
+    while head < placed.count, placed[head].nextIndex <= index {
+      let count = min(placed[head].requests.count, Int(index - placed[head].nextIndex + 1))
+      forgotten += placed[head].requests.prefix(count)
+      placed[head].requests.removeFirst(count)
+      placed[head].nextIndex += UInt64(count)
+      if !placed[head].requests.isEmpty { break }
       dropFirst()
     }
     return forgotten
@@ -115,21 +115,21 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
   mutating func expire(at now: Int) -> [Request] {
     var expired = held.filter { $0.due <= now }.map { $0.request }
     if !expired.isEmpty { held.removeAll { $0.due <= now } }
-    while start < placed.count, placed[start].due <= now {
-      expired += placed[start].requests
+    while head < placed.count, placed[head].due <= now {
+      expired += placed[head].requests
       dropFirst()
     }
     return expired + takeForwarded { $0.due <= now }
   }
 
   private mutating func dropFirst() {
-    start += 1
-    if start == placed.count {
+    head += 1
+    if head == placed.count {
       placed.removeAll(keepingCapacity: true)
-      start = 0
-    } else if start >= 64, start * 2 >= placed.count {
-      placed.removeFirst(start)
-      start = 0
+      head = 0
+    } else if head >= 64, head * 2 >= placed.count {  // Remove in bulk, to limit copying.
+      placed.removeFirst(head)
+      head = 0
     }
   }
 }

@@ -11,8 +11,8 @@ extension Replica {
   private mutating func propose(_ entries: [RaftEntry], for new: [Request], due: Int) {
     do throws(ProposalError) {
       if let place = try raft.propose(entries) {
-        // Members that still have the replaced entries may yet get them committed.
-        refuse(requests.place(new, at: place, due: due), .unknown)
+        let replaced = requests.place(new, at: place, due: due)
+        refuse(replaced, .unknown)  // Not `.lost`: members that still have their entries may yet commit them.
       } else {
         requests.forward(new, in: raft.term, due: due)
       }
@@ -22,7 +22,7 @@ extension Replica {
       case .noLeader, .transferring, .membershipChanging: requests.hold(entries, for: new, due: due)
       case .tooMuchUncommitted: refuse(new, .tooMany)
       case .removed: refuse(new, .removed)
-      case .impossibleChange where new.count > 1:
+      case .impossibleChange where new.count > 1:  // Retry one by one, to refuse only the invalid change.
         for (entry, request) in zip(entries, new) { propose([entry], for: [request], due: due) }
       case .impossibleChange: refuse(new, .impossible)
       }
@@ -53,6 +53,7 @@ extension Replica {
   }
 
   public mutating func receive(_ message: RaftMessage) {
+    // Hold a peer's proposal while no leader can take it, because Raft would drop it silently.
     if message.type == .msgProp, raft.leader == 0 || raft.transferee != 0 { return heldPeerProposals.append(message) }
     raft.step(message)
     if raft.leader != 0 { leaderlessTicks = 0 }
@@ -107,10 +108,8 @@ extension Replica {
       requests = PendingRequests()
       reads = PendingReads(member: raft.id, seed: 0)
     }
-    let forgotten = dropSteps()
-    return (
-      forgotten.requests + requests.expire(at: .max), forgotten.readers + reads.expire(at: .max, all: true)
-    )
+    let dropped = dropSteps()
+    return (dropped.requests + requests.expire(at: .max), dropped.readers + reads.expire(at: .max, all: true))
   }
 
   public mutating func transferLeadership(to member: UInt64) { raft.transferLeadership(to: member) }
@@ -120,8 +119,8 @@ extension Replica {
 
   // MARK: Helpers
 
-  mutating func refuse(_ lost: [Request], _ why: Refusal) {
-    if !lost.isEmpty { refusals.append(.refuse(lost, why)) }
+  mutating func refuse(_ refused: [Request], _ reason: Refusal) {
+    if !refused.isEmpty { refusals.append(.refuse(refused, reason)) }
   }
 
   mutating func take(_ entry: RaftEntry) -> Request? {

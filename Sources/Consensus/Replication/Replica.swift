@@ -25,7 +25,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   var refusals: [Effect] = []
 
   private var steps: [Step] = []
-  private var position = 0
+  private var position = 0  // The index of the next step. The driver is carrying out the one before it.
 
   /// An effect for the driver to carry out.
   public enum Effect: Sendable {
@@ -98,16 +98,16 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
       position = 0
       refusals = []
     }
-    var forgotten: (requests: [Request], readers: [Reader]) = ([], [])
+    var dropped: (requests: [Request], readers: [Reader]) = ([], [])
     for effect in steps.dropFirst(max(position - 1, 0)).map(\.effect) + refusals {
       switch effect {
-      case .apply(let committed): forgotten.requests += committed.compactMap(\.request)
-      case .refuse(let requests, _): forgotten.requests += requests
-      case .answer(let readers), .refuseReads(let readers, _): forgotten.readers += readers
+      case .apply(let committed): dropped.requests += committed.compactMap(\.request)
+      case .refuse(let requests, _): dropped.requests += requests
+      case .answer(let readers), .refuseReads(let readers, _): dropped.readers += readers
       case .install, .send, .write: break
       }
     }
-    return forgotten
+    return dropped
   }
 
   private mutating func nextSteps() -> [Step] {

@@ -13,14 +13,14 @@ struct ClusterDirectory: Sendable {
   let path: String
   let disk: any Disk
 
-  private var list: String { "\(path)/nodes" }
-  private var additions: String { "\(path)/added" }
+  private var nodesFile: String { "\(path)/nodes" }
+  private var addedFile: String { "\(path)/added" }
 
   /// The names of the nodes; nil if there is no cluster here.
   func names() throws(EtcdError) -> [String]? {
     do throws(DiskError) {
-      guard try disk.exists(list) else { return nil }
-      let text = String(decoding: try disk.read(list, limit: .small), as: UTF8.self)
+      guard try disk.exists(nodesFile) else { return nil }
+      let text = String(decoding: try disk.read(nodesFile, limit: .small), as: UTF8.self)
       let names = text.split(separator: "\n").map(String.init)
       return names.isEmpty ? nil : names
     } catch {
@@ -31,7 +31,7 @@ struct ClusterDirectory: Sendable {
   func setNames(_ names: [String]) throws(EtcdError) {
     do throws(DiskError) {
       try disk.createDirectory(path)
-      try disk.replace(list, with: Array((names.joined(separator: "\n") + "\n").utf8))
+      try disk.replace(nodesFile, with: Array((names.joined(separator: "\n") + "\n").utf8))
     } catch {
       throw EtcdError(
         "cannot write the cluster's folder", plainly: "cannot write to the cluster's data directory", error)
@@ -42,14 +42,14 @@ struct ClusterDirectory: Sendable {
   /// the member starts. I/O errors are ignored, because `lab start` can also name a member.
   var addedNames: [UInt64: String] {
     get {
-      let text = String(decoding: (try? disk.read(additions, limit: .small)) ?? [], as: UTF8.self)
+      let text = String(decoding: (try? disk.read(addedFile, limit: .small)) ?? [], as: UTF8.self)
       return text.split(separator: "\n").reduce(into: [:]) { names, line in
         let fields = line.split(separator: " ", maxSplits: 1)
         if fields.count == 2, let id = UInt64(fields[0], radix: 16) { names[id] = String(fields[1]) }
       }
     }
     nonmutating set {
-      try? disk.replace(additions, with: newValue.flatMap { id, name in "\(memberText(id)) \(name)\n".utf8 })
+      try? disk.replace(addedFile, with: newValue.flatMap { id, name in "\(memberText(id)) \(name)\n".utf8 })
     }
   }
 
@@ -64,7 +64,7 @@ struct ClusterDirectory: Sendable {
   func holdsData(of name: String) throws(EtcdError) -> Bool {
     let directory = "\(path)/\(name)"
     if try FolderStorage.isInitialized(directory, on: disk) { return true }
-    return (try? disk.exists(FolderStorage.checkpointPath(directory))) ?? true
+    return (try? disk.exists(FolderStorage.checkpointPath(directory))) ?? true  // If unsure, assume that it has data.
   }
 
   /// Removes a member from the list and sets aside its data, because its name may be used again.

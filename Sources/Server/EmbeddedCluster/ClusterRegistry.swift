@@ -144,7 +144,7 @@ final class ClusterRegistry: Sendable {
     change { state in
       for (name, _, raftStatus) in raftStatuses {
         guard raftStatus.role == .leader else {
-          // A candidate may have won its term since its status was read.
+          // Resign a candidate only from earlier terms, because it may have won since its status was read.
           state.timeline.resign(name, in: raftStatus.role == .candidate ? raftStatus.term - 1 : raftStatus.term)
           continue
         }
@@ -163,7 +163,7 @@ final class ClusterRegistry: Sendable {
   private func adopt(_ members: [Member], appliedIndex: UInt64) {
     let gone = change { state in
       state.membership.adopt(members, appliedIndex: appliedIndex)
-      // A running node finds out by itself that it was removed, and stops.
+      // Remove only stopped nodes. A running node finds out by itself that it was removed.
       return state.slots.filter { slot in
         guard slot.process == nil, let id = slot.memberID else { return false }
         return state.membership.removed.contains(id)

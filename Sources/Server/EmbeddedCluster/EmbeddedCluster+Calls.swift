@@ -17,7 +17,7 @@ extension EmbeddedCluster {
   func callLeader<Response: Sendable>(
     _ method: EtcdMethod, _ begin: CallStart<Response>
   ) async throws(EtcdError) -> Response {
-    // A call to the Cluster service may change the membership.
+    // Refresh afterwards, because a call to the Cluster service may change the membership.
     defer { if method.path.utf8.starts(with: Self.clusterServicePath.utf8) { registry.refresh() } }
     let deadline = runtime.now + timeout
     while true {
@@ -79,7 +79,8 @@ extension EmbeddedCluster {
 
   private func leader(until deadline: Duration) async throws(EtcdError) -> NodeProcess {
     while true {
-      let (quorum, process) = registry.read { state in (state.quorum, state.quorum.leader.flatMap { state[$0]?.active })
+      let (quorum, process) = registry.read { state in
+        (state.quorum, state.quorum.leader.flatMap { state[$0]?.active })
       }
       if let process { return process }
       guard quorum.isReached else { throw noQuorumError() }
@@ -113,13 +114,11 @@ extension EmbeddedCluster {
   func noQuorumError() -> EtcdError {
     let (quorum, slots, voters) = registry.read { ($0.quorum, $0.slots, $0.membership.voters) }
     let error = EtcdError(.unavailable, "no quorum: \(quorum)")
-    if slots.count(where: { $0.active != nil && voters.contains($0.name) }) >= quorum.neededCount {
-      return error.explained(run: ["lab heal"])
-    }
-    if let paused = slots.first(where: \.isPaused) {
-      return error.explained(run: ["lab resume \(paused.name)"])
-    }
+    let runningVoterCount = slots.count(where: { $0.active != nil && voters.contains($0.name) })
+    if runningVoterCount >= quorum.neededCount { return error.explained(run: ["lab heal"]) }
+    if let paused = slots.first(where: \.isPaused) { return error.explained(run: ["lab resume \(paused.name)"]) }
     let names = slots.map(\.name)
+    // Suggest a stopped node, or else a voter that was added but never started, whose name may still be empty.
     let down = slots.first { $0.process == nil }?.name ?? voters.first { !names.contains($0) }
     guard let down else { return error.explained(remedy: "start a stopped node with `lab start NODE`") }
     if down.isEmpty { return error.explained(remedy: "name and start the added member with `lab start NAME`") }
@@ -140,7 +139,7 @@ extension EmbeddedCluster {
   /// Finds a node by its name or a client URL that its member has published.
   func name(of endpoint: String) throws(EtcdError) -> String {
     if registry.read({ $0[endpoint] }) != nil { return endpoint }
-    // Members can publish new URLs at any time.
+    // Refresh first, because members can publish new URLs at any time.
     registry.refresh()
     let member = registry.read { state in
       state.membership.members.first { $0.clientUrls.contains(endpoint) }.map(state.membership.name)

@@ -104,7 +104,7 @@ extension EmbeddedCluster: Lab {
     let id = registry.read { $0[name]?.memberID }
     runtime.run(on: .reads) { [self] in
       let current = registry.read { $0[name]?.memberID }
-      // A new member may have the name by now.
+      // Do nothing if a new member has taken the name meanwhile.
       if id != nil, current != id { return }
       if error.is(.memberRemoved) {
         registry.takeNode(name)?.kill(because: error)
@@ -143,7 +143,7 @@ extension EmbeddedCluster: Lab {
     }
     if slot != nil {
       try checkHasData(name)
-      return try await start(name, .alone)
+      return try await start(name, .alone)  // A node that has data ignores the bootstrap mode.
     }
 
     guard let member = registry.read({ $0.membership.unstarted(for: name) }) else {
@@ -158,11 +158,11 @@ extension EmbeddedCluster: Lab {
         .unavailable, "\(name) can't join: no other node is running", remedy: "start another node first")
     }
     let (members, names) = registry.change { state in
-      let taken = state.slots.map(\.number)
-      var number = (taken.max() ?? -1) + 1
-      if let former = state.formerNumbers[name], !taken.contains(former) { number = former }
-      state.slots.insert(
-        ClusterRegistry.NodeSlot(name: name, number: number, memberID: member.id), at: taken.count { $0 < number })
+      let usedNumbers = state.slots.map(\.number)
+      var number = (usedNumbers.max() ?? -1) + 1
+      if let former = state.formerNumbers[name], !usedNumbers.contains(former) { number = former }  // Reuse its port.
+      let newSlot = ClusterRegistry.NodeSlot(name: name, number: number, memberID: member.id)
+      state.slots.insert(newSlot, at: usedNumbers.count { $0 < number })
       return (state.membership.members, state.slots.map(\.name))
     }
     do throws(EtcdError) {

@@ -74,8 +74,9 @@ public final class EmbeddedCluster: Sendable {
     let folder =
       configuration.folder.map { ClusterDirectory(path: $0, disk: PosixDisk(keepingOwnerOf: $0)) }
       ?? ClusterDirectory(path: "/cluster", disk: MemoryDisk())
-    let found = try folder.names()
-    if found == nil, try folder.holdsSingleNode() {
+    let existingNames = try folder.names()
+    let isNew = existingNames == nil
+    if isNew, try folder.holdsSingleNode() {
       let copy = (folder.path.hasSuffix("/") ? String(folder.path.dropLast()) : folder.path) + "-cluster"
       throw EtcdError(
         .failedPrecondition, "\(folder.path) holds the data of a single node",
@@ -86,21 +87,21 @@ public final class EmbeddedCluster: Sendable {
         ])
     }
     let members =
-      found?.map(InitialMember.init(named:)) ?? configuration.initialMembers
+      existingNames?.map(InitialMember.init(named:)) ?? configuration.initialMembers
       ?? (1...configuration.nodeCount).map { InitialMember(named: "node-\($0)") }
     let names = members.map(\.name)
     // Refuse invalid settings before creating anything.
     for number in names.indices { _ = try configuration.listenURLs(number) }
-    // The cluster must not keep this closure, which holds a whole copy of the data.
+    // Take the closure out of the configuration, so that the cluster doesn't retain its copy of the data.
     if let restore = configuration.restore.take() {
-      guard found == nil else {
+      guard isNew else {
         throw EtcdError(
           .invalidArgument, "\(folder.path) already contains a cluster",
           remedy: "omit --from-snapshot to start that cluster, or specify another --data-dir")
       }
       for name in names { try restore(name, members, "\(folder.path)/\(name)", folder.disk) }
     }
-    if found == nil { try folder.setNames(names) }
+    if isNew { try folder.setNames(names) }
     let cluster = EmbeddedCluster(configuration, folder, names)
     do throws(EtcdError) {
       for member in members { try await cluster.launch(member.name, .together(members), peerURLs: member.peerURLs) }
@@ -109,7 +110,7 @@ public final class EmbeddedCluster: Sendable {
       throw error
     }
     // Wait only for a new cluster. An existing cluster may lack quorum, which must not delay the start.
-    if found == nil, !cluster.urls.isEmpty { await cluster.waitUntilURLsArePublished() }
+    if isNew, !cluster.urls.isEmpty { await cluster.waitUntilURLsArePublished() }
     return cluster
   }
 
@@ -135,7 +136,7 @@ public final class EmbeddedCluster: Sendable {
     var node = configuration.node.embedded(in: "\(folder.path)/\(name)", clientURLs: urls)
     node.name = name
     node.peerURLs = peerURLs ?? InitialMember(named: name).peerURLs
-    // Unlike a single node, a member without ports must not advertise etcd's default URL to the others.
+    // Set the URLs again, because a member without ports must not advertise the default URL, as a single node does.
     node.clientURLs = urls
     node.publishesAttributes = true
     node.bootstrap = bootstrap

@@ -47,14 +47,12 @@ final class GrowingNodeWatch: Sendable {
     var request = request
     request.startRevision = max(request.startRevision, revision + 1)
     let source = try await cluster.watch(request)
-    // The reader has already had a `created` response.
+    // Skip the `created` response, because the reader has already received one.
     _ = try await source.next()
-    let before = state.withLock { state in
-      defer { state = State(source: source, mayMove: false) }
-      return state
-    }
-    if !before.mayMove { return source.cancel() }
-    if before.isProgressRequested { try await source.requestProgress() }
+    let oldState = state.withLock { exchange(&$0, with: State(source: source, mayMove: false)) }
+    let wasCancelledMeanwhile = !oldState.mayMove
+    if wasCancelledMeanwhile { return source.cancel() }
+    if oldState.isProgressRequested { try await source.requestProgress() }
   }
 
   private func requestProgress() async throws(EtcdError) {

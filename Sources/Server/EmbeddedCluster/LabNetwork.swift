@@ -139,7 +139,7 @@ public final class LabNetwork: Sendable {
 
   public var faults: Faults { state.withLock { $0.faults } }
 
-  public func setFaults(_ change: (inout Faults) -> Void) { self.change { change(&$0.faults) } }
+  public func setFaults(_ update: (inout Faults) -> Void) { change { update(&$0.faults) } }
 
   // MARK: Links
 
@@ -194,8 +194,8 @@ public final class LabNetwork: Sendable {
     send(
       Packet { [self] node in
         node.answer(question) { [self] result in
-          guard let reply = state.withLock({ $0.hosts[member]?.links }) else { return }
-          send(Packet { _ in answer.complete(result) }, to: links.id, by: reply)
+          guard let responderLinks = state.withLock({ $0.hosts[member]?.links }) else { return }
+          send(Packet { _ in answer.complete(result) }, to: links.id, by: responderLinks)
         }
       }, to: member, by: links)
   }
@@ -228,7 +228,7 @@ public final class LabNetwork: Sendable {
       let previousDue = state.delayed[route]?.last?.due
       let delay = state.faults.delays[route] ?? .zero
       if previousDue == nil && delay == .zero { return .arrives }
-      let due = max(now + delay, previousDue ?? .zero)
+      let due = max(now + delay, previousDue ?? .zero)  // Never overtake an earlier packet.
       state.delayed[route, default: []].append((due, packet))
       if previousDue == nil { schedule(route, to: member, at: due) }
       return .isDelayed
@@ -286,8 +286,7 @@ public final class LabNetwork: Sendable {
       var since: [Pair: Duration] = [:]
       for (id, host) in state.hosts {
         for (other, peer) in state.hosts where id < other {
-          let route = Route(from: host.name, to: peer.name)
-          guard state.faults.isOpen(route), state.faults.isOpen(route.reversed) else { continue }
+          guard state.faults.areConnected(host.name, peer.name) else { continue }
           since[Pair(id, other)] = state.connectedSince[Pair(id, other)] ?? now
         }
       }

@@ -40,7 +40,7 @@ final class NodeProcess: Sendable {
       network.attach(node, id: identity.nodeID, name: name)
     }
     environment.ended = { [runtime] error in
-      // Killing a node closes its files, so a write in progress fails although the disk is fine.
+      // Ignore a killed node's error: killing closes its files, so a write fails although the disk is fine.
       if !runtime.isEnded { ended(error) }
     }
     do throws(EtcdError) {

@@ -15,7 +15,7 @@ final class PendingCalls: Sendable {
     var entries: [Int: Entry] = [:]
     var lastID = 0
     /// The reason why no more answers can come.
-    var end: EtcdError?
+    var terminalError: EtcdError?
     var hasTimer = false
   }
 
@@ -36,17 +36,17 @@ final class PendingCalls: Sendable {
     // Check for cancellation first, because a request can't be withdrawn once the node has it.
     if Task.isCancelled { throw .cancelled }
     let answer = Promise<Result<Response, EtcdError>>()
-    let (id, end, needsTimer) = state.withLock { state -> (Int, EtcdError?, Bool) in
-      if let end = state.end { return (0, end, false) }
+    let (id, terminalError, needsTimer) = state.withLock { state -> (Int, EtcdError?, Bool) in
+      if let error = state.terminalError { return (0, error, false) }
       state.lastID += 1
       state.entries[state.lastID] = Entry(deadline: deadline) { answer.fulfill(.failure($0)) }
       let needsTimer = deadline != nil && !state.hasTimer
       if needsTimer { state.hasTimer = true }
       return (state.lastID, nil, needsTimer)
     }
-    if let end { throw end }
+    if let terminalError { throw terminalError }
     defer { _ = state.withLock { $0.entries.removeValue(forKey: id) } }
-    if needsTimer { expireLater() }
+    if needsTimer { scheduleDeadlineCheck() }
     return try await withTaskCancellationHandler {
       begin { answer.fulfill($0) }
       return await answer.value
@@ -62,11 +62,11 @@ final class PendingCalls: Sendable {
 
   /// Fails all pending and future calls.
   func end(_ error: EtcdError) {
-    state.withLock { $0.end = error }
+    state.withLock { $0.terminalError = error }
     interrupt(error)
   }
 
-  private func expireLater() {
+  private func scheduleDeadlineCheck() {
     runtime.after(Self.timerInterval) { [self] in
       let now = runtime.now
       let (expired, needsTimer) = state.withLock { state in
@@ -77,7 +77,7 @@ final class PendingCalls: Sendable {
         return (expired, state.hasTimer)
       }
       for entry in expired { entry.fail(.timeout) }
-      if needsTimer { expireLater() }
+      if needsTimer { scheduleDeadlineCheck() }
     }
   }
 }

@@ -17,14 +17,14 @@ final class ProcessDisk: Disk {
     self.syncDelay = syncDelay
   }
 
-  /// Closes each file after any call in progress on it.
+  /// Ends the process: refuses further I/O, and closes each file after any call in progress on it.
   func end() {
     let open = files.withLock { $0.take() } ?? []
     for reference in open { reference.file?.close() }
   }
 
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
-    try check(.open, path)
+    try checkRunning(.open, path)
     let file = ProcessFile(try disk.open(path, access), syncDelay: syncDelay)
     let isEnded = files.withLock { files in
       if files == nil { return true }
@@ -37,38 +37,38 @@ final class ProcessDisk: Disk {
   }
 
   func createDirectory(_ path: String) throws(DiskError) {
-    try check(.createDirectory, path)
+    try checkRunning(.createDirectory, path)
     try disk.createDirectory(path)
   }
 
   func list(_ path: String) throws(DiskError) -> [String] {
-    try check(.list, path)
+    try checkRunning(.list, path)
     return try disk.list(path)
   }
 
   func exists(_ path: String) throws(DiskError) -> Bool {
-    try check(.open, path)
+    try checkRunning(.open, path)
     return try disk.exists(path)
   }
 
   func rename(_ path: String, to newPath: String) throws(DiskError) {
-    try check(.rename, path)
+    try checkRunning(.rename, path)
     try disk.rename(path, to: newPath)
   }
 
   func remove(_ path: String) throws(DiskError) {
-    try check(.remove, path)
+    try checkRunning(.remove, path)
     try disk.remove(path)
   }
 
   func syncDirectory(_ path: String) throws(DiskError) {
-    try check(.sync, path)
+    try checkRunning(.sync, path)
     try disk.syncDirectory(path)
   }
 
   func pin(_ path: String) throws(DiskError) -> PinnedFile? { try disk.pin(path) }
 
-  private func check(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
+  private func checkRunning(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
     if files.withLock({ $0 == nil }) { throw DiskError.ended(operation, path) }
   }
 }
@@ -90,39 +90,39 @@ final class ProcessFile: DiskFile {
   }
 
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(DiskError) {
-    try call(.write) { file throws(DiskError) in try file.write(bytes, at: offset) }
+    try withOpenFile(.write) { file throws(DiskError) in try file.write(bytes, at: offset) }
   }
 
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(DiskError) -> Int {
-    try call(.read) { file throws(DiskError) in try file.read(into: buffer, at: offset) }
+    try withOpenFile(.read) { file throws(DiskError) in try file.read(into: buffer, at: offset) }
   }
 
-  func size() throws(DiskError) -> Int { try call(.open) { file throws(DiskError) in try file.size() } }
+  func size() throws(DiskError) -> Int { try withOpenFile(.open) { file throws(DiskError) in try file.size() } }
 
   func truncate(to size: Int) throws(DiskError) {
-    try call(.resize) { file throws(DiskError) in try file.truncate(to: size) }
+    try withOpenFile(.resize) { file throws(DiskError) in try file.truncate(to: size) }
   }
 
   func preallocate(_ size: Int) throws(DiskError) {
-    try call(.reserve) { file throws(DiskError) in try file.preallocate(size) }
+    try withOpenFile(.reserve) { file throws(DiskError) in try file.preallocate(size) }
   }
 
   func nextWritten(from offset: Int) throws(DiskError) -> Int? {
-    try call(.read) { file throws(DiskError) in try file.nextWritten(from: offset) }
+    try withOpenFile(.read) { file throws(DiskError) in try file.nextWritten(from: offset) }
   }
 
   func sync() throws(DiskError) {
     // Sleep in short steps without holding the lock, so that removing the fault or closing the file ends the delay.
     let start = ContinuousClock.now
     while let delay = syncDelay(), .now < start + delay, file.withLock({ $0 != nil }) { usleep(1000) }
-    try call(.sync) { file throws(DiskError) in try file.sync() }
+    try withOpenFile(.sync) { file throws(DiskError) in try file.sync() }
   }
 
-  func lock() throws(DiskError) { try call(.lock) { file throws(DiskError) in try file.lock() } }
+  func lock() throws(DiskError) { try withOpenFile(.lock) { file throws(DiskError) in try file.lock() } }
 
   func close() { file.withLock { $0.take() }?.close() }
 
-  private func call<Result: Sendable>(
+  private func withOpenFile<Result: Sendable>(
     _ operation: DiskError.Operation, _ body: (any DiskFile) throws(DiskError) -> Result
   ) throws(DiskError) -> Result {
     try file.withLock { file throws(DiskError) in

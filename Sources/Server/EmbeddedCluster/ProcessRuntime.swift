@@ -16,60 +16,63 @@ final class ProcessRuntime: NodeRuntime {
   }
 
   /// What a caller of ``committingOnCallersThread(_:)`` is doing. Only one caller at a time can commit.
-  private enum Caller {
+  private enum CallerState {
     case none
-    case collecting
-    case hasWork(@Sendable () -> Void)
+    case collecting  // It is submitting a request, and will take the commit that this schedules.
+    case hasWork(@Sendable () -> Void)  // It has taken a commit, but hasn't started it yet.
     case committing
   }
 
   private let runtime: any NodeRuntime
   private let condition = Mutex(Condition.running)
-  private let caller = Mutex(Caller.none)
+  private let callerState = Mutex(CallerState.none)
 
   init(_ runtime: any NodeRuntime) { self.runtime = runtime }
 
   var now: Duration { runtime.now }
 
   func after(_ delay: Duration, _ work: @escaping @Sendable () -> Void) {
-    runtime.after(delay) { [self] in begin(work, orHold: { work() }) }
+    runtime.after(delay) { [self] in runOrHold(work, onResume: { work() }) }
   }
 
   func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
     if lane == .commit, handToCaller(work) { return }
-    runtime.run(on: lane) { [self] in begin(work, on: lane) }
+    runtime.run(on: lane) { [self] in runOrHold(work, on: lane) }
   }
 
-  var commitMustYield: Bool { caller.withLock { if case .committing = $0 { true } else { false } } }
+  /// True while a commit borrows a caller's thread, which it must give back instead of starting another batch.
+  var commitMustYield: Bool { callerState.withLock { if case .committing = $0 { true } else { false } } }
 
   /// Submits a request, and runs the resulting commit on the current thread, which saves two thread switches.
   ///
   /// Neither a timeout nor Ctrl-C can interrupt that commit, so use this only with a disk that never waits.
   func committingOnCallersThread(_ submit: () -> Void) {
-    let isFirstCaller = caller.withLock { caller in
-      guard case .none = caller else { return false }
-      caller = .collecting
+    let isFirstCaller = callerState.withLock { callerState in
+      guard case .none = callerState else { return false }
+      callerState = .collecting
       return true
     }
     submit()
     guard isFirstCaller else { return }
-    let collected = caller.withLock { exchange(&$0, with: .committing) }
-    if case .hasWork(let work) = collected { begin(work, on: .commit) }
-    caller.withLock { $0 = .none }
+    let collected = callerState.withLock { exchange(&$0, with: .committing) }
+    if case .hasWork(let work) = collected { runOrHold(work, on: .commit) }
+    callerState.withLock { $0 = .none }
   }
 
   /// Gives a commit to the thread that is in ``committingOnCallersThread(_:)``. Returns false if none can take it.
   private func handToCaller(_ work: @escaping @Sendable () -> Void) -> Bool {
-    caller.withLock { caller in
-      guard case .collecting = caller else { return false }
-      caller = .hasWork(work)
+    callerState.withLock { callerState in
+      guard case .collecting = callerState else { return false }
+      callerState = .hasWork(work)
       return true
     }
   }
 
-  private func begin(_ work: @escaping @Sendable () -> Void, on lane: NodeLane) {
+  private func runOrHold(_ work: @escaping @Sendable () -> Void, on lane: NodeLane) {
     // On resume, held work is queued on its lane without another pause check, so that it runs before newer work.
-    begin(work, orHold: { [self] in runtime.run(on: lane) { [self] in if !isEnded { work() } } })
+    runOrHold(work) { [self] in
+      runtime.run(on: lane) { [self] in if !isEnded { work() } }
+    }
   }
 
   func pause() {
@@ -79,14 +82,14 @@ final class ProcessRuntime: NodeRuntime {
   }
 
   func resume() {
-    while true {
+    while true {  // Stay paused until no work is held, so that new work can't overtake it.
       let held = condition.withLock { condition -> [@Sendable () -> Void] in
         guard case .paused(let held) = condition else { return [] }
         condition = held.isEmpty ? .running : .paused([])
         return held
       }
       if held.isEmpty { return }
-      for begin in held { begin() }
+      for onResume in held { onResume() }
     }
   }
 
@@ -94,12 +97,13 @@ final class ProcessRuntime: NodeRuntime {
 
   var isEnded: Bool { condition.withLock { if case .ended = $0 { true } else { false } } }
 
-  private func begin(_ work: @Sendable () -> Void, orHold later: @escaping @Sendable () -> Void) {
+  /// Runs `work` now if the process is running. If it is paused, saves `onResume` to be called instead.
+  private func runOrHold(_ work: @Sendable () -> Void, onResume: @escaping @Sendable () -> Void) {
     let isRunning = condition.withLock { condition -> Bool in
       switch condition {
       case .running: return true
       case .paused(var held):
-        held.append(later)
+        held.append(onResume)
         condition = .paused(held)
         return false
       case .ended: return false

@@ -11,12 +11,12 @@ extension LabQuorum {
   ///   - up: the running voters.
   ///   - leader: the leader, if known.
   init(voterCount: Int, up: [String], leader: String?, faults: Faults) {
-    func reach(_ name: String) -> Int { up.count { $0 == name || faults.areConnected(name, $0) } }
-    self.init(voterCount: voterCount, reachableCount: up.map(reach).max() ?? 0)
+    func votersReached(_ name: String) -> Int { up.count { $0 == name || faults.areConnected(name, $0) } }
+    self.init(voterCount: voterCount, reachableCount: up.map(votersReached).max() ?? 0)
     // A single voter needs no others.
     let leader = voterCount == 1 ? up.first : leader
-    guard let leader, up.contains(leader), reach(leader) >= neededCount else { return }
+    guard let leader, up.contains(leader), votersReached(leader) >= neededCount else { return }
     self.leader = leader
-    reachableCount = reach(leader)
+    reachableCount = votersReached(leader)
   }
 }

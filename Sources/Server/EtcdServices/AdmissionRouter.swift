@@ -54,8 +54,8 @@ public final class AdmissionRouter: CallRouter {
   ])
   private static let streams = Set(RPCs.all.filter { $0.streaming != .unary }.map(\.path))
 
-  /// Checks at every election timeout if a leader is known, and ends the stream after three failures in a row. A new
-  /// connection costs a client more than waiting for an election.
+  /// Checks at every election timeout if a leader is known, and ends the stream after three failures in a row. It
+  /// waits that long because reconnecting costs a client more than an ordinary election does.
   private func watchLeader(for call: ServerCall, after earlierFailures: Int = 0) {
     let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
     call.eventLoop.scheduleTask(in: TimeAmount(node.electionTimeout)) { [self] in

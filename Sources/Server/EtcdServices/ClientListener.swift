@@ -29,7 +29,7 @@ public struct ClientListener: Sendable {
   ) async throws -> ClientListener {
     var limits = limits
     limits.maxMessageSize = node.maxMessageSize
-    // The gateway's requests contain keys and values in Base64.
+    // Allow larger HTTP bodies, because the gateway's requests encode keys and values in Base64.
     limits.maxBodySize = max(limits.maxBodySize, 2 * node.maxMessageSize)
     return ClientListener(
       listener: try await .bind(

@@ -113,7 +113,8 @@ private final class MethodMetrics: CallObserver, Sendable {
     received = families.received[name, service, type]
     sent = families.sent[name, service, type]
     time = families.times?[name, service, type]
-    handled = (0...16).map { families.handled[GRPCStatus.Code(rawValue: $0)!.goName, name, service, type] }
+    let statusCodes = GRPCStatus.Code.ok.rawValue...GRPCStatus.Code.unauthenticated.rawValue
+    handled = statusCodes.map { families.handled[GRPCStatus.Code(rawValue: $0)!.goName, name, service, type] }
     receivedBytes = families.receivedBytes
     sentBytes = families.sentBytes
   }

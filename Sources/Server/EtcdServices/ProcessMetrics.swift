@@ -7,7 +7,7 @@ public enum ProcessMetrics {
   public static func register(in metrics: MetricRegistry) {
     metrics.computed(.counter, "process_cpu_seconds_total", "User and system CPU time used, in seconds.") {
       var usage = rusage()
-      getrusage(ownUsage, &usage)
+      getrusage(rusageSelf, &usage)
       return seconds(usage.ru_utime) + seconds(usage.ru_stime)
     }
     for (name, help) in [
@@ -26,9 +26,9 @@ public enum ProcessMetrics {
 
   // Glibc declares this number as an enumeration.
   #if canImport(Glibc)
-    private static let ownUsage = RUSAGE_SELF.rawValue
+    private static let rusageSelf = RUSAGE_SELF.rawValue
   #else
-    private static let ownUsage = RUSAGE_SELF
+    private static let rusageSelf = RUSAGE_SELF
   #endif
 
   private static func seconds(_ time: timeval) -> Double { Double(time.tv_sec) + Double(time.tv_usec) / 1e6 }

@@ -21,7 +21,7 @@ public final class ServerRuntime: NodeRuntime {
   private let slowUntil = Mutex(Duration.zero)
   private let isCommittingOnLoop = Atomic(false)
 
-  private static let slowCommit = Duration.milliseconds(10)
+  private static let slowCommitThreshold = Duration.milliseconds(10)
   private static let slowPeriod = Duration.seconds(10)
 
   /// A dedicated thread, because a dispatch queue moves between threads. malloc keeps a heap per thread, and each of
@@ -47,7 +47,8 @@ public final class ServerRuntime: NodeRuntime {
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
     guard lane == .commit, let commitThread = Self.commitThread else { return threads.run(on: lane, work) }
-    // Committing on the event loop needs a large stack, because entries from etcd may be deeply nested.
+    // Commit on the event loop only if its stack can hold deeply nested entries, no commit is already running there,
+    // the caller is on the only connection's loop, and the disk hasn't been slow recently.
     guard ThreadStack.isDefaultLarge, !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop,
       now >= slowUntil.withLock({ $0 })
     else { return commitThread.submit(work) }
@@ -58,7 +59,7 @@ public final class ServerRuntime: NodeRuntime {
       work()
       isCommittingOnLoop.store(false, ordering: .relaxed)
       let ended = now
-      if ended - begun > Self.slowCommit { slowUntil.withLock { $0 = ended + Self.slowPeriod } }
+      if ended - begun > Self.slowCommitThreshold { slowUntil.withLock { $0 = ended + Self.slowPeriod } }
     }
   }
 }

@@ -40,12 +40,12 @@ struct Dialer {
     _ channel: any Channel, _ url: EtcdURL, _ then: @escaping (Result<HTTPConnection, PeerFailure>) -> Void
   ) throws {
     let pipeline = channel.pipeline.syncOperations
-    if url.scheme.isTLS { try pipeline.addHandlers(side(for: url).clientHandlers(serverName: url.serverName)) }
+    if url.scheme.isTLS { try pipeline.addHandlers(clientTLS(for: url).clientHandlers(serverName: url.serverName)) }
     try pipeline.addHTTPClientHandlers()
     try pipeline.addHandler(HTTPConnection(url, timeout: Self.timeout, whenReady: then))
   }
 
-  private func side(for url: EtcdURL) throws -> TLSSide {
+  private func clientTLS(for url: EtcdURL) throws -> TLSSide {
     if let tls { return tls.clientSide(for: url.certifiedHost) }
     var verifier = Self.systemVerifier
     verifier.host = url.certifiedHost

@@ -23,7 +23,7 @@ struct PeerResponse {
   var text: String { String(buffer: content).trimmingLineBreak }
 }
 
-/// Makes requests, and keeps connections for the next ones. Used on its event loop only.
+/// An HTTP client for requests to other members, with a pool of idle connections. Used on its event loop only.
 final class HTTPCaller {
   typealias Completion = (Result<PeerResponse, PeerFailure>) -> Void
 
@@ -40,7 +40,7 @@ final class HTTPCaller {
   /// could make it use up its file descriptors.
   private struct Queue {
     var running = 0
-    var waiting = CircularBuffer<(request: PeerRequest, answer: Answer)>()
+    var waiting = CircularBuffer<(request: PeerRequest, pending: PendingCall)>()
   }
 
   let dialer: Dialer
@@ -58,75 +58,75 @@ final class HTTPCaller {
 
   /// - Parameter then: called once, within the timeout.
   func call(_ request: PeerRequest, at url: EtcdURL, within timeout: TimeAmount, then: @escaping Completion) {
-    let answer = Answer(then)
-    answer.timer = dialer.loop.assumeIsolated().scheduleTask(in: timeout) { answer.giveUp() }
-    queues[url.text, default: Queue()].waiting.append((request, answer))
+    let pending = PendingCall(then)
+    pending.timer = dialer.loop.assumeIsolated().scheduleTask(in: timeout) { pending.giveUp() }
+    queues[url.text, default: Queue()].waiting.append((request, pending))
     startWaiting(for: url)
   }
 
   private func startWaiting(for url: EtcdURL) {
     while let running = queues[url.text]?.running, running < maxRunning {
       guard let next = queues[url.text]?.waiting.popFirst() else { break }
-      if isClosed { next.answer.receiveEnd(.closed) }
-      if next.answer.hasEnded { continue }
+      if isClosed { next.pending.receiveEnd(.closed) }
+      if next.pending.hasEnded { continue }
       queues[url.text]?.running += 1
-      next.answer.whenReleased = { [self] in
+      next.pending.whenReleased = { [self] in
         queues[url.text]?.running -= 1
         // Deferred, because requests that fail at once would otherwise recurse through the whole queue.
         dialer.loop.assumeIsolated().execute { self.startWaiting(for: url) }
       }
-      start(next.request, url, next.answer)
+      start(next.request, url, next.pending)
     }
   }
 
-  private func start(_ request: PeerRequest, _ url: EtcdURL, _ answer: Answer) {
-    if let kept = idle[url.text]?.popLast() {
-      kept.timer.cancel()
-      kept.connection.whenClosedIdle = nil
+  private func start(_ request: PeerRequest, _ url: EtcdURL, _ pending: PendingCall) {
+    if let pooled = idle[url.text]?.popLast() {
+      pooled.timer.cancel()
+      pooled.connection.whenClosedIdle = nil
       // If a reused connection closes without a response, the peer may or may not have seen the request. So retry only
       // if the request is safe to repeat.
-      if request.isRepeatable { answer.retryOnNewConnection = { [self] in dial(request, url, answer) } }
-      return send(request, on: kept.connection, url, answer)
+      if request.isRepeatable { pending.retryOnNewConnection = { [self] in dial(request, url, pending) } }
+      return send(request, on: pooled.connection, url, pending)
     }
-    dial(request, url, answer)
+    dial(request, url, pending)
   }
 
-  private func dial(_ request: PeerRequest, _ url: EtcdURL, _ answer: Answer) {
-    answer.isDialing = true
+  private func dial(_ request: PeerRequest, _ url: EtcdURL, _ pending: PendingCall) {
+    pending.isDialing = true
     dialer.connect(to: url) { [self] result in
-      answer.isDialing = false
+      pending.isDialing = false
       switch result {
       case .success(let connection):
-        if answer.hasEnded || isClosed {
+        if pending.hasEnded || isClosed {
           connection.close()
-          answer.receiveEnd(.closed)
+          pending.receiveEnd(.closed)
         } else {
-          send(request, on: connection, url, answer)
+          send(request, on: connection, url, pending)
         }
-      case .failure(let failure): answer.receiveEnd(failure)
+      case .failure(let failure): pending.receiveEnd(failure)
       }
     }
   }
 
   func close() {
     isClosed = true
-    for kept in idle.values.joined() { kept.connection.close() }
+    for pooled in idle.values.joined() { pooled.connection.close() }
     idle = [:]
   }
 
-  private func send(_ request: PeerRequest, on connection: HTTPConnection, _ url: EtcdURL, _ answer: Answer) {
-    answer.connection = connection
-    answer.whenDone = { [weak self] in self?.keep(connection, url) }
+  private func send(_ request: PeerRequest, on connection: HTTPConnection, _ url: EtcdURL, _ pending: PendingCall) {
+    pending.connection = connection
+    pending.whenReusable = { [weak self] in self?.returnToPool(connection, url) }
     var headers = request.headers
     let size = request.content.readableBytes
     if size > 0 || request.method == .POST { headers.append(("Content-Length", "\(size)")) }
     if !request.contentType.isEmpty { headers.append(("Content-Type", request.contentType)) }
-    connection.begin(request.method, request.path, headers, receiver: answer)
+    connection.begin(request.method, request.path, headers, receiver: pending)
     if size > 0 { connection.write(request.content) }
     connection.endRequest()
   }
 
-  private func keep(_ connection: HTTPConnection, _ url: EtcdURL) {
+  private func returnToPool(_ connection: HTTPConnection, _ url: EtcdURL) {
     guard connection.isIdle else { return }
     if isClosed { return connection.close() }
     let timer = dialer.loop.assumeIsolated().scheduleTask(in: Self.idleTime) { connection.close() }
@@ -137,8 +137,8 @@ final class HTTPCaller {
     }
   }
 
-  /// Collects a response.
-  private final class Answer: ResponseReceiver {
+  /// Tracks one request from queueing to completion, and collects its response.
+  private final class PendingCall: ResponseReceiver {
     private var then: Completion?
     private var response: PeerResponse?
     var connection: HTTPConnection?
@@ -146,7 +146,7 @@ final class HTTPCaller {
     /// Called once instead of a failure if a reused connection ends without any response.
     var retryOnNewConnection: (() -> Void)?
     /// Called when the connection can be used again.
-    var whenDone: (() -> Void)?
+    var whenReusable: (() -> Void)?
     /// Called once the request no longer uses a socket. Dialing can outlast the request's timeout.
     var whenReleased: (() -> Void)?
     var isDialing = false
@@ -176,10 +176,10 @@ final class HTTPCaller {
       if let retry, failure != nil, response == nil { return retry() }
       timer?.cancel()
       let completion = then.take()
-      let reuseConnection = whenDone.take()
+      let reuseConnection = whenReusable.take()
       connection = nil
       if failure == nil { reuseConnection?() }
-      if !isDialing { whenReleased.take()?() }
+      if !isDialing, let release = whenReleased.take() { release() }  // Otherwise `dial` calls this method again.
       if let response, failure == nil {
         completion?(.success(response))
       } else {

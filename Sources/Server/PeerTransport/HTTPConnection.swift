@@ -143,7 +143,8 @@ final class HTTPConnection: ChannelInboundHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     // Go closes connections without a TLS shutdown. That is harmless, because HTTP detects a truncated response.
-    if case NIOSSLError.uncleanShutdown = error, whenReady == nil { return }
+    let isPastHandshake = whenReady == nil
+    if case NIOSSLError.uncleanShutdown = error, isPastHandshake { return }
     fail(PeerFailure(error))
   }
 

@@ -22,7 +22,7 @@ final class IncomingStream: ResponseReceiver {
   private var lastAttempt = NIODeadline.uptimeNanoseconds(0)
   private var lastHeard = NIODeadline.uptimeNanoseconds(0)
   private var timer: Scheduled<Void>?
-  private var refusal: HTTPResponseHead?
+  private var refusal: HTTPResponseHead?  // The head of an error response, kept until its body has arrived.
   private var isStopped = false
   private(set) var isOpen = false
 
@@ -53,13 +53,13 @@ final class IncomingStream: ResponseReceiver {
         return
       }
       switch result {
-      case .success(let connection): ask(on: connection)
-      case .failure(let failure): self.failed(failure)
+      case .success(let connection): requestStream(on: connection)
+      case .failure(let failure): self.retryAfterFailure(failure)
       }
     }
   }
 
-  private func ask(on connection: HTTPConnection) {
+  private func requestStream(on connection: HTTPConnection) {
     self.connection = connection
     lastHeard = .now()
     scheduleReadTimeout()
@@ -108,7 +108,7 @@ final class IncomingStream: ResponseReceiver {
   func receivedAllForNow() {
     lastHeard = .now()
     guard isOpen, received.readableBytes > 0 else { return }
-    let before = received.readableBytes
+    let sizeBeforeDecoding = received.readableBytes
     var messages: [RaftMessage] = []
     do throws(StreamDecoder.Malformed) {
       while let message = try decoder.next(&received) { messages.append(message) }
@@ -118,7 +118,7 @@ final class IncomingStream: ResponseReceiver {
       connection?.close()
     }
     received.discardReadBytes()
-    member.receive(messages, size: before - received.readableBytes)
+    member.receive(messages, size: sizeBeforeDecoding - received.readableBytes)
   }
 
   func receiveEnd(_ failure: PeerFailure?) {
@@ -130,24 +130,24 @@ final class IncomingStream: ResponseReceiver {
     guard !isStopped else { return }
     if let refusal {
       self.refusal = nil
-      refused(refusal, String(buffer: content))
+      handleRefusal(refusal, String(buffer: content))
     } else if isOpen {
       isOpen = false
       member.streamBroke(self, failure)
       dialSoon()
     } else {
-      failed(failure ?? .closed)
+      retryAfterFailure(failure ?? .closed)
     }
   }
 
-  private func failed(_ failure: PeerFailure) {
+  private func retryAfterFailure(_ failure: PeerFailure) {
     if let url { member.couldNotReach(url, failure) }
     dialSoon()
   }
 
   // MARK: Refusals
 
-  private func refused(_ head: HTTPResponseHead, _ text: String) {
+  private func handleRefusal(_ head: HTTPResponseHead, _ text: String) {
     let id = hexadecimal(member.id)
     let reason = text.trimmingSuffix { $0.isNewline }
     switch (head.status, PeerIdentity.Mismatch(rawValue: String(reason))) {
@@ -165,7 +165,7 @@ final class IncomingStream: ResponseReceiver {
         ["remote-peer-server-version": "\(head.headers["x-server-version"].first ?? "")"])
     default: break
     }
-    failed(PeerFailure("the peer responded with HTTP status \(head.status.code): \(reason)"))
+    retryAfterFailure(PeerFailure("the peer responded with HTTP status \(head.status.code): \(reason)"))
   }
 }
 

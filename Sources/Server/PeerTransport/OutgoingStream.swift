@@ -85,10 +85,13 @@ final class OutgoingStream {
 
   private func scheduleHeartbeat() {
     let interval = TimeAmount.nanoseconds(PeerTimeouts.shortest.nanoseconds / 3)
-    heartbeat = exchange.eventLoop.assumeIsolated().scheduleTask(in: interval) { [weak self] in self?.sendHeartbeat() }
+    heartbeat = exchange.eventLoop.assumeIsolated().scheduleTask(in: interval) { [weak self] in
+      self?.heartbeatTimerFired()
+    }
   }
 
-  private func sendHeartbeat() {
+  /// Sends a keep-alive unless the socket is blocked, and aborts the stream if it has been blocked for too long.
+  private func heartbeatTimerFired() {
     if let blockedSince {
       if .now() - blockedSince > timeout {
         exchange.abort()

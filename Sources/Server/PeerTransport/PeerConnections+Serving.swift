@@ -52,7 +52,7 @@ extension PeerConnections {
       guard let asked = try PeerQuestion(request) else { return exchange.refuse(404, "404 page not found") }
       question = asked
     } catch {
-      if error.status == 405 { return exchange.refuseMethod(allowing: error.text) }
+      if error.status == 405 { return exchange.refuseMethod(allowing: error.text) }  // The text is the allowed method.
       return exchange.refuse(error.status, error.text, [clusterHeader])
     }
     if context.identity.isForeign(request.header("x-etcd-cluster-id")) {
@@ -77,6 +77,7 @@ extension PeerConnections {
   // MARK: Messages
 
   /// Returns true if a request comes from this cluster and has a compatible version. Otherwise sends the refusal.
+  /// Also remembers the URLs of an admitted sender that isn't known yet, so that it can be answered.
   private func admit(_ request: HTTPRequest, _ exchange: HTTPExchange, _ headers: [(String, String)]) -> Bool {
     do throws(PeerIdentity.Mismatch) {
       try context.identity.check(request)
@@ -100,7 +101,7 @@ extension PeerConnections {
       context.warn("rejected Raft message to mismatch member", of: hexadecimal(message.from), [:])
       return exchange.refuse(412, PeerIdentity.otherReceiver, [clusterHeader])
     }
-    guard let node = context.node, !refuseRemoved(message.from, node, exchange) else { return }
+    guard let node = context.node, !refuseIfRemoved(message.from, node, exchange) else { return }
     context.metrics.receivedBytes[hexadecimal(message.from)].add(request.body.readableBytes)
     node.receive([message])
     exchange.respond(status: 204, headers: [clusterHeader])
@@ -108,7 +109,7 @@ extension PeerConnections {
   }
 
   /// Refuses the request, and returns true, if its sender has been removed from the cluster.
-  private func refuseRemoved(_ member: UInt64, _ node: any NetworkNode, _ exchange: HTTPExchange) -> Bool {
+  private func refuseIfRemoved(_ member: UInt64, _ node: any NetworkNode, _ exchange: HTTPExchange) -> Bool {
     guard node.hasRemoved(member) else { return false }
     context.warn("rejected Raft message from removed member", of: hexadecimal(member), [:])
     exchange.refuse(403, "cannot process message from removed member", [clusterHeader])
@@ -119,13 +120,13 @@ extension PeerConnections {
     guard request.method == "POST" else { return exchange.refuseMethod(allowing: "POST") }
     guard admit(request, exchange, [clusterHeader]) else { return }
     let sender = request.header("x-server-from").flatMap { UInt64($0, radix: 16) } ?? 0
-    guard let node = context.node, !refuseRemoved(sender, node, exchange) else { return }
+    guard let node = context.node, !refuseIfRemoved(sender, node, exchange) else { return }
     let download = SnapshotDownload(from: sender, exchange, clusterHeader, context)
     if exchange.contentFollows {
       exchange.onContent = { part in download.receive(part) }
     } else {
       download.receive(request.body)
-      download.receive(nil)
+      download.receive(nil)  // Marks the end of the body.
     }
   }
 
@@ -135,7 +136,7 @@ extension PeerConnections {
     let headers = [("X-Server-Version", EtcdRelease.version), clusterHeader]
     guard request.method == "GET" else { return exchange.refuseMethod(allowing: "GET") }
     guard admit(request, exchange, headers) else { return }
-    let parts = request.path.split(separator: "/")
+    let parts = request.path.split(separator: "/")  // /raft/stream/KIND/SENDER-ID
     guard parts.count == 4, let kind = StreamKind(rawValue: String(parts[2])) else {
       return exchange.refuse(404, "invalid path", headers)
     }

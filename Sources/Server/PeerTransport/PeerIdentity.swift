@@ -40,10 +40,10 @@ struct PeerIdentity: Sendable {
   /// Checks another member's identity.
   func check(_ request: HTTPRequest) throws(Mismatch) {
     // A peer without version headers counts as etcd 2.0, which didn't send them.
-    let server = MinorVersion(request.header("x-server-version") ?? "2.0.0")
-    let minCluster = MinorVersion(request.header("x-min-cluster-version") ?? "2.0.0")
-    guard let server, let minCluster, let own = MinorVersion(EtcdRelease.version),
-      let ownMinCluster = MinorVersion(Self.minClusterVersion), server >= ownMinCluster, minCluster <= own
+    let peerVersion = MinorVersion(request.header("x-server-version") ?? "2.0.0")
+    let peerMinimum = MinorVersion(request.header("x-min-cluster-version") ?? "2.0.0")
+    guard let peerVersion, let peerMinimum, let ownVersion = MinorVersion(EtcdRelease.version),
+      let ownMinimum = MinorVersion(Self.minClusterVersion), peerVersion >= ownMinimum, peerMinimum <= ownVersion
     else { throw .incompatibleVersion }
     if request.header("x-etcd-cluster-id") != hexadecimal(clusterID) { throw .otherCluster }
   }

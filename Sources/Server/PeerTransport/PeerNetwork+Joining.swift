@@ -16,20 +16,20 @@ extension PeerNetwork {
     var failures: [String] = []
     var fallback: (clusterID: UInt64, members: [Member])?
     for text in urls {
-      let (cluster, version): (PeerAnswer, PeerAnswer)
+      let (membersAnswer, versionsAnswer): (PeerAnswer, PeerAnswer)
       do throws(EtcdError) {
         let url = try EtcdURL(text)
-        cluster = try await ask(.members, at: url, within: TimeAmount(timeout))
-        version = try await ask(.versions, at: url, within: TimeAmount(timeout))
+        membersAnswer = try await ask(.members, at: url, within: TimeAmount(timeout))
+        versionsAnswer = try await ask(.versions, at: url, within: TimeAmount(timeout))
       } catch {
         failures.append("\(text): \(error.cause ?? error.message)")
         continue
       }
-      guard case .members(let clusterID, let members) = cluster, !members.isEmpty else {
+      guard case .members(let clusterID, let members) = membersAnswer, !members.isEmpty else {
         failures.append("\(text): the peer returned an empty member list")
         continue
       }
-      if case .versions(_, let version) = version { try Self.checkCompatibility(with: version, of: text) }
+      if case .versions(_, let version) = versionsAnswer { try Self.checkCompatibility(with: version, of: text) }
       guard let added else { return (clusterID, members) }
       if members.contains(where: { Set($0.peerUrls) == Set(added) }) { return (clusterID, members) }
       fallback = fallback ?? (clusterID, members)

@@ -38,10 +38,10 @@ public final class PeerNetwork: Sendable {
 
   /// Metrics of the traffic between members, with etcd's names. A node includes them in its own registry.
   public let metrics = MetricRegistry()
-  private let counts: PeerMetrics
+  private let peerMetrics: PeerMetrics
   private let configuration: Configuration
   private let tls: ReloadingTLS?
-  private let ports = Mutex<[Listener]>([])
+  private let listeners = Mutex<[Listener]>([])
   /// The node's connections, while there is a node.
   private let connections: NIOLoopBoundBox<PeerConnections?>
 
@@ -52,7 +52,7 @@ public final class PeerNetwork: Sendable {
       try ReloadingTLS(settings, logger: configuration.logger)
     }
     loop = try Self.sharedLoop.mapError { EtcdError(.resourceExhausted, $0.description) }.get()
-    counts = PeerMetrics(metrics)
+    peerMetrics = PeerMetrics(metrics)
     connections = .makeEmptyBox(valueType: PeerConnections.self, eventLoop: loop)
   }
 
@@ -75,7 +75,7 @@ public final class PeerNetwork: Sendable {
     limits.maxBodySize = PeerRouter.maxQuestionSize
     let log = ConnectionLog(configuration.logger, for: .peers)
     let throttle = LogThrottle()
-    let port = try await Listener.bind(
+    let listener = try await Listener.bind(
       address, tls: usesTLS ? tls?.serverTLS : nil, limits: limits, calls: NoCalls(),
       http: PeerRouter(connections: connections), group: loop, sharesPort: configuration.sharesPorts, kind: .peer
     ) { problem, peer in
@@ -83,8 +83,8 @@ public final class PeerNetwork: Sendable {
     } whenFull: { kind, cause in
       log.reportFull(kind, cause: cause)
     }
-    ports.withLock { $0.append(port) }
-    return port.port
+    listeners.withLock { $0.append(listener) }
+    return listener.port
   }
 
   /// Creates a node's links to the other members. Pass this function as ``NodeEnvironment/connect``.
@@ -95,7 +95,7 @@ public final class PeerNetwork: Sendable {
     let links = EventLoopPeerLinks(loop, times)
     loop.execute { [self] in
       let context = PeerContext(
-        node, identity: identity, caller: HTTPCaller(Dialer(loop: loop, tls: tls)), metrics: counts,
+        node, identity: identity, caller: HTTPCaller(Dialer(loop: loop, tls: tls)), metrics: peerMetrics,
         connectedSince: times, logger: configuration.logger, files: TemporaryFiles(in: configuration.snapshotDirectory),
         timeouts: configuration.timeouts)
       links.begin(PeerConnections(context), at: connections)
@@ -105,11 +105,8 @@ public final class PeerNetwork: Sendable {
 
   /// Closes the ports.
   public func close() async {
-    let open = ports.withLock { ports in
-      defer { ports = [] }
-      return ports
-    }
-    for port in open { await port.shutDown(within: .seconds(1)) }
+    let open = listeners.withLock { exchange(&$0, with: []) }
+    for listener in open { await listener.shutDown(within: .seconds(1)) }
   }
 
   /// Asks the member at a URL, before there is a node.

@@ -17,7 +17,7 @@ extension PeerQuestion {
   /// - Returns: nil if the path is not one for questions.
   init?(_ request: HTTPRequest) throws(Refusal) {
     let path = String(request.path)
-    let promotion = "/members/promote/"
+    let promotePrefix = "/members/promote/"
     func requireMethod(_ method: String) throws(Refusal) {
       if request.method != method { throw Refusal(status: 405, text: method) }
     }
@@ -30,6 +30,7 @@ extension PeerQuestion {
       self = .renewLease(renewal.id)
     case "/leases/internal":
       try requireMethod("POST")
+      // etcd wraps this request, and its response, in an outer protobuf message.
       guard let bytes = request.body.unwrapped,
         let request = try? LeaseTimeToLiveRequest(serializedBytes: BufferBytes(bytes))
       else { throw unreadable }
@@ -39,17 +40,18 @@ extension PeerQuestion {
       self = .members
     case "/members/hashkv":
       try requireMethod("GET")
-      struct Asked: Decodable { var revision: Int64? }
-      guard let asked = try? JSONDecoder().decode(Asked.self, from: Data(request.body.readableBytesView)) else {
+      struct HashRequestBody: Decodable { var revision: Int64? }
+      guard let body = try? JSONDecoder().decode(HashRequestBody.self, from: Data(request.body.readableBytesView))
+      else {
         throw unreadable
       }
-      self = .hashKV(revision: asked.revision ?? 0)
+      self = .hashKV(revision: body.revision ?? 0)
     case "/version":
       try requireMethod("GET")
       self = .versions
-    case _ where path.hasPrefix(promotion):
+    case _ where path.hasPrefix(promotePrefix):
       try requireMethod("POST")
-      let id = path.dropFirst(promotion.count)
+      let id = path.dropFirst(promotePrefix.count)
       guard let member = UInt64(id) else { throw Refusal(status: 404, text: "member \(id) not found in cluster") }
       self = .promote(member, token: request.header("authorization"))
     default: return nil

@@ -29,7 +29,7 @@ extension PeerQuestion {
     PeerRequest(method: .POST, path: path, contentType: "application/protobuf", content: content)
   }
 
-  /// Decodes an answer.
+  /// Decodes the answer to this question. Throws if the member reports an error or sends an invalid response.
   func answer(in response: PeerResponse) throws(EtcdError) -> PeerAnswer {
     guard response.status == 200 else { throw error(in: response) }
     do {
@@ -86,6 +86,7 @@ extension PeerQuestion {
   }
 }
 
+/// The JSON body of a response to `/members/hashkv`.
 struct HashKVAnswer: Codable {
   struct Header: Codable { var revision: Int64? }
 
@@ -122,7 +123,7 @@ extension HTTPCaller {
   /// Tries a member's URLs in order until it answers. Older releases answer members of any cluster, so the answer's
   /// cluster is checked, too.
   ///
-  /// - Parameter then: called once, within the timeout.
+  /// `failures` collects the errors of the URLs tried so far. `then` is called once, by the deadline.
   func ask(
     _ question: PeerQuestion, as identity: PeerIdentity, at urls: ArraySlice<EtcdURL>,
     until deadline: NIODeadline,
@@ -163,7 +164,7 @@ extension ByteBuffer {
     self.init(bytes: ProtobufFields.Value.bytes(ArraySlice(message.readableBytesView)).field(1))
   }
 
-  /// The inner message; nil if there is none.
+  /// The inverse of ``init(wrapping:)``: the message in field 1, or nil if there is none.
   var unwrapped: ByteBuffer? {
     guard let fields = ProtobufFields(ArraySlice(readableBytesView)), let inner = fields[1]?.bytes else { return nil }
     return ByteBuffer(bytes: inner)

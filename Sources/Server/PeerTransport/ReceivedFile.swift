@@ -13,14 +13,14 @@ final class TemporaryFiles: Sendable {
   /// - Parameter folder: nil to keep them in memory.
   init(in folder: String?) { self.folder = folder }
 
-  /// - Returns: the open file, and its entry in the directory; `named` is nil for a file in memory.
-  func open() throws(EtcdError) -> (file: any DiskFile, named: TemporaryFile?) {
+  /// - Returns: the open file, and its entry in the directory, which is nil for a file in memory.
+  func open() throws(EtcdError) -> (file: any DiskFile, directoryEntry: TemporaryFile?) {
     guard let folder else { return (MemoryFile("a snapshot"), nil) }
     let number = number.wrappingAdd(1, ordering: .relaxed).newValue
     do throws(DiskError) {
-      // A node removes files with this ending when it starts.
-      let named = try TemporaryFile(at: "\(folder)/peer-\(number).tmp", on: PosixDisk(keepingOwnerOf: folder))
-      return (named.file, named)
+      // Use the suffix `.tmp`, so that the node removes a leftover file at its next start.
+      let directoryEntry = try TemporaryFile(at: "\(folder)/peer-\(number).tmp", on: PosixDisk(keepingOwnerOf: folder))
+      return (directoryEntry.file, directoryEntry)
     } catch {
       throw EtcdError(.unavailable, "cannot make a temporary file", cause: "\(error)", remedy: error.remedy)
     }
@@ -30,7 +30,7 @@ final class TemporaryFiles: Sendable {
 /// The file for a received snapshot, created when the first bytes arrive.
 final class ReceivedFile: Sendable {
   private let files: TemporaryFiles
-  private let file = Mutex<(file: any DiskFile, named: TemporaryFile?)?>(nil)
+  private let file = Mutex<(file: any DiskFile, directoryEntry: TemporaryFile?)?>(nil)
 
   init(_ files: TemporaryFiles) { self.files = files }
 
@@ -47,20 +47,21 @@ final class ReceivedFile: Sendable {
 
   /// Decodes the snapshot. The file is synced at the same time, so that it can become the node's checkpoint.
   func snapshot(_ head: RaftMessage) throws(EtcdError) -> SnapshotMessage {
-    let (file, named) = try opened()
-    let synced = Mutex<TemporaryFile?>(nil)
+    let (file, directoryEntry) = try opened()
+    let syncedEntry = Mutex<TemporaryFile?>(nil)
     let syncing = DispatchGroup()
     DispatchQueue.global().async(group: syncing) {
       let didSync = (try? file.sync()) != nil
-      if didSync { synced.withLock { $0 = named } }
+      if didSync { syncedEntry.withLock { $0 = directoryEntry } }
     }
     var snapshot = try SnapshotMessage(head, file)
     syncing.wait()
-    if snapshot.isFileExact { snapshot.syncedFile = synced.withLock { $0 } }
+    // The node can adopt the file only if it holds exactly the decoded state.
+    if snapshot.isFileExact { snapshot.syncedFile = syncedEntry.withLock { $0 } }
     return snapshot
   }
 
-  private func opened() throws(EtcdError) -> (file: any DiskFile, named: TemporaryFile?) {
+  private func opened() throws(EtcdError) -> (file: any DiskFile, directoryEntry: TemporaryFile?) {
     try file.withLock { file throws(EtcdError) in
       if let file { return file }
       let opened = try files.open()

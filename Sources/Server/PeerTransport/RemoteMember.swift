@@ -12,8 +12,8 @@ import NIOCore
 final class RemoteMember {
   let id: UInt64
   private(set) var urls: URLPicker
-  /// Whether this peer is in the node's member list. Unlisted peers still get replies, because the list may be
-  /// outdated, and their messages may be the only way to update it.
+  /// Whether this peer is in the node's member list. Only members are asked for streams. Other peers still get
+  /// replies, because this node may need their messages to bring an outdated member list up to date.
   private(set) var isMember = false
   private let context: PeerContext
   private var outgoing: [StreamKind: OutgoingStream] = [:]
@@ -23,8 +23,8 @@ final class RemoteMember {
 
   private var lastFailure = PeerFailure.silent
   /// URLs at which no process listens any more.
-  private var refusals: [EtcdURL] = []
-  private var wasConnected = false
+  private var refusingURLs: [EtcdURL] = []
+  private var wasConnected = false  // Cleared when the loss is reported, so that it is reported only once.
 
   private let sentBytes: Counter
   private let receivedBytes: Counter
@@ -62,20 +62,20 @@ final class RemoteMember {
 
   // MARK: Sending
 
-  /// Sends messages, and flushes the streams that got some.
+  /// Sends each message on its stream, or by POST if there is none. Reports those that a full buffer drops.
   func send(_ messages: [RaftMessage]) {
-    var lost = 0
+    var droppedCount = 0
     for message in messages {
       let appendStream = message.type == .msgApp ? outgoing[.append] : nil
       let stream = appendStream ?? outgoing[.message]
       let isQueued = if let stream { stream.send(message) } else { posts.send(message) }
-      if !isQueued { lost += 1 }
+      if !isQueued { droppedCount += 1 }
     }
     for stream in outgoing.values { stream.flush() }
-    if lost > 0 {
+    if droppedCount > 0 {
       context.warn(
-        "dropped Raft messages since the sending buffer is full", of: hexadecimal(id), ["count": "\(lost)"])
-      reportSendFailure(lost)
+        "dropped Raft messages since the sending buffer is full", of: hexadecimal(id), ["count": "\(droppedCount)"])
+      reportSendFailure(droppedCount)
     }
   }
 
@@ -109,7 +109,7 @@ final class RemoteMember {
   }
 
   func streamOpened(_ stream: IncomingStream) {
-    refusals = []
+    refusingURLs = []
     updateConnectionState()
   }
 
@@ -138,8 +138,8 @@ final class RemoteMember {
     } else {
       context.logger.debug("cannot reach remote peer", metadata: metadata)
     }
-    if failure.isRefusal, !refusals.contains(url) {
-      refusals.append(url)
+    if failure.isRefusal, !refusingURLs.contains(url) {
+      refusingURLs.append(url)
       reportIfLost()
     }
   }
@@ -148,7 +148,7 @@ final class RemoteMember {
   /// ones.
   private func reportIfLost() {
     guard wasConnected, outgoing.isEmpty, !incoming.contains(where: \.isOpen),
-      urls.all.allSatisfy(refusals.contains)
+      urls.all.allSatisfy(refusingURLs.contains)
     else { return }
     wasConnected = false
     context.node?.reportLost(id)
@@ -164,14 +164,14 @@ final class RemoteMember {
     let isConnected = !outgoing.isEmpty && incoming.contains(where: \.isOpen)
     guard isConnected != (context.connectedSince[id] != nil) else { return }
     context.connectedSince[id] = isConnected ? .now : nil
-    let (own, other) = (hexadecimal(context.identity.memberID), hexadecimal(id))
-    context.metrics.activePeers[own, other].set(isConnected ? 1 : 0)
+    let (localID, peerID) = (hexadecimal(context.identity.memberID), hexadecimal(id))
+    context.metrics.activePeers[localID, peerID].set(isConnected ? 1 : 0)
     if isConnected {
       wasConnected = true
-      context.logger.info("peer became active", metadata: ["peer-id": "\(other)"])
+      context.logger.info("peer became active", metadata: ["peer-id": "\(peerID)"])
     } else {
-      context.metrics.disconnectedPeers[own, other].add()
-      context.logger.warning("peer became inactive", metadata: ["peer-id": "\(other)"])
+      context.metrics.disconnectedPeers[localID, peerID].add()
+      context.logger.warning("peer became inactive", metadata: ["peer-id": "\(peerID)"])
     }
   }
 
@@ -191,10 +191,10 @@ final class RemoteMember {
   }
 
   private func measureRoundTrip(to url: EtcdURL) {
-    let time = context.metrics.roundTripTimes[hexadecimal(id)]
+    let histogram = context.metrics.roundTripTimes[hexadecimal(id)]
     let begun = ContinuousClock.now
     context.caller.call(PeerRequest(method: .GET, path: "/raft/probing"), at: url, within: .seconds(4)) { result in
-      if case .success(let response) = result, response.status == 200 { time.observe(begun.duration(to: .now)) }
+      if case .success(let response) = result, response.status == 200 { histogram.observe(begun.duration(to: .now)) }
     }
   }
 }

@@ -11,7 +11,7 @@ import NIOCore
 ///          `-> the snapshot's metadata
 final class SnapshotDownload {
   /// The bytes that may wait for the disk before the sender has to pause.
-  private static let maxWaiting = 4 << 20
+  private static let maxWaitingBytes = 4 << 20
 
   private let sender: String
   private let exchange: HTTPExchange
@@ -19,8 +19,8 @@ final class SnapshotDownload {
   private let context: PeerContext
   private let work: FileWork
   private let begun = ContinuousClock.now
-  private var received = ByteBuffer()
-  private var head: RaftMessage?
+  private var headBuffer = ByteBuffer()
+  private var head: RaftMessage?  // The Raft message that precedes the file; nil until all of it has arrived.
   private let file: ReceivedFile
   private var size = 0
   private var waitingBytes = 0
@@ -35,7 +35,7 @@ final class SnapshotDownload {
     file = ReceivedFile(context.files)
     work = FileWork(exchange.eventLoop)
     context.metrics.snapshotsBeingReceived[self.sender].add(1)
-    exchange.onClosed = { [weak self] in self?.end(nil, PeerFailure.closed.description) }
+    exchange.onClosed = { [weak self] in self?.end(status: nil, failure: PeerFailure.closed.description) }
   }
 
   /// Receives a part of the content; nil after the last.
@@ -43,22 +43,22 @@ final class SnapshotDownload {
     guard !hasEnded else { return }
     guard let part else { return finish() }
     if head != nil { return write(part) }
-    received.writeImmutableBuffer(part)
+    headBuffer.writeImmutableBuffer(part)
     do throws(StreamDecoder.Malformed) {
-      head = try StreamDecoder.message(&received)
+      head = try StreamDecoder.message(&headBuffer)
     } catch {
-      return end(400, "failed to decode raft message (\(error))")
+      return end(status: 400, failure: "failed to decode raft message (\(error))")
     }
     guard let head else { return }
-    guard head.type == .msgSnap else { return end(400, "wrong raft message type") }
-    guard head.to == context.identity.memberID else { return end(412, PeerIdentity.otherReceiver) }
+    guard head.type == .msgSnap else { return end(status: 400, failure: "wrong raft message type") }
+    guard head.to == context.identity.memberID else { return end(status: 412, failure: PeerIdentity.otherReceiver) }
     context.logger.info(
       "receiving database snapshot",
       metadata: [
         "remote-snapshot-sender-id": "\(sender)", "incoming-snapshot-index": "\(head.snapshot.metadata.index)",
       ])
-    write(received)
-    received = ByteBuffer()
+    write(headBuffer)  // The bytes after the head are the start of the file.
+    headBuffer = ByteBuffer()
   }
 
   private func write(_ part: ByteBuffer) {
@@ -66,19 +66,19 @@ final class SnapshotDownload {
     let offset = size
     size += part.readableBytes
     waitingBytes += part.readableBytes
-    exchange.isContentPaused = waitingBytes > Self.maxWaiting
+    exchange.isContentPaused = waitingBytes > Self.maxWaitingBytes
     work.run { () -> EtcdError? in
       do throws(EtcdError) { try file.write(part, at: offset) } catch { return error }
       return nil
     } then: { [self] error in
       waitingBytes -= part.readableBytes
-      if let error { return end(500, explain(error)) }
-      if !hasEnded { exchange.isContentPaused = waitingBytes > Self.maxWaiting }
+      if let error { return end(status: 500, failure: explain(error)) }
+      if !hasEnded { exchange.isContentPaused = waitingBytes > Self.maxWaitingBytes }
     }
   }
 
   private func finish() {
-    guard let head else { return end(400, "failed to decode raft message (unexpected EOF)") }
+    guard let head else { return end(status: 400, failure: "failed to decode raft message (unexpected EOF)") }
     work.run { [file] () -> Result<SnapshotMessage, EtcdError> in
       Result { () throws(EtcdError) in try file.snapshot(head) }
     } then: { [self] result in
@@ -86,8 +86,8 @@ final class SnapshotDownload {
       switch result {
       case .success(let snapshot):
         context.node?.receive(snapshot)
-        end(204, nil)
-      case .failure(let error): end(500, explain(error))
+        end(status: 204, failure: nil)
+      case .failure(let error): end(status: 500, failure: explain(error))
       }
     }
   }
@@ -97,9 +97,9 @@ final class SnapshotDownload {
   }
 
   /// - Parameters:
-  ///   - status: nil if the sender is gone.
+  ///   - status: the HTTP status to respond with; nil if the sender is gone.
   ///   - failure: nil if the node has received the snapshot.
-  private func end(_ status: Int?, _ failure: String?) {
+  private func end(status: Int?, failure: String?) {
     guard !hasEnded else { return }
     hasEnded = true
     exchange.onClosed = nil

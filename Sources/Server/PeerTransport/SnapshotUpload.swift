@@ -10,7 +10,7 @@ import Platform
 ///     checkpoint -> its size -> connection -> head, file in chunks -> 204 -> delivered
 ///                -- any failure ------------------------------------------> not delivered
 ///
-/// The file is measured first, because etcd closes a connection that is silent for 5 s.
+/// Computing the size can be slow, so it is done before connecting: etcd closes a connection that is silent for 5 s.
 final class SnapshotUpload {
   private static let chunkSize = 256 << 10
   /// The number of chunks in flight, so that encoding overlaps with sending.
@@ -23,12 +23,12 @@ final class SnapshotUpload {
   private let context: PeerContext
   private let work: FileWork
   private let begun = ContinuousClock.now
-  private let name: String
+  private let peerID: String
   private var timer: Scheduled<Void>?
   private var connection: HTTPConnection?
   private var status: HTTPResponseStatus?
-  private var reason = ByteBuffer()
-  private var requestedSize = 0
+  private var responseBody = ByteBuffer()
+  private var requestedSize = 0  // The bytes for which a read of the file has been started.
   private var sentSize = 0
   private var hasEnded = false
 
@@ -37,11 +37,11 @@ final class SnapshotUpload {
     self.remote = remote
     self.context = context
     work = FileWork(context.loop)
-    name = hexadecimal(remote.id)
+    peerID = hexadecimal(remote.id)
   }
 
   func begin() {
-    context.metrics.snapshotsBeingSent[name].add(1)
+    context.metrics.snapshotsBeingSent[peerID].add(1)
     work.run { [snapshot] in
       StreamedCheckpoint(snapshot.checkpoint)
     } then: { [self] file in
@@ -72,7 +72,7 @@ final class SnapshotUpload {
     context.logger.info(
       "sending database snapshot",
       metadata: [
-        "snapshot-index": "\(snapshot.message.snapshot.metadata.index)", "remote-peer-id": "\(name)",
+        "snapshot-index": "\(snapshot.message.snapshot.metadata.index)", "remote-peer-id": "\(peerID)",
         "bytes": "\(size)",
       ])
     let headers = [("Content-Type", "application/octet-stream"), ("Content-Length", "\(size)")]
@@ -94,7 +94,8 @@ final class SnapshotUpload {
       connection.write(chunk) { [self] in
         remote.posted(size: chunk.readableBytes)
         sentSize += chunk.readableBytes
-        guard sentSize == file.size, !hasEnded else { return sendChunk(of: file) }
+        guard !hasEnded else { return }
+        if sentSize != file.size { return sendChunk(of: file) }
         restartTimer(Self.timeout.answer)
         connection.endRequest()
       }
@@ -113,19 +114,19 @@ final class SnapshotUpload {
     timer?.cancel()
     connection?.close()
     let metrics = context.metrics
-    metrics.snapshotsBeingSent[name].add(-1)
+    metrics.snapshotsBeingSent[peerID].add(-1)
     var metadata: Logger.Metadata = [
-      "snapshot-index": "\(snapshot.message.snapshot.metadata.index)", "remote-peer-id": "\(name)",
+      "snapshot-index": "\(snapshot.message.snapshot.metadata.index)", "remote-peer-id": "\(peerID)",
     ]
     if let failure {
       metadata["error"] = "\(failure)"
       context.logger.warning("failed to send database snapshot", metadata: metadata)
-      metrics.snapshotSendFailures[name].add()
+      metrics.snapshotSendFailures[peerID].add()
       remote.reportSendFailure()
     } else {
       context.logger.info("sent database snapshot", metadata: metadata)
-      metrics.snapshotsSent[name].add()
-      metrics.snapshotSendTimes[name].observe(begun.duration(to: .now))
+      metrics.snapshotsSent[peerID].add()
+      metrics.snapshotSendTimes[peerID].observe(begun.duration(to: .now))
     }
     context.node?.reportSnapshot(to: remote.id, isDelivered: failure == nil)
   }
@@ -135,7 +136,7 @@ extension SnapshotUpload: ResponseReceiver {
   var contentLimit: SizeLimit? { .small }
 
   func receive(_ head: HTTPResponseHead) { status = head.status }
-  func receive(_ part: ByteBuffer) { reason.writeImmutableBuffer(part) }
+  func receive(_ part: ByteBuffer) { responseBody.writeImmutableBuffer(part) }
 
   func receiveEnd(_ failure: PeerFailure?) {
     if let failure { return end(failure) }
@@ -145,7 +146,7 @@ extension SnapshotUpload: ResponseReceiver {
       remote.handleOwnRemoval()
       end(PeerFailure("the peer reported that this member was removed"))
     case let status:
-      end(PeerFailure("the peer responded with HTTP status \(status?.code ?? 0): \(String(buffer: reason))"))
+      end(PeerFailure("the peer responded with HTTP status \(status?.code ?? 0): \(String(buffer: responseBody))"))
     }
   }
 }

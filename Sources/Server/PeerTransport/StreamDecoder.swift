@@ -4,6 +4,8 @@ import NIOCore
 import SwiftProtobuf
 
 /// Decodes the streams of ``StreamEncoder`` and of etcd, as they arrive.
+///
+/// An append that continues the previous one is sent in a short form: only its entries and the commit index.
 struct StreamDecoder {
   /// The largest size of a message, as in etcd. Memory is allocated only for bytes that have arrived.
   static let maxMessageSize = 512 << 20
@@ -15,19 +17,19 @@ struct StreamDecoder {
   }
 
   /// An append in the short form whose entries haven't all arrived yet.
-  private struct Partial {
+  private struct PartialAppend {
     var entries: [RaftEntry] = []
     var missing: UInt64
     var size = 0
   }
 
   let kind: StreamKind
-  /// The member IDs to fill in, because the short form of an append omits them.
+  /// The fields that the short form omits. `term` and `index` carry over from the previous append.
   private let sender: UInt64
   private let receiver: UInt64
   private var term: UInt64 = 0
   private var index: UInt64 = 0
-  private var partial: Partial?
+  private var partial: PartialAppend?
 
   init(_ kind: StreamKind, from sender: UInt64, to receiver: UInt64) {
     self.kind = kind
@@ -38,10 +40,11 @@ struct StreamDecoder {
   /// Removes the next message from the buffer; nil if it isn't complete. Skips keep-alives.
   mutating func next(_ buffer: inout ByteBuffer) throws(Malformed) -> RaftMessage? {
     while true {
-      if partial != nil { return try nextAppend(&buffer) }
+      if partial != nil { return try continueShortAppend(&buffer) }
       if kind == .message {
         guard let message = try Self.message(&buffer) else { return nil }
-        if message.type == .msgHeartbeat, message.from == 0, message.to == 0 { continue }
+        let isKeepAlive = message.type == .msgHeartbeat && message.from == 0 && message.to == 0
+        if isKeepAlive { continue }
         return message
       }
       switch buffer.getInteger(at: buffer.readerIndex, as: UInt8.self) {
@@ -50,9 +53,9 @@ struct StreamDecoder {
       case StreamEncoder.Mark.entries:
         guard let count = buffer.getInteger(at: buffer.readerIndex + 1, as: UInt64.self) else { return nil }
         buffer.moveReaderIndex(forwardBy: 1 + MemoryLayout<UInt64>.size)
-        partial = Partial(missing: count)
+        partial = PartialAppend(missing: count)
       case StreamEncoder.Mark.message:
-        var rest = buffer
+        var rest = buffer  // Read from a copy, so that the mark stays in the buffer if the message is incomplete.
         rest.moveReaderIndex(forwardBy: 1)
         guard let message = try Self.message(&rest) else { return nil }
         buffer = rest
@@ -64,7 +67,7 @@ struct StreamDecoder {
     }
   }
 
-  private mutating func nextAppend(_ buffer: inout ByteBuffer) throws(Malformed) -> RaftMessage? {
+  private mutating func continueShortAppend(_ buffer: inout ByteBuffer) throws(Malformed) -> RaftMessage? {
     while let missing = partial?.missing, missing > 0 {
       guard let bytes = try Self.frame(&buffer) else { return nil }
       partial?.size += bytes.readableBytes

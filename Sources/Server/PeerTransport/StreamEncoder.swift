@@ -73,7 +73,7 @@ extension ByteBuffer {
   fileprivate mutating func writeFramed(_ entry: RaftEntry) {
     let type = UInt64(entry.type.rawValue)
     let data = entry.data
-    let tagBytes = 4
+    let tagBytes = 4  // One for each field: type, term, index and data.
     let size =
       tagBytes + varintSize(type) + varintSize(entry.term) + varintSize(entry.index) + varintSize(UInt64(data.count))
       + data.count

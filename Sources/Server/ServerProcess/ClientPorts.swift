@@ -42,14 +42,14 @@ public struct ClientPorts: Sendable {
       node, certificatesNameUsers: settings.clients.requiresCertificate,
       slowCalls: SlowCallLog(logger, limit: settings.slowCallDuration))
     var calls: any CallRouter = AdmissionRouter(
-      MetricsRouter(
-        services, metrics: node.metrics.registry, measuresTime: settings.metrics == "extensive"),
-      node: node)
+      MetricsRouter(services, metrics: node.metrics.registry, measuresTime: settings.metrics == "extensive"), node: node
+    )
     if let monitor { calls = MonitorRouter(calls, monitor: monitor, nodeName: node.name, connections: connections) }
     let http = ClientHTTP(node, calls: calls, configuration: settings.http)
     var ports = ClientPorts()
     let tls = try settings.reloadingClientTLS(logger)
     let log = ConnectionLog(logger, for: .clients)
+    /// Opens one port, and adds its URL to `ports.urls`. A client port reads nothing until `entrance` opens.
     func bind(
       _ url: EtcdURL, takesPlainText: Bool = false, checksAddresses: Bool = false, _ calls: any CallRouter,
       _ http: ClientHTTP, kind: ConnectionBudget.PortKind
@@ -69,22 +69,21 @@ public struct ClientPorts: Sendable {
     do {
       let urls = settings.listenClientURLs + settings.listenClientHTTPURLs
       for (index, url) in urls.enumerated() {
-        let calls: any CallRouter = index < settings.listenClientURLs.count ? calls : NoCalls()
-        let other = urls.first { $0 != url && $0.address == url.address && $0.port != 0 }
+        let servesGRPC = index < settings.listenClientURLs.count
+        let router: any CallRouter = servesGRPC ? calls : NoCalls()
+        let sameAddressURL = urls.first { $0 != url && $0.address == url.address && $0.port != 0 }
         // If an address is listed with both `http` and `https`, the `https` listener serves both.
-        if let other, !url.scheme.isTLS, other.scheme.isTLS {
+        if let sameAddressURL, !url.scheme.isTLS, sameAddressURL.scheme.isTLS {
           ports.urls.append(url.text)
         } else {
-          ports.entrance.add(
-            try await bind(url, takesPlainText: other != nil, calls, http, kind: .client))
+          ports.entrance.add(try await bind(url, takesPlainText: sameAddressURL != nil, router, http, kind: .client))
         }
       }
       // As in etcd, metrics ports check a client's address against its certificate, like peer ports.
       let checksAddresses = !settings.clients.skipsAddressCheck
       for url in settings.listenMetricsURLs {
         ports.metricsListeners.append(
-          try await bind(
-            url, checksAddresses: checksAddresses, NoCalls(), http.withoutGateway, kind: .metrics))
+          try await bind(url, checksAddresses: checksAddresses, NoCalls(), http.withoutGateway, kind: .metrics))
       }
     } catch {
       await ports.close(within: .zero)
@@ -94,7 +93,7 @@ public struct ClientPorts: Sendable {
     return ports
   }
 
-  /// Stops reading from clients, as a stopped process does, or resumes.
+  /// Pauses or resumes reading from clients. A pause simulates a suspended process.
   public func setReading(_ reads: Bool) {
     entrance.setPaused(!reads)
     for listener in metricsListeners { listener.setReading(reads) }

@@ -9,10 +9,8 @@ import Synchronization
 /// that address after a restart.
 public final class EmbeddedPorts: Sendable {
   private struct State {
-    /// By the node's number.
-    var urls: [Int: [String]] = [:]
-    /// By URL.
-    var reservations: [String: PortReservation] = [:]
+    var urls: [Int: [String]] = [:]  // By the node's number.
+    var reservations: [String: PortReservation] = [:]  // By URL.
   }
 
   /// Observes the calls on all ports; nil if the nodes don't listen.
@@ -26,10 +24,10 @@ public final class EmbeddedPorts: Sendable {
   private let state = Mutex(State())
 
   public init(_ options: EmbeddedOptions, isCluster: Bool = false) throws(EtcdError) {
-    let settings = try options.configFile.map { path throws(EtcdError) in
+    let fileSettings = try options.configFile.map { path throws(EtcdError) in
       try EmbeddedSettings(file: path, isCluster: isCluster)
     }
-    self.settings = settings ?? EmbeddedSettings()
+    self.settings = fileSettings ?? EmbeddedSettings()
     var node = self.settings.server.sharedNodeConfiguration(self.settings.logger)
     // A read-only shell deletes no old files, unless it listens: other clients' writes could then fill the disk.
     node.retention.keepsEverything = options.isReadOnly && !options.listens
@@ -42,9 +40,9 @@ public final class EmbeddedPorts: Sendable {
     requestedURLs = addresses.map { Self.url(from: $0, tls: tls) }
     monitor = addresses.isEmpty ? nil : CallMonitor()
     isSeeding = Atomic(options.awaitsSeed)
-    if tls != nil, let url = try? EtcdURL(requestedURLs.first ?? ""), !url.scheme.isTLS,
-      !requestedURLs.contains(where: { $0.hasPrefix("https:") })
-    {
+    // Refuse TLS settings that no port would use.
+    let hasHTTPSURL = requestedURLs.contains { $0.hasPrefix("https:") }
+    if tls != nil, !hasHTTPSURL, let url = try? EtcdURL(requestedURLs.first ?? ""), !url.scheme.isTLS {
       removeTemporaryFiles()
       throw .refusal(
         "the TLS settings cannot apply to \(url.text)", remedy: "use an https URL, or remove the TLS settings")
@@ -58,7 +56,7 @@ public final class EmbeddedPorts: Sendable {
   public var hasFileOfRealServer: Bool { settings.describesRealServer }
   public var hasFileWithClientURLs: Bool { !settings.listenURLs.isEmpty }
 
-  /// Lets `/health` and `/readyz` succeed.
+  /// Reports that the initial data is loaded. `/health` and `/readyz` fail while it is awaited.
   public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }
 
   public func removeTemporaryFiles() { tls?.removeFiles() }
@@ -76,8 +74,9 @@ public final class EmbeddedPorts: Sendable {
   public func open(at urls: [String], for node: EtcdNode) async throws(EtcdError) -> ClientPorts {
     var server = try serverSettings(urls)
     server.http.isSeeding = { [self] in isSeeding.load(ordering: .relaxed) }
+    // On systems where a listener can't bind a reserved port, release the reservations first.
     if !PortReservation.admitsListener { state.withLock { for url in urls { $0.reservations[url] = nil } } }
-    // The reservations must last until the ports are open.
+    // Elsewhere, they must last until the ports are open.
     defer { withExtendedLifetime(self) {} }
     do {
       let ports = try await ClientPorts.open(server, for: node, monitor: monitor, settings.logger)
@@ -114,6 +113,7 @@ public final class EmbeddedPorts: Sendable {
       ?? EtcdError(.unavailable, "cannot listen on \(urls.joined(separator: ", "))", cause: "\(error)")
   }
 
+  /// Expands `2379`, `:2379` or `host:2379` to a URL. Returns a complete URL unchanged.
   private static func url(from address: String, tls: EmbeddedTLS?) -> String {
     if address.contains("/") { return address }
     let scheme = tls == nil ? "http" : "https"
@@ -152,7 +152,7 @@ public final class EmbeddedPorts: Sendable {
       values.set(flag, to: text, from: .commandLine)
     }
     var server = try ServerSettings(values)
-    server.givenDataDirectory = tls?.temporaryDirectory
+    server.givenDataDirectory = tls?.temporaryDirectory  // Where `auto-tls` looks for its certificate.
     if tls == nil, let url = server.listenClientURLs.first(where: \.scheme.isTLS) {
       throw EtcdError(
         .invalidArgument, "\(url.text): the shell's own node doesn't support TLS",

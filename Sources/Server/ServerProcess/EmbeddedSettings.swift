@@ -9,11 +9,11 @@ struct EmbeddedSettings: Sendable {
   private(set) var server = ServerSettings.standard
   private(set) var logger = NodeConfiguration.silentLogger
   private(set) var warnings: [String] = []
-  private(set) var note: String?
+  private(set) var note: String?  // Tells the user which settings were skipped.
   /// Whether the file has settings that only `etch serve` can apply, such as a data directory or peers.
   private(set) var describesRealServer = false
 
-  private static let serverResources = [
+  private static let portAndLogFlags = [
     "listen-client-urls", "advertise-client-urls", "log-outputs", "log-level", "enable-log-rotation",
   ]
 
@@ -25,22 +25,21 @@ struct EmbeddedSettings: Sendable {
       warnings.append("\(message): \(details["key"] ?? "") at \(details["place"] ?? "")")
     }
     server = values.uncheckedSettings
-    let changed = values.flags.filter { !$0.flag.isStandard($0.text) }.map(\.flag)
-    // Refuse these settings instead of skipping them, so that a test of client certificates can't pass unchecked.
-    if !usesTLS,
-      let flag = changed.first(where: { ["client-cert-auth", "trusted-ca-file", "client-crl-file"].contains($0.name) })
-    {
+    let nonDefaultFlags = values.flags.filter { !$0.flag.isStandard($0.text) }.map(\.flag)
+    // Without TLS, refuse the flags that verify clients. Skipping them would let a test of certificates pass unchecked.
+    let verificationFlags = ["client-cert-auth", "trusted-ca-file", "client-crl-file"]
+    if !usesTLS, let flag = nonDefaultFlags.first(where: { verificationFlags.contains($0.name) }) {
       throw EtcdError(
         .invalidArgument, "\(path) has settings that the embedded node cannot use",
         cause: "\(flag.name) cannot apply: without cert-file and key-file, the node has no TLS",
         remedy: "correct or remove these settings, or use the file with `etch serve`")
     }
-    var skipped = changed.filter { needsRealServer($0, isCluster: isCluster) }
+    var skipped = nonDefaultFlags.filter { needsRealServer($0, isCluster: isCluster) }
     describesRealServer = !skipped.isEmpty
     // The embedded node must not take over the real server's client ports, or write to its log.
-    if describesRealServer { skipped += values.flags.map(\.flag).filter { Self.serverResources.contains($0.name) } }
+    if describesRealServer { skipped += values.flags.map(\.flag).filter { Self.portAndLogFlags.contains($0.name) } }
     // Skip flags without effect, except the two that `EmbeddedTLS` passes on to clients.
-    for flag in changed where !["client-cert-file", "client-key-file"].contains(flag.name) {
+    for flag in nonDefaultFlags where !["client-cert-file", "client-key-file"].contains(flag.name) {
       if case .none = flag.effect { skipped.append(flag) }
     }
     for flag in skipped { values.remove(flag) }
@@ -70,10 +69,10 @@ struct EmbeddedSettings: Sendable {
     case "data-dir", "wal-dir", "listen-metrics-urls", "listen-client-http-urls", "force-new-cluster",
       "experimental-initial-corrupt-check":
       return true
-    case "name": return isCluster
-    case "advertise-client-urls":
+    case "name": return isCluster  // Several nodes can't share one name.
+    case "advertise-client-urls":  // An embedded node can advertise only the ports that it listens on.
       return Set(server.advertiseClientURLs.map(\.port)) != Set(server.listenClientURLs.map(\.port))
-    case "initial-cluster-token": return false
+    case "initial-cluster-token": return false  // The only `initial-cluster` flag that involves no peers.
     default: return flag.name.contains("peer") || ["initial-cluster", "raft-"].contains(where: flag.name.hasPrefix)
     }
   }

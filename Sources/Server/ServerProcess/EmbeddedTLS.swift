@@ -24,6 +24,7 @@ struct EmbeddedTLS: Sendable {
     if isGenerated, temporaryDirectory == nil {
       throw .refusal("cannot create a temporary directory for auto-tls", remedy: "set TMPDIR to a writable directory")
     }
+    // `clientTLS` generates its certificate in the data directory, for the hosts of the listen URLs.
     server.givenDataDirectory = temporaryDirectory
     server.listenClientURLs = Set(hosts + ["127.0.0.1", "localhost"]).sorted().compactMap {
       try? EtcdURL($0.contains(":") ? "https://[\($0)]:0" : "https://\($0):0")
@@ -45,9 +46,9 @@ struct EmbeddedTLS: Sendable {
 
   private mutating func chooseClientSettings(_ tls: TLSSettings, _ values: FlagValues, _ hosts: [String]) {
     let chain = Self.certificates(in: tls.certificateFile)
-    guard let own = chain.first else { return }
-    if !own.names(loopbackHost), own.names("localhost") { loopbackHost = "localhost" }
-    if !(hosts + [loopbackHost]).contains(where: own.names) {
+    guard let serverCertificate = chain.first else { return }
+    if !serverCertificate.names(loopbackHost), serverCertificate.names("localhost") { loopbackHost = "localhost" }
+    if !(hosts + [loopbackHost]).contains(where: serverCertificate.names) {
       warnings.append("clients will refuse \(tls.certificateFile), which is valid for neither 127.0.0.1 nor localhost")
     }
     let authorities = tls.trustedCAFile.map(Self.certificates) ?? []
@@ -68,8 +69,9 @@ struct EmbeddedTLS: Sendable {
       let certificate = file("client-cert-file") ?? tls.certificateFile
       clientFiles["cert"] = certificate
       clientFiles["key"] = file("client-key-file") ?? tls.keyFile
-      let client = Self.certificates(in: certificate)
-      if !isTrusted(client) || !client[0].allows(.clientAuth) || client[0].notAfter < Date() {
+      let clientChain = Self.certificates(in: certificate)
+      let isUsable = clientChain.first.map { $0.allows(.clientAuth) && $0.notAfter >= Date() } ?? false
+      if !isUsable || !isTrusted(clientChain) {
         warnings.append(
           """
           the node will refuse the client certificate \(certificate), which is unreadable, expired, not for clients or \

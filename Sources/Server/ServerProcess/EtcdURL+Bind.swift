@@ -47,7 +47,7 @@ extension EtcdURL {
     }
   }
 
-  /// Listens on this URL.
+  /// Calls `body` with the address to listen on, and converts an I/O error to etcd's message.
   func bind<Result>(_ body: (NetworkAddress) async throws -> Result) async throws -> Result {
     do {
       return try await body(listenerAddress)

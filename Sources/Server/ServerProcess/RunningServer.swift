@@ -28,10 +28,9 @@ struct RunningServer {
     checkPermissions(of: folder, logger)
     let isInitialized = try FolderStorage.isInitialized(folder, walFolder: settings.node.walFolder)
     if isInitialized {
-      logger.info(
-        "server has been already initialized", metadata: ["data-dir": "\(folder)", "dir-type": "member"])
+      logger.info("server has been already initialized", metadata: ["data-dir": "\(folder)", "dir-type": "member"])
     } else if (try? EmbeddedCluster.isCluster(at: folder)) == true {
-      // A new member would make the cluster's keys seem lost.
+      // Refuse to create an empty member here, which would make the embedded cluster's keys seem lost.
       throw EtcdError.refusal(
         "\(folder) contains an embedded cluster, and is not the data directory of a member",
         remedy: "open the cluster with `etch --data-dir DIR`, or specify another --data-dir")
@@ -72,7 +71,8 @@ struct RunningServer {
       ])
   }
 
-  /// Unlike in etcd, `0.0.0.0` means only IPv4. Changing that would expose hosts whose firewall has no IPv6 rules.
+  /// Warns if an IPv6 address is advertised but not listened on. Unlike in etcd, `0.0.0.0` means only IPv4, to avoid
+  /// exposing hosts whose firewall has no IPv6 rules.
   private static func checkIPv6(of advertised: [EtcdURL], servedAt listeners: [EtcdURL], flag: String, _ logger: Logger)
   {
     guard let url = advertised.first(where: \.isIPv6), !listeners.contains(where: \.isIPv6) else { return }
@@ -85,27 +85,27 @@ struct RunningServer {
     switch try settings.bootstrap() {
     case .new(let initialMembers):
       let others = initialMembers.filter { $0.name != settings.node.name }.flatMap(\.peerURLs)
-      // When a whole cluster starts, the other members usually don't respond yet.
+      // Ask the others whether this member has run before. Ignore a failure, since they may not have started yet.
       if !others.isEmpty, let running = try? await peers.fetchCluster(from: others, timeout: .seconds(1)) {
-        // With another token, this is another cluster, even at the same addresses.
+        // Match by ID instead of by URL, because another token makes a different cluster at the same addresses.
         let id = MemberIdentity.memberID(
           peerURLs: settings.advertisePeerURLs.map(\.text), clusterToken: settings.node.clusterToken)
-        try checkNewness(of: running.members.first { $0.id == id })
+        try checkFirstStart(of: running.members.first { $0.id == id })
       }
       return .together(initialMembers)
     case .existing(let others):
-      let own = settings.advertisePeerURLs.map(\.text)
-      let cluster = try await peers.fetchCluster(from: others.flatMap(\.peerURLs), expecting: own)
-      try InitialClusterCheck(listed: others.map(\.peerURLs) + [own], members: cluster.members).run()
-      try checkNewness(of: cluster.members.first { Set($0.peerUrls) == Set(own) })
+      let ownURLs = settings.advertisePeerURLs.map(\.text)
+      let cluster = try await peers.fetchCluster(from: others.flatMap(\.peerURLs), expecting: ownURLs)
+      try InitialClusterCheck(listed: others.map(\.peerURLs) + [ownURLs], members: cluster.members).run()
+      try checkFirstStart(of: cluster.members.first { Set($0.peerUrls) == Set(ownURLs) })
       return .joining(clusterID: cluster.clusterID, members: cluster.members)
     }
   }
 
   /// Refuses to start a known member with an empty directory: it would have forgotten its votes, and could vote twice
   /// in a term.
-  private static func checkNewness(of member: Member?) throws(EtcdError) {
-    guard let member, !member.clientUrls.isEmpty else { return }
+  private static func checkFirstStart(of member: Member?) throws(EtcdError) {
+    guard let member, !member.clientUrls.isEmpty else { return }  // A member publishes these at its first start.
     throw EtcdError.refusal(
       "member \(String(member.id, radix: 16)) has already been bootstrapped",
       remedy: """

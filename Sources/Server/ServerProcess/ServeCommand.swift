@@ -66,19 +66,19 @@ public struct ServeCommand: Sendable {
   }
 
   private func serve(_ reader: FlagReader) async -> Int32 {
-    var early = EarlyLines()
+    var earlyLog = EarlyLines()
     let logger: Logger
     let settings: ServerSettings
     do {
-      let values = try values(reader, &early)
+      let values = try values(reader, &earlyLog)
       logger = try Self.logger(values.uncheckedSettings.log)
-      early.write(to: logger)
+      earlyLog.write(to: logger)
       logger.info("Running: ", metadata: ["args": .array(ServerFlag.logged(commandLine).map { "\($0)" })])
       settings = try ServerSettings(values)
     } catch {
       // Use a default logger, because the logging flags may be unread or invalid.
       let logger = Logger(label: "etch") { _ in ZapLogHandler(to: LogSink()) }
-      early.write(to: logger)
+      earlyLog.write(to: logger)
       return Self.report(error, "failed to verify flags", logger)
     }
     Self.logFlagsWithoutEffect(settings, logger)
@@ -96,11 +96,9 @@ public struct ServeCommand: Sendable {
       return Self.report(error, "failed to start etcd", logger, level: .critical)
     }
     server.whenReady { notifyServiceManager(logger) }
-    var reason = Termination.Reason.removed
-    for await first in server.termination.reasons {
-      reason = first
-      break
-    }
+    // Serve until a signal arrives or the member is removed.
+    var reasons = server.termination.reasons.makeAsyncIterator()
+    let reason = await reasons.next() ?? .removed
     if case .signal(let signal) = reason {
       logger.info("received signal; shutting down", metadata: ["signal": "\(signal.name)"])
     }
@@ -120,25 +118,25 @@ public struct ServeCommand: Sendable {
 
   // MARK: Settings
 
-  private func values(_ reader: FlagReader, _ early: inout EarlyLines) throws -> FlagValues {
+  private func values(_ reader: FlagReader, _ earlyLog: inout EarlyLines) throws -> FlagValues {
     if let word = reader.rest.first {
       throw EtcdError.refusal(
         "'\(word)' is not a valid flag",
         remedy: "flags begin with --; a boolean flag takes its value after =, as in --pre-vote=false")
     }
     let configFileVariable = environment[FlagTable.configFile.variable].map { text in
-      EnvironmentReader.withoutQuotes(text, of: FlagTable.configFile.variable) { early.add($0, $1, $2) }
+      EnvironmentReader.withoutQuotes(text, of: FlagTable.configFile.variable) { earlyLog.add($0, $1, $2) }
     }
     if let path = reader.configFile ?? configFileVariable, !path.isEmpty {
-      let values = try ConfigFileReader.read(fileAt: path) { early.add($0, $1, $2) }
-      early.add(
+      let values = try ConfigFileReader.read(fileAt: path) { earlyLog.add($0, $1, $2) }
+      earlyLog.add(
         .info,
         "loaded server configuration, other configuration command line flags and environment variables will be ignored "
           + "if provided", ["path": "\(path)"])
       return values
     }
     var values = reader.values
-    try EnvironmentReader.read(environment, into: &values) { early.add($0, $1, $2) }
+    try EnvironmentReader.read(environment, into: &values) { earlyLog.add($0, $1, $2) }
     return values
   }
 
@@ -149,9 +147,9 @@ public struct ServeCommand: Sendable {
         "unrecognized level: \(GoValue.quoted(name))",
         remedy: "set --log-level to debug, info, warn, error, panic or fatal")
     }
-    let outputs = log.oldOutputs.isEmpty ? log.outputs : log.oldOutputs
+    let outputs = log.oldOutputs.isEmpty ? log.outputs : log.oldOutputs  // etcd 3.4's `--log-output` wins.
     let sink = try LogSink(outputs: outputs.isEmpty ? ["default"] : outputs, rotation: log.rotation)
-    let format = ZapLogHandler.Format(rawValue: log.format)!
+    let format = ZapLogHandler.Format(rawValue: log.format)!  // The flag accepts only valid formats.
     return Logger(label: "etch") { _ in ZapLogHandler(to: sink, format: format, logLevel: level) }
   }
 
@@ -201,7 +199,7 @@ public struct ServeCommand: Sendable {
       metadata["error"] = "\(error)"
     }
     logger.log(level: level, message, metadata: metadata)
-    if error as? EtcdError == .advertiseClientURLsMissing {
+    if error as? EtcdError == .advertiseClientURLsMissing {  // etcd logs a second line for this error.
       logger.warning("advertise client URLs are not set", metadata: ["error": metadata["error"]!])
     }
     return 1

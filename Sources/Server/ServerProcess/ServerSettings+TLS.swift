@@ -46,7 +46,7 @@ extension ServerSettings {
     let certificate = flags.certificateFile ?? ""
     let key = flags.keyFile ?? ""
     let prefix = flags.prefix
-    if certificate.isEmpty && key.isEmpty { return flags.isGenerated ? try generated(flags, logger) : nil }
+    if certificate.isEmpty && key.isEmpty { return flags.isGenerated ? try autoTLSSettings(flags, logger) : nil }
     if flags.isGenerated { logger.warning("ignoring \(flags.side) auto TLS since certs given") }
     if certificate.isEmpty || key.isEmpty {
       throw .refusal(
@@ -60,10 +60,10 @@ extension ServerSettings {
   }
 
   /// The settings for `--auto-tls` and `--peer-auto-tls`. The certificates are in the same directories as etcd's.
-  private func generated(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings {
+  private func autoTLSSettings(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings {
     let ports = flags.ports
     let prefix = flags.prefix
-    // Refuse this combination. etcd silently ignores the two flags, and so serves clients that it should reject.
+    // Refuse this combination. With auto TLS, etcd silently skips client verification, and so serves everybody.
     if flags.requiresCertificate || flags.caFile != nil {
       throw .refusal(
         "--\(prefix)auto-tls can't check client certificates, which --\(prefix)client-cert-auth or "
@@ -91,7 +91,7 @@ extension ServerSettings {
 
   private func allowed(_ names: [String]?, by flag: String) throws(EtcdError) -> [String] {
     guard let names else { return [] }
-    // An empty flag often comes from an unset variable. etcd then admits nobody, whereas [] here would admit everybody.
+    // Refuse an empty flag, as from an unset variable: etcd would admit nobody, but [] here would admit everybody.
     if names.isEmpty {
       throw .refusal(
         "--\(flag) contains no names", remedy: "list the allowed names, or omit the flag to allow any name")

@@ -8,7 +8,7 @@ import GoText
 struct ServerSettings: Sendable {
   struct Log {
     var logger = "zap", level = "info", format = "json"
-    var outputs = ["default"], oldOutputs: [String] = []
+    var outputs = ["default"], oldOutputs: [String] = []  // `oldOutputs` is etcd 3.4's `--log-output`.
     var isDebug = false, rotates = false
     var rotationJSON = #"{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}"#
 
@@ -49,7 +49,7 @@ struct ServerSettings: Sendable {
     advertisePeerURLs = listenPeerURLs
   }
 
-  /// Checks the values as far as possible before any file or port is opened.
+  /// Applies and validates the values, and derives the dependent settings. Opens no file or port.
   init(_ values: FlagValues) throws(EtcdError) {
     self = values.uncheckedSettings
     self.values = values
@@ -67,7 +67,7 @@ struct ServerSettings: Sendable {
     }
     try checkTimes()
     try checkUnsupported()
-    // As in etcd, only flags and variables require advertised URLs with listen URLs; a config file doesn't.
+    // As in etcd, setting the listen URLs requires setting the advertised URLs too, except in a config file.
     if let source = values.source(of: FlagTable.listenClientURLs), source != .configFile,
       values[FlagTable.advertiseClientURLs] == nil
     {

@@ -10,20 +10,20 @@ import Synchronization
 /// Carries out the requests of ``Browser``.
 actor BrowsedCluster {
   /// The watch stops above this many changes per second: nobody can read them, and they could saturate a slow link.
-  private static let changesMax = 1000
+  private static let maxChangesPerSecond = 1000
 
   /// Only this many of the largest entries are kept when sorting, to bound memory use.
-  private static let rankedMax = 1000
+  private static let maxRankedEntries = 1000
   /// The number of recent directory listings that can still be continued.
-  private static let listersMax = 8
+  private static let maxListers = 8
 
   private let invocation: Invocation
   private let etcd: any Etcd
-  private let revision: Int64
-  private var listers: [Int: DirectoryLister] = [:]
+  private let revision: Int64  // 0 for the newest.
+  private var listers: [Int: DirectoryLister] = [:]  // By request number, which grows with each new listing.
   private var watch: WatchStream?
   private var ranking: (number: Int, task: Task<Browser.Reply, any Error>?) = (0, nil)
-  private let answers = AsyncStream<Bool>.makeStream()
+  private let confirmations = AsyncStream<Bool>.makeStream()
 
   init(_ invocation: Invocation) {
     self.invocation = invocation
@@ -34,24 +34,24 @@ actor BrowsedCluster {
   /// - Parameter lendTerminal: gives the terminal to a command that needs it.
   func perform(
     _ request: Browser.Request, lendTerminal: @Sendable (@Sendable () async throws -> Void) async throws -> Void,
-    _ answer: @escaping @Sendable (Browser.Answer) -> Void
+    _ send: @escaping @Sendable (Browser.Answer) -> Void
   ) async {
     do {
-      let reply = try await reply(to: request, lendTerminal: lendTerminal, answer)
-      answer(.reply(request, reply))
+      let reply = try await reply(to: request, lendTerminal: lendTerminal, send)
+      send(.reply(request, reply))
     } catch {
       if Task.isCancelled { return }
       let isTransient = (error as? EtcdError)?.isUnavailableOrTimeout ?? false
       let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
       let remedy = failure.remedyWithCommands.map { "remedy: \($0)" }
       let text = [failure.plainMessage ?? failure.message, failure.cause, remedy].compactMap(\.self)
-      answer(.reply(request, .failed(text.joined(separator: "; "), isPermanent: !isTransient)))
+      send(.reply(request, .failed(text.joined(separator: "; "), isPermanent: !isTransient)))
     }
   }
 
   private func reply(
     to request: Browser.Request, lendTerminal: @Sendable (@Sendable () async throws -> Void) async throws -> Void,
-    _ answer: @escaping @Sendable (Browser.Answer) -> Void
+    _ send: @escaping @Sendable (Browser.Answer) -> Void
   ) async throws -> Browser.Reply {
     switch request {
     case .list(let prefix, let number): return try await names(below: prefix, number)
@@ -68,16 +68,11 @@ actor BrowsedCluster {
         isDirectory
           ? KeyFacts(ofDirectory: response, under: invocation.secretPolicy)
           : KeyFacts(of: response.kvs.first, at: response.header.revision))
-    case .watch(let prefix, let start, let number): return try await follow(prefix, from: start, number, answer)
+    case .watch(let prefix, let start, let number): return try await follow(prefix, from: start, number, send)
     case .past(let key, let revision):
       do throws(EtcdError) {
-        return .past(
-          try await etcd.range(
-            .with {
-              $0.key = key
-              $0.revision = revision
-            }
-          ).kvs.first, isCompacted: false)
+        let response = try await etcd.range(RangeRequest(KeyRange(key: key), at: revision))
+        return .past(response.kvs.first, isCompacted: false)
       } catch {
         guard error.is(.compacted) else { throw error }
         return .past(nil, isCompacted: true)
@@ -93,45 +88,45 @@ actor BrowsedCluster {
     case .revision: return .revision(try await etcd.currentRevision())
     case .rank(let prefix, let order, let number): return try await rank(below: prefix, by: order, number)
     case .answer(let isYes):
-      answers.continuation.yield(isYes)
+      confirmations.continuation.yield(isYes)
       return .none
     case .run(.edit(let key)):
       let notes = CollectedText()
       try await lendTerminal { [self] in try await run(["edit"], [key], notes) }
       return .done(notes.firstError ?? "changed \(Quoting.name(key))")
     case .run(.delete(let name, let isDirectory)):
-      return try await ask(andRun: ["del"] + (isDirectory ? ["--prefix"] : []), [name], answer) {
+      return try await ask(andRun: ["del"] + (isDirectory ? ["--prefix"] : []), [name], send) {
         "deleted \(Quoting.name(name))"
       }
     case .run(.copy(let source, let target, let isDirectory)):
-      return try await ask(andRun: ["cp"] + (isDirectory ? ["--prefix"] : []), [source, target], answer) {
+      return try await ask(andRun: ["cp"] + (isDirectory ? ["--prefix"] : []), [source, target], send) {
         "copied to \(Quoting.name(target))"
       }
     case .run(.restore(let key, let revision)):
-      return try await ask(andRun: ["revert", "--rev", "\(revision)"], [key], answer) {
+      return try await ask(andRun: ["revert", "--rev", "\(revision)"], [key], send) {
         "restored the value of revision \(revision)"
       }
     }
   }
 
   private func rank(below prefix: Data, by order: ListOrder, _ number: Int) async throws -> Browser.Reply {
-    guard number > ranking.number else { return .none }
+    guard number > ranking.number else { return .none }  // A newer request has overtaken this one.
     ranking.task?.cancel()
     let task = Task { [etcd, revision] () -> Browser.Reply in
-      if order == .name { return .none }
+      if order == .name { return .none }  // Sorting by name needs no measurement.
       var entries = [EntryUsage]()
       var count = 0
       func trim() {
-        entries = Array(order.sorted(entries) { ($0.name, $0.valueBytes, $0.count) }.prefix(Self.rankedMax))
+        entries = Array(order.sorted(entries) { ($0.name, $0.valueBytes, $0.count) }.prefix(Self.maxRankedEntries))
       }
       var scan = FilteredScan(KeyRange(prefix: prefix), on: etcd, at: revision) {}
       try await scan.measure(below: prefix) { entry in
         entries.append(entry)
         count += 1
-        if entries.count == 4 * Self.rankedMax { trim() }
+        if entries.count == 4 * Self.maxRankedEntries { trim() }  // Trim in batches, because each trim sorts.
       }
       trim()
-      return .ranking(entries, isWhole: count <= Self.rankedMax)
+      return .ranking(entries, isWhole: count <= Self.maxRankedEntries)
     }
     ranking = (number, task)
     return try await withTaskCancellationHandler {
@@ -147,20 +142,20 @@ actor BrowsedCluster {
       ?? DirectoryLister(below: prefix, on: etcd, at: revision, isLive: revision == 0)
     let names = try await lister.read()
     // Drops the listings of directories that the browser has left.
-    listers = listers.filter { $0.key > number - Self.listersMax }
+    listers = listers.filter { $0.key > number - Self.maxListers }
     listers[number] = lister
     return .names(names, frontier: lister.frontier, revision: lister.revision)
   }
 
   /// Reports changes until there are too many, or the browser follows another directory.
   private func follow(
-    _ prefix: Data, from start: Int64, _ number: Int, _ answer: @Sendable (Browser.Answer) -> Void
+    _ prefix: Data, from start: Int64, _ number: Int, _ send: @Sendable (Browser.Answer) -> Void
   ) async throws -> Browser.Reply {
     watch?.cancel()
     let range = KeyRange(prefix: prefix)
     let stream: WatchStream
     do throws(EtcdError) {
-      // The browser shows an outage in its own status line.
+      // Disable the shell's reports of an outage, because the browser shows one in its own status line.
       stream = try await WatchStream.$observer.withValue(nil) {
         await outcome { [etcd] () async throws(EtcdError) in
           try await etcd.watch(WatchCreateRequest(range, from: start))
@@ -168,7 +163,7 @@ actor BrowsedCluster {
       }.get()
     } catch {
       guard error.code == .permissionDenied else { throw error }
-      // The user may read only part of this directory, so poll it instead of watching it.
+      // The user may read only part of this directory, so poll it: the browser refreshes when a watch ends.
       try await Task.sleep(for: .seconds(3))
       return .watchEnded(hasMissedSome: false)
     }
@@ -186,11 +181,11 @@ actor BrowsedCluster {
           count = 0
         }
         count += response.events.count
-        if count > Self.changesMax {
+        if count > Self.maxChangesPerSecond {
           stream.cancel()
           return .watchEnded(hasMissedSome: true)
         }
-        if !response.events.isEmpty { answer(.events(response.events, number: number)) }
+        if !response.events.isEmpty { send(.events(response.events, number: number)) }
       }
       return .watchEnded(hasMissedSome: false)
     } onCancel: {
@@ -198,25 +193,26 @@ actor BrowsedCluster {
     }
   }
 
-  /// Runs a command whose question the browser shows.
+  /// Runs a command, and shows its confirmation question in the browser. If it asks none, it had nothing to change.
   private func ask(
-    andRun words: [String], _ keys: [Data], _ answer: @escaping @Sendable (Browser.Answer) -> Void, done: () -> String
+    andRun words: [String], _ keys: [Data], _ send: @escaping @Sendable (Browser.Answer) -> Void,
+    successMessage: () -> String
   ) async throws -> Browser.Reply {
     let wasAsked = Atomic(false)
-    let asker = Question.Asker { [answers] question in
+    let asker = Question.Asker { [confirmations] question in
       wasAsked.store(true, ordering: .relaxed)
-      answer(.question("\(question.text) [y/N]", facts: question.facts))
-      return await answers.stream.first { _ in true } ?? false
+      send(.question("\(question.text) [y/N]", facts: question.facts))
+      return await confirmations.stream.first { _ in true } ?? false
     }
     try await Question.$askInView.withValue(asker) { try await run(words, keys, CollectedText()) }
-    return .done(wasAsked.load(ordering: .relaxed) ? done() : "nothing to change")
+    return .done(wasAsked.load(ordering: .relaxed) ? successMessage() : "nothing to change")
   }
 
   /// Runs a command as if it were typed, so that the usual guards apply.
   private func run(_ words: [String], _ keys: [Data], _ notes: CollectedText) async throws {
     let session = invocation.session
     let typed = words.map { Word($0) } + [Word("--")] + keys.map { Word([UInt8]($0), origin: .quoted) }
-    // The browser's keys are absolute, not relative to the session's directory.
+    // Use a viewpoint without a current directory, because the browser's keys are absolute.
     try await session.run(
       session.table.parse(typed), from: Viewpoint(revision: revision),
       on: Console(sink: notes, to: .terminal(isColored: false)))

@@ -5,7 +5,7 @@ import LineEditing
 import ShellTerminal
 
 extension Browser {
-  /// Handles a key.
+  /// Handles a keystroke according to the current mode.
   mutating func press(_ key: Key) {
     if progress == .editing { return }
     if key == .controlC {
@@ -14,10 +14,9 @@ extension Browser {
     }
     message = nil
     seeksEnd = false
-    switch mode {
-    case .asking: break
-    default: if progress == .preparing { progress = .abandoned }
-    }
+    // A key that is pressed before a command's confirmation question appears cancels that command.
+    let isAsking = if case .asking = mode { true } else { false }
+    if progress == .preparing, !isAsking { progress = .abandoned }
     switch mode {
     case .list: pressInList(key)
     case .value: pressInValue(key)
@@ -28,18 +27,19 @@ extension Browser {
     case .copying(let name, let entry): press(key, copying: name, to: entry)
     case .past(let past): press(key, in: past)
     case .leases(let table): press(key, in: table)
-    case .keys: mode = .list
+    case .keys: mode = .list  // Any key closes the keyboard help.
     }
   }
 
   private mutating func pressInList(_ key: Key) {
     if cursor.move(by: key, count: rows.count, height: bodyHeight) {
-      selected = selection
+      selected = selection  // Pin the cursor to this entry, in case rows are inserted above it.
       seeksEnd = key == .end || key == .scalar("G")
       return
     }
     switch key {
-    case .scalar("q"): if case .writing = progress { progress = .writing(thenQuits: true) } else { isFinished = true }
+    case .scalar("q"):  // Quit, but let a running write finish first.
+      if case .writing = progress { progress = .writing(thenQuits: true) } else { isFinished = true }
     case _ where key.isReturn || key == .right || key == .scalar("\t"):
       guard let name = selection else { return }
       openedKey = name
@@ -90,7 +90,7 @@ extension Browser {
     case .end, .scalar("G"): scroll = document?.count ?? 0
     case .scalar("q"), .escapeKey, .left, .scalar("\t"), .backspaceKey, .controlH: mode = .list
     case .scalar("x"), .scalar("h"), .scalar("e"): pressOnEntry(key)
-    case _ where key.isReturn: openedKey = selection
+    case _ where key.isReturn: openedKey = selection  // Reveals a value that is hidden as a secret.
     default: break
     }
   }
@@ -113,10 +113,10 @@ extension Browser {
       mode = .list
     } else if key.isReturn {
       mode = .list
-      var new = Data(entry.text.utf8)
-      if new.isEmpty { return }
-      if isDirectory(name), new.last != DirectoryPath.separator { new.append(DirectoryPath.separator) }
-      if new != name { start(.copy(name, to: new, isDirectory: isDirectory(name))) }
+      var destination = Data(entry.text.utf8)
+      if destination.isEmpty { return }
+      if isDirectory(name), destination.last != DirectoryPath.separator { destination.append(DirectoryPath.separator) }
+      if destination != name { start(.copy(name, to: destination, isDirectory: isDirectory(name))) }
     } else {
       var entry = entry
       entry.take(key)
@@ -147,7 +147,7 @@ extension Browser {
       return
     case .scalar("r"): table = LeaseTable()
     case _ where key.isReturn || key == .right:
-      // Shows the lease's first key in its directory.
+      // Shows the lease's first key in its directory. Both `key` and `/key` are at the top level.
       guard let first = table.selected.flatMap({ table.facts[$0]?.keys.first }) else { return }
       let slash = first.lastIndex(of: DirectoryPath.separator) ?? 0
       open(slash > 0 ? Data(first[...slash]) : Data(), selecting: first)

@@ -17,20 +17,20 @@ extension Browser {
   private static let splitViewMinimumWidth = 72
 
   private enum Style {
-    static let directory = "1"
+    static let directory = "1"  // Bold.
     static let dim = TerminalStyle.dim
     static let bad = TerminalStyle.bad
     static let good = TerminalStyle.good
-    static let selected = "7"
-    static let changed = "1;33"
+    static let selected = "7"  // Inverse.
+    static let changed = "1;33"  // Bold yellow.
   }
 
   // MARK: Dimensions
 
-  var bodyHeight: Int { max(1, size.rows - 3) }
+  var bodyHeight: Int { max(1, size.rows - 3) }  // Without the header, the status line and the footer.
   private var isNarrow: Bool { size.columns < Self.splitViewMinimumWidth }
   private var listWidth: Int { isNarrow ? size.columns : max(38, min(size.columns * 2 / 5, 70)) }
-  private var sideWidth: Int { size.columns - listWidth - 2 }
+  private var sideWidth: Int { size.columns - listWidth - 2 }  // The divider takes two columns.
   /// The width available for a value's lines.
   var valueWidth: Int { (mode == .value || isNarrow) ? size.columns : sideWidth }
   /// The rows available for a value, below its key and two lines of metadata.
@@ -51,15 +51,18 @@ extension Browser {
     let (text, style) = status
     var bottom = text.rows(columns: size.columns, atMost: longTextHeight + 1).map { ScreenLine($0, style) } + [footer]
     if case .asking(_, let facts) = mode {
-      let room = size.rows - 2 - bottom.count
+      let room = size.rows - 2 - bottom.count  // Leave room for the header and a blank line.
       let shown = facts.count > room ? facts.prefix(room - 1) + ["…"] : facts[...]
       bottom = [""] + shown.map { ScreenLine($0.withoutColors.shortened(to: size.columns)) } + bottom
     }
-    // A long status covers the end of the body.
+    // The bottom normally has two lines. Any further lines cover the end of the body.
     return [header] + body.dropLast(bottom.count - 2) + bottom.map { $0.fitted(to: size.columns) }
   }
 
-  private var hasAllEntries: Bool { ranking?.isWhole ?? (level.isComplete && search?.isComplete != false) }
+  private var hasAllEntries: Bool {
+    if let ranking { return ranking.isWhole }
+    return level.isComplete && (search?.isComplete ?? true)
+  }
 
   private var header: ScreenLine {
     let revision = pastRevision ?? (newestRevision > 0 ? newestRevision : nil)
@@ -75,21 +78,22 @@ extension Browser {
 
   private var body: [ScreenLine] {
     switch mode {
-    case .value: filled(value(width: size.columns), width: size.columns)
-    case .keys: filled(Self.keyList.map { ScreenLine($0) }, width: size.columns)
-    case .past(let past): beside(versions(past), difference(past))
-    case .leases(let table): beside(leases(table), keys(of: table))
-    default: beside(entries, side)
+    case .value: paddedToBody(value(width: size.columns), width: size.columns)
+    case .keys: paddedToBody(Self.keyboardHelp.map { ScreenLine($0) }, width: size.columns)
+    case .past(let past): splitView(versions(past), difference(past))
+    case .leases(let table): splitView(leases(table), keys(of: table))
+    default: splitView(entries, side)
     }
   }
 
-  private func filled(_ lines: [ScreenLine], width: Int) -> [ScreenLine] {
+  private func paddedToBody(_ lines: [ScreenLine], width: Int) -> [ScreenLine] {
     (0..<bodyHeight).map { ($0 < lines.count ? lines[$0] : ScreenLine()).fitted(to: width) }
   }
 
-  private func beside(_ list: [ScreenLine], _ side: @autoclosure () -> [ScreenLine]) -> [ScreenLine] {
-    let left = filled(list, width: listWidth)
-    return isNarrow ? left : zip(left, filled(side(), width: sideWidth)).map { $0 + ScreenLine("│ ", Style.dim) + $1 }
+  private func splitView(_ list: [ScreenLine], _ side: @autoclosure () -> [ScreenLine]) -> [ScreenLine] {
+    let left = paddedToBody(list, width: listWidth)
+    if isNarrow { return left }
+    return zip(left, paddedToBody(side(), width: sideWidth)).map { $0 + ScreenLine("│ ", Style.dim) + $1 }
   }
 
   // MARK: Entries
@@ -128,7 +132,7 @@ extension Browser {
   private func measuredFacts(of name: Data) -> KeyFacts? {
     guard var facts = facts[name], facts.isEstimate, let usage = ranking?.usage[name] else { return facts[name] }
     facts.size = usage.valueBytes
-    facts.isEstimate = facts.count != usage.count
+    facts.isEstimate = facts.count != usage.count  // Keys were added or deleted since the measurement.
     return facts
   }
 
@@ -165,8 +169,8 @@ extension Browser {
     lines.append("")
     for kv in facts.first {
       var line = ScreenLine(Quoting.name(kv.key.dropFirst(name.count)).shortened(to: sideWidth), TerminalStyle.key)
-      let start = Quoting.pastable(kv.value.prefix { $0 != UInt8(ascii: "\n") })
-      line.add("  " + (facts.secretKeys.contains(kv.key) ? ValuePreview.hidden : start))
+      let firstLine = Quoting.pastable(kv.value.prefix { $0 != UInt8(ascii: "\n") })
+      line.add("  " + (facts.secretKeys.contains(kv.key) ? ValuePreview.hidden : firstLine))
       lines.append(line)
     }
     if facts.count > facts.first.count {
@@ -178,11 +182,12 @@ extension Browser {
   private func value(width: Int) -> [ScreenLine] {
     guard let kv = selectedKey else { return selection.map { title($0, width: width) } ?? [] }
     let facts = "\(sizeText(Int64(kv.value.count)))  revision \(kv.modRevision)  version \(kv.version)"
-    let rest = leaseOfKey.flatMap { $0.id == kv.lease ? $0.facts.remaining(at: time) : nil }
-    let lease = kv.lease == 0 ? "" : "lease \(leaseText(kv.lease))" + (rest.map { ", \($0) s left" } ?? "")
+    let timeLeft = leaseOfKey.flatMap { $0.id == kv.lease ? $0.facts.remaining(at: time) : nil }
+    let lease = kv.lease == 0 ? "" : "lease \(leaseText(kv.lease))" + (timeLeft.map { ", \($0) s left" } ?? "")
     let heading = title(kv.key, width: width) + [ScreenLine(facts, Style.dim), ScreenLine(lease, Style.dim)]
     guard let document else { return heading }
-    if document.mayBeSecret, mode != .value || openedKey != kv.key {
+    let isRevealed = mode == .value && openedKey == kv.key
+    if document.mayBeSecret, !isRevealed {
       return heading + [ScreenLine(ValuePreview.hidden, Style.dim), ScreenLine("press Enter to show it", Style.dim)]
     }
     return heading + (scroll..<min(document.count, scroll + valueHeight)).map { document[$0] }
@@ -219,7 +224,7 @@ extension Browser {
       case .skipped(let old, let new): add("@@ ", Data("-\(old) +\(new) @@".utf8), Style.dim)
       }
     }
-    return Array(lines.prefix(2) + lines.dropFirst(2 + past.scroll))
+    return Array(lines.prefix(2) + lines.dropFirst(2 + past.scroll))  // The two title lines don't scroll.
   }
 
   // MARK: Leases
@@ -230,9 +235,9 @@ extension Browser {
     return table.cursor.visible(count: leases.count, height: bodyHeight).map { row in
       let facts = table.facts[leases[row]]
       let isSelected = row == table.cursor.row
-      let rest = facts.map { $0.timeToLive < 0 ? "expired" : "\($0.remaining(at: time)) s of \($0.granted)" } ?? ""
+      let timeLeft = facts.map { $0.timeToLive < 0 ? "expired" : "\($0.remaining(at: time)) s of \($0.granted)" } ?? ""
       return ScreenLine(
-        "\(isSelected ? ">" : " ") \(leaseText(leases[row])) " + Self.rightAligned(rest, listWidth - 20),
+        "\(isSelected ? ">" : " ") \(leaseText(leases[row])) " + Self.rightAligned(timeLeft, listWidth - 20),
         isSelected ? Style.selected : "")
     }
   }
@@ -276,7 +281,7 @@ extension Browser {
   }
 
   /// The help behind `?`.
-  private static let keyList = """
+  private static let keyboardHelp = """
     Up Down PgUp PgDn Home End   move; also k j g G
     Enter, Right                 open the directory, or show the value full width
     Left, Backspace              go to the parent directory

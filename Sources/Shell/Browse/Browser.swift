@@ -14,16 +14,13 @@ import ShellTerminal
 struct Browser: ScreenView {
   enum Mode: Sendable, Equatable {
     case list
-    /// The value fills the width.
-    case value
+    case value  // Shows the selected value at full width.
     case filtering
-    /// Asks for the name of a copy.
-    case copying(Data, to: TextEntry)
-    /// Shows the question of the command that runs.
-    case asking(String, facts: [String])
-    case past(PastValues)
+    case copying(Data, to: TextEntry)  // Asks for the name of a copy.
+    case asking(String, facts: [String])  // Shows the running command's confirmation question.
+    case past(PastValues)  // Shows the history of a key.
     case leases(LeaseTable)
-    case keys
+    case keys  // Shows the keyboard help.
   }
 
   /// The progress of a command started by a keystroke. Only one runs at a time.
@@ -64,7 +61,7 @@ struct Browser: ScreenView {
   /// The newest revision is requested after this time, which also shows whether the cluster still answers.
   private static let pollInterval = Duration.seconds(3)
   /// The number of cached details above which those of off-screen entries are dropped, because they contain values.
-  private static let factsMax = 500
+  private static let maxCachedFacts = 500
 
   // MARK: The place
 
@@ -119,14 +116,14 @@ struct Browser: ScreenView {
   /// Requests that the server has refused. They are not repeated.
   private var refused: Set<Request> = []
   /// Commands that the last key has started.
-  private var commands: [Request] = []
+  private var queuedRequests: [Request] = []
   /// The revision of a change that arrived while the facts about its entry were being read.
   private var changedMeanwhile: [Data: Int64] = [:]
-  private var lastAnswer = Duration.zero
+  private var lastAnswerTime = Duration.zero
   private var pauseEnd = Duration.zero
-  private var lastNumber = 0
+  private var lastListingNumber = 0
   /// The argument of `browse`, if it has no trailing slash. It is selected as a key if there is no such directory.
-  private var wanted: Data?
+  private var initialKey: Data?
 
   /// - Parameter prefix: a directory, with or without its slash, or a key.
   init(_ prefix: Data, place: Place, at pastRevision: Int64? = nil, decodes: Bool = true) {
@@ -134,7 +131,7 @@ struct Browser: ScreenView {
     self.pastRevision = pastRevision
     self.decodes = decodes
     level = Level(below: DirectoryPath.prefix(of: prefix), number: 0)
-    wanted = prefix.isEmpty || prefix.last == DirectoryPath.separator ? nil : prefix
+    initialKey = prefix.isEmpty || prefix.last == DirectoryPath.separator ? nil : prefix
   }
 
   mutating func handle(_ input: ScreenInput<Answer>) -> [Request] {
@@ -144,12 +141,12 @@ struct Browser: ScreenView {
     case .time(let now):
       time = now
       forgetOldMarks()
-    case .answer(let answer): take(answer)
+    case .answer(let answer): receive(answer)
     }
     updateDerivedState()
     if isFinished { return [] }
-    defer { commands = [] }
-    var requests = commands
+    defer { queuedRequests = [] }
+    var requests = queuedRequests
     for request in neededRequests() where !refused.contains(request) {
       if inFlight.insert(request).inserted { requests.append(request) }
     }
@@ -162,19 +159,20 @@ struct Browser: ScreenView {
       return
     }
     progress = if case .edit = action { .editing } else { .preparing }
-    commands.append(.run(action))
+    queuedRequests.append(.run(action))
   }
 
   mutating func answer(isYes: Bool) {
     progress = isYes ? .writing(thenQuits: false) : .abandoned
-    commands.append(.answer(isYes: isYes))
+    queuedRequests.append(.answer(isYes: isYes))
   }
 
   /// Sorts the entries as they are now. The order stays while they change.
   mutating func sort(by order: ListOrder) {
-    if order != .name || self.order != .name {
+    let staysSortedByName = order == .name && self.order == .name
+    if !staysSortedByName {  // Start a measurement, or cancel the running one.
       rankingNumber += 1
-      commands.append(.rank(level.prefix, by: order, number: rankingNumber))
+      queuedRequests.append(.rank(level.prefix, by: order, number: rankingNumber))
     }
     self.order = order
     ranking = nil
@@ -192,12 +190,9 @@ struct Browser: ScreenView {
     return facts[name]?.kv
   }
 
-  /// Opens a directory.
-  ///
-  /// - Parameter entry: the entry to select there.
   mutating func open(_ directory: Data, selecting entry: Data? = nil) {
-    lastNumber += 1
-    level = Level(below: directory, number: lastNumber)
+    lastListingNumber += 1
+    level = Level(below: directory, number: lastListingNumber)
     if let entry { level.expect(entry) }
     search = nil
     filter.text = ""
@@ -214,8 +209,8 @@ struct Browser: ScreenView {
 
   /// Reads the directory again, and shows what has changed.
   mutating func refresh() {
-    lastNumber += 1
-    level.readAgain(number: lastNumber)
+    lastListingNumber += 1
+    level.readAgain(number: lastListingNumber)
     for name in facts.keys { facts[name]!.isStale = true }
     refused = []
   }
@@ -231,10 +226,11 @@ struct Browser: ScreenView {
 
   mutating func setFilter(_ text: TextEntry) {
     filter = text
-    lastNumber += 1
+    lastListingNumber += 1
     // Search by prefix unless `level` has all matches. It lacks unread names, and those in deeper directories.
     let isCovered = level.isComplete && !text.text.contains("/")
-    search = text.text.isEmpty || isCovered ? nil : Level(below: level.prefix + text.text.utf8, number: lastNumber)
+    search =
+      text.text.isEmpty || isCovered ? nil : Level(below: level.prefix + text.text.utf8, number: lastListingNumber)
     selected = nil
     cursor = ListCursor()
   }
@@ -243,9 +239,9 @@ struct Browser: ScreenView {
 
   /// Updates the rows, the cursor and the document, which depend on several parts of the state.
   private mutating func updateDerivedState() {
-    let sought = Array(filter.text.utf8)
+    let filterBytes = Array(filter.text.utf8)
     let names = ranking?.names ?? level.names
-    rows = sought.isEmpty ? names : names.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
+    rows = filterBytes.isEmpty ? names : names.filter { $0.dropFirst(level.prefix.count).containsText(filterBytes) }
     if ranking == nil, let search, !search.names.isEmpty {
       rows = KeySet(keys: rows + search.names).sortedKeys
     }
@@ -257,7 +253,7 @@ struct Browser: ScreenView {
       cursor.row = ranking == nil ? rows.sortedPosition(of: selected) : rows.firstIndex(of: selected) ?? cursor.row
     }
     cursor.fit(count: rows.count, height: bodyHeight)
-    if facts.count > Self.factsMax {
+    if facts.count > Self.maxCachedFacts {
       let visible = Set(rows[cursor.visible(count: rows.count, height: bodyHeight)])
       facts = facts.filter { visible.contains($0.key) }
     }
@@ -297,9 +293,11 @@ struct Browser: ScreenView {
     if time < pauseEnd { return [] }
     var requests: [Request] = []
     let rowsNeeded = cursor.top + 2 * bodyHeight
-    // A filter matches anywhere in a name, so the directory is read on until the screen is full.
+    // With a filter, count only the matches, so that reading continues until they fill the screen.
     let known = (filter.text.isEmpty || level.knownCount == 0) ? level.knownCount : rows.count
-    if !level.isComplete, ranking == nil || level.revision == nil, known < rowsNeeded || seeksEnd {
+    // A ranking has its own names, but the watch still needs the revision of the listing's first read.
+    let needsListing = ranking == nil || level.revision == nil
+    if !level.isComplete, needsListing, known < rowsNeeded || seeksEnd {
       requests.append(.list(level.prefix, number: level.number))
     }
     if let search, !search.isComplete, search.knownCount < rowsNeeded {
@@ -310,10 +308,11 @@ struct Browser: ScreenView {
     }
     if pastRevision == nil {
       if let start = level.revision { requests.append(.watch(level.prefix, from: start + 1, number: level.number)) }
-      if time - lastAnswer >= Self.pollInterval { requests.append(.revision) }
+      if time - lastAnswerTime >= Self.pollInterval { requests.append(.revision) }
     }
-    if let lease = selectedKey?.lease, lease != 0, leaseOfKey?.id != lease || leaseOfKey!.facts.isOld(at: time) {
-      requests.append(.lease(lease))
+    if let lease = selectedKey?.lease, lease != 0 {
+      let isCurrent = leaseOfKey.map { $0.id == lease && !$0.facts.isOld(at: time) } ?? false
+      if !isCurrent { requests.append(.lease(lease)) }
     }
     switch mode {
     case .past(let past):
@@ -330,10 +329,10 @@ struct Browser: ScreenView {
 
   // MARK: - Answers
 
-  private mutating func take(_ answer: Answer) {
+  private mutating func receive(_ answer: Answer) {
     if case .events(let events, let number) = answer {
       if number == level.number { for event in events { apply(event) } }
-      lastAnswer = time
+      lastAnswerTime = time
       return
     }
     if case .question(let text, let facts) = answer {
@@ -356,8 +355,8 @@ struct Browser: ScreenView {
       if isPermanent { refused.insert(request) } else { pauseEnd = time + Self.retryPause }
       return
     }
-    lastAnswer = time
-    if refused.isEmpty { problem = nil }
+    lastAnswerTime = time
+    if refused.isEmpty { problem = nil }  // A permanent failure stays on the screen.
     take(reply, to: request)
   }
 
@@ -379,10 +378,10 @@ struct Browser: ScreenView {
       newestRevision = max(newestRevision, revision)
       if number == level.number {
         level.add(names, upTo: frontier, at: revision)
-        if let wanted, level.isComplete, level.names.isEmpty, let parent {
-          open(parent, selecting: wanted)
+        if let initialKey, level.isComplete, level.names.isEmpty, let parent {
+          open(parent, selecting: initialKey)
         }
-        if level.isComplete || !level.names.isEmpty { wanted = nil }
+        if level.isComplete || !level.names.isEmpty { initialKey = nil }
       } else if number == search?.number {
         search!.add(names, upTo: frontier, at: revision)
       }
@@ -434,7 +433,7 @@ struct Browser: ScreenView {
 
   private mutating func apply(_ event: Event) {
     newestRevision = max(newestRevision, event.kv.modRevision)
-    // The listing and the filter's search may show the key under different entries.
+    // The listing and the filter's search may show the key under different entries. A name is new if neither had it.
     var isNewByName: [Data: Bool] = [:]
     if let (name, isNew) = level.entry(of: event) { isNewByName[name] = isNew }
     if let (name, isNew) = search?.entry(of: event) { isNewByName[name] = isNew && isNewByName[name, default: true] }

@@ -46,12 +46,12 @@ struct KeyFacts: Sendable, Equatable {
     }
   }
 
-  /// Counts a change below a directory.
+  /// Updates a directory's count and estimated size after a change below it.
   mutating func countChange(_ event: Event) {
     // Small directories are read again, because that is cheap and exact.
     isStale = isStale || !isEstimate || count <= Self.firstCount
     if event.type == .delete {
-      size -= size / max(1, count)
+      size -= size / max(1, count)  // The event lacks the old value, so subtract the average size.
       count = max(0, count - 1)
     } else if event.kv.version == 1 {
       size += event.kv.value.count
@@ -62,7 +62,7 @@ struct KeyFacts: Sendable, Equatable {
 
 /// The facts about a lease.
 struct LeaseFacts: Sendable, Equatable {
-  var granted: Int64
+  var granted: Int64  // The original TTL in seconds.
   /// Seconds left when this was read; negative if the lease has expired.
   var timeToLive: Int64
   var keys: [Data]

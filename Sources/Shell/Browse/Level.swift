@@ -39,10 +39,10 @@ struct Level: Sendable, Equatable {
     revision = nil
   }
 
-  /// Adds the names that a read has found.
-  mutating func add(_ found: [Data], upTo frontier: Data?, at revision: Int64) {
-    unconfirmed.subtract(found.lazy.map(HashedKey.init))
-    merge(found)
+  /// Adds the names that a read has found, and removes the unconfirmed names that the new frontier has passed.
+  mutating func add(_ newNames: [Data], upTo frontier: Data?, at revision: Int64) {
+    unconfirmed.subtract(newNames.lazy.map(HashedKey.init))
+    merge(newNames)
     let gone = unconfirmed.filter { name in frontier.map { name.data.lexicographicallyPrecedes($0) } ?? true }
     if !gone.isEmpty {
       names.removeAll { gone.contains($0) }
@@ -54,7 +54,7 @@ struct Level: Sendable, Equatable {
 
   /// The entry to which a changed key belongs. Adds it if it is new.
   ///
-  /// - Returns: nil if the entry belongs to the part that has not been read yet.
+  /// - Returns: nil if the entry stays unlisted: it is outside the prefix, beyond the frontier, or deleted.
   mutating func entry(of event: Event) -> (name: Data, isNew: Bool)? {
     guard event.kv.key.starts(with: prefix) else { return nil }
     let name = DirectoryPath.entry(of: event.kv.key, below: prefix).name
@@ -80,20 +80,20 @@ struct Level: Sendable, Equatable {
   /// The position of a name, or of the next one if it is missing.
   func position(of name: Data) -> Int { names.sortedPosition(of: name) }
 
-  private mutating func merge(_ found: [Data]) {
+  private mutating func merge(_ newNames: [Data]) {
     // Fast paths: append names that follow all known ones, and insert a few names without sorting everything.
-    if let first = found.first, names.last?.lexicographicallyPrecedes(first) ?? true {
-      names += found
+    if let first = newNames.first, names.last?.lexicographicallyPrecedes(first) ?? true {
+      names += newNames
       return
     }
-    if found.count < 8 {
-      for name in found {
+    if newNames.count < 8 {
+      for name in newNames {
         let position = position(of: name)
         if position == names.count || names[position] != name { names.insert(name, at: position) }
       }
       return
     }
-    names = KeySet(keys: names + found).sortedKeys
+    names = KeySet(keys: names + newNames).sortedKeys
   }
 }
 

@@ -15,11 +15,11 @@ extension String {
   /// The text in at most this many rows, broken between words if those fit.
   func rows(columns: Int, atMost count: Int) -> [String] {
     guard columnCount > columns, count > 1 else { return [shortened(to: columns)] }
-    // A wide character can leave the last column of a row empty.
+    // Count one column less per row, because a wide character can leave the last column empty.
     let text = shortened(to: (columns - 1) * count)
-    let filled = wrapped(text, at: columns)
-    return filled.count <= count && filled.allSatisfy { $0.columnCount <= columns }
-      ? filled : ScreenLine(text).cut(to: columns).map(\.text)
+    let wordWrapped = wrapped(text, at: columns)
+    let fits = wordWrapped.count <= count && wordWrapped.allSatisfy { $0.columnCount <= columns }
+    return fits ? wordWrapped : ScreenLine(text).cut(to: columns).map(\.text)
   }
 
   /// Elides enough of the prefix that the name shares with a neighbour to show where they differ. The result may still

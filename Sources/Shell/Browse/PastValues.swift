@@ -43,25 +43,26 @@ struct PastValues: Sendable, Equatable {
 
   mutating func endAtCompaction() { end = "older revisions were compacted" }
 
-  /// Brings the difference up to date.
+  /// Updates `difference` and `summary` if the selection has moved or more values have arrived.
   mutating func compare(decodes: Bool) {
     let row = cursor.row
     let current = Compared(row: row, count: values.count)
     if compared == current { return }
     compared = current
     summary = []
-    // The value before may not have been read yet.
-    guard row + 1 < values.count || end != nil else {
-      difference = nil
+    let hasOlderValue = row + 1 < values.count
+    if !hasOlderValue, end == nil {
+      difference = nil  // Wait until the older value has been read.
       return
     }
     let value = values[row].value
-    if row + 1 < values.count {
+    if hasOlderValue {
       let (before, after) = LineDifference.comparable(values[row + 1].value, value, decodes: decodes)
       difference = LineDifference.lines(from: before, to: after)
       guard decodes, StructuredValue(value) != nil else { return }
       let change = ValueChange(from: values[row + 1].value, to: value, isNew: false, style: TerminalStyle(color: false))
-      summary = change.lines(after: "").map { String($0.drop(while: \.isWhitespace)) }.filter { !$0.isEmpty }
+      let indentedLines = change.lines(after: "")  // Without a heading.
+      summary = indentedLines.map { String($0.drop(while: \.isWhitespace)) }.filter { !$0.isEmpty }
     } else {
       difference = LineDifference.lines(from: nil, to: decodes ? Data(readable(value).utf8) : value)
     }

@@ -11,7 +11,7 @@ extension Connection {
     var flags = connection.flags.filter { !impliedFlags.contains($0) }
     let sshFlag = "--\(GlobalFlags.ssh.flag.name)"
     if sshDestination == nil, impliedFlags.contains(where: { $0.first == sshFlag }) {
-      flags.append([sshFlag, Self.noSSH])
+      flags.append([sshFlag, Self.noSSH])  // Overrides the context's --ssh.
     }
     let contextArguments = baseContext.map { ["--\(GlobalFlags.context.flag.name)", $0] } ?? []
     return contextArguments + flags.joined()

@@ -19,9 +19,9 @@ extension Connection {
       return
     }
     let verifiesServers = localConfiguration?.ca != nil && !skipsVerification && serverName == nil
-    let own = endpoints[0]
+    let ownEndpoint = endpoints[0]
     guard verifiesServers || onlyChecksHealth else { return }
-    switch await probe(own, console) {
+    switch await probe(ownEndpoint, console) {
     case .down: break
     case .unknown where onlyChecksHealth: break
     case .unknown, .responding: return
@@ -29,22 +29,24 @@ extension Connection {
     if tunnel == nil, let directory = installation.dataDirectory {
       localConfiguration?.storedMembers = storedMembers("\(directory)/member/snap/db")
     }
-    let others = (localConfiguration?.otherMemberURLs() ?? []).filter { onlyChecksHealth || $0.hasPrefix("https://") }
-    let results = await askAll(others) { [self] in await probe($0, console) }
-    for case (let other, .responding(let members)) in zip(others, results) {
-      let isVerified = verifiesServers && other.hasPrefix("https://")
+    let candidates = (localConfiguration?.otherMemberURLs() ?? []).filter {
+      onlyChecksHealth || $0.hasPrefix("https://")
+    }
+    let results = await askAll(candidates) { [self] in await probe($0, console) }
+    for case (let candidate, .responding(let members)) in zip(candidates, results) {
+      let isVerified = verifiesServers && candidate.hasPrefix("https://")
       let peerURLs = members.flatMap(\.peerUrls)
       let isConfigured = installation.initialMembers.flatMap(\.peerURLs).contains(where: peerURLs.contains)
       guard isVerified || isConfigured || installation.hasAddress(among: peerURLs) else { continue }
-      console.writeErrorLine("\(own) is not responding; using \(other) instead")
-      endpoints = [other]
+      console.writeErrorLine("\(ownEndpoint) is not responding; using \(candidate) instead")
+      endpoints = [candidate]
       localConfiguration?.fallbackEndpoints = endpoints
       return
     }
     // Cache the failures only for a single health check. In a longer session, they would become outdated.
     guard onlyChecksHealth else { return }
-    for case (let other, .down(let failure)) in zip(others, results) {
-      localConfiguration?.failedGuesses[other] = failure
+    for case (let candidate, .down(let failure)) in zip(candidates, results) {
+      localConfiguration?.failedGuesses[candidate] = failure
     }
   }
 
@@ -66,6 +68,7 @@ extension Connection {
     var result = ProbeResult.responding(members: [])
     do throws(EtcdError) {
       let status = try await etcd.status(StatusRequest(), at: endpoint)
+      // The member list is needed only to identify a fallback candidate, and learners refuse to serve it.
       if !status.isLearner, !endpoints.contains(endpoint) {
         result = .responding(members: try await etcd.memberList(MemberListRequest()).members)
       }
@@ -73,7 +76,7 @@ extension Connection {
       switch error.connectionProblem {
       case .refused, .network, .handshakeTimeout, .unresponsive: result = .down(error)
       case nil where error.code == .deadlineExceeded: result = .down(error)
-      case nil where error.isRefusedAccess: break
+      case nil where error.isRefusedAccess: break  // A member that denies access is responding.
       default: result = .unknown
       }
     }

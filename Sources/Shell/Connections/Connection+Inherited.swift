@@ -17,7 +17,7 @@ extension Connection {
 
   /// Opens a socket that serves this connection's flags and password. Returns nil if the child needs only endpoints.
   package func makeSocket(endpoints: [String]) throws(ShellError) -> PrivateSocket? {
-    // The program may change its working directory. Links are kept, because certificates are rotated through them.
+    // Use absolute paths, since the child may change directory. Keep symlinks, which are used to rotate certificates.
     func absolute(_ path: String) -> String {
       path.isEmpty || path.hasPrefix("/") ? path : "\(PosixDisk.withoutLinks("."))/\(path)"
     }

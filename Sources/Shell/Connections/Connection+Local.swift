@@ -72,18 +72,22 @@ extension Connection {
     if let overrides = cluster.overrides {
       console.writeErrorLine("note: Kubernetes keeps some resources in another cluster: \(overrides)")
     }
-    if let expired = configuration.expiredCertificate, let other = configuration.certificate {
-      console.writeErrorLine("note: \(expired.name) has expired; using \(other.path) instead")
+    if let expired = configuration.expiredCertificate, let substitute = configuration.certificate {
+      console.writeErrorLine("note: \(expired.name) has expired; using \(substitute.path) instead")
     }
     if endpoints.isEmpty { endpoints = configuration.endpoints }
+    fillInCredentials(from: cluster)
+  }
 
+  /// Uses the configured user and password where this connection has none.
+  private mutating func fillInCredentials(from cluster: ConfiguredCluster) {
     var account = Connection()
     if let user = cluster.user { account.setUser(user) }
     account.password = cluster.password ?? account.password
-    let given = (user, password)
+    let previousCredentials = (user, password)
     if !hasCredentials { user = account.user }
     takePassword(from: account)
-    if given != (user, password) { credentialSource = .configuration }
+    if previousCredentials != (user, password) { credentialSource = .configuration }
   }
 
   /// `localSource` with a leading tilde expanded, which shells don't do after `--local=`. For an SSH host, the tilde
@@ -165,15 +169,15 @@ extension Connection {
 
   /// Adds the configured certificates that no flag has replaced.
   func addConfiguredFiles(to tls: inout RemoteEtcd.TLS) {
-    guard let found = localConfiguration else { return }
-    if tls.caFile == nil { tls.caFile = found.ca?.name }
+    guard let local = localConfiguration else { return }
+    if tls.caFile == nil { tls.caFile = local.ca?.name }
     if tls.certificateFile == nil, tls.keyFile == nil {
-      tls.certificateFile = found.certificate?.name
-      tls.keyFile = found.key?.name
+      tls.certificateFile = local.certificate?.name
+      tls.keyFile = local.key?.name
     }
     // The client reads files on this machine itself, so that it notices when they are renewed.
     guard tunnel != nil else { return }
-    for case let file? in [found.ca, found.certificate, found.key] { tls.filesInMemory[file.name] = file.contents }
+    for case let file? in [local.ca, local.certificate, local.key] { tls.filesInMemory[file.name] = file.contents }
   }
 
   /// This machine's name, without its domain.

@@ -55,13 +55,13 @@ extension Connection {
     tls.certificateFile = certificateFile
     tls.keyFile = keyFile
     addConfiguredFiles(to: &tls)
-    let namesFile = tls.caFile != nil || tls.certificateFile != nil || tls.keyFile != nil
-    let meansTLS = namesFile || serverName != nil || !allowsPlaintext
-    if meansTLS || skipsVerification {
+    let hasTLSFile = tls.caFile != nil || tls.certificateFile != nil || tls.keyFile != nil
+    let impliesTLS = hasTLSFile || serverName != nil || !allowsPlaintext
+    if impliesTLS || skipsVerification {
       tls.serverName = serverName
       tls.skipsVerification = skipsVerification
       // As in etcdctl, skipping verification doesn't enable TLS.
-      tls.coversBareEndpoints = meansTLS
+      tls.coversBareEndpoints = impliesTLS
       configuration.tls = tls
     }
     if let user {
@@ -84,22 +84,21 @@ extension Connection {
       }
     }
     if isDebugging { configuration.observer = { console.writeErrorLine("debug: \($0.text)") } }
-    let etcd: RemoteEtcd
     do throws(EtcdError) {
-      etcd = try RemoteEtcd(configuration)
+      return try RemoteEtcd(configuration)
     } catch {
       // etcdctl exits with status 128 for an unusable file, and with 1 for an unreachable address.
       var refusal = ShellError(error)
-      if meansTLS { refusal.status = ExitStatus.badArguments }
+      if impliesTLS { refusal.status = ExitStatus.badArguments }
       explainMissingTLSFile(in: &refusal)
       throw refusal
     }
-    return etcd
   }
 
   /// The text that follows the endpoints in messages; empty for a direct connection.
   package var routeText: String { sshDestination.map { " through ssh \($0)" } ?? "" }
 
+  /// The cluster's name at the prompt: its context, `local:HOST`, `ssh:HOST`, or the first endpoint and their count.
   package var promptLabel: String {
     if let context { return context }
     let addresses = endpoints.count > 1 ? "\(endpoints[0]) (\(endpoints.count))" : endpoints[0]

@@ -9,9 +9,9 @@ extension Connection {
   /// Improves the client's remedy for a connection that has failed.
   package func remedy(for problem: EtcdError.ConnectionProblem, at endpoint: String, insteadOf usual: String) -> String
   {
-    guard !followsEtcdctl, endpoints.allSatisfy(ClusterIdentity.isLocal) || usesConfiguredEndpoints else {
-      return usual
-    }
+    if followsEtcdctl { return usual }
+    let targetsHostsOwnCluster = endpoints.allSatisfy(ClusterIdentity.isLocal) || usesConfiguredEndpoints
+    guard targetsHostsOwnCluster else { return usual }
     switch problem {
     case .certificate, .protocolMismatch:
       guard localSource == nil, sshDestination != nil || mayFindLocalConfiguration else { return usual }

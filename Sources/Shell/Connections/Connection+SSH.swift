@@ -18,7 +18,7 @@ extension Connection {
     let destination = value == Self.noSSH ? nil : value
     if destination == sshDestination { return }
     do throws(EtcdError) {
-      if let destination { _ = try SSHTunnel.to(destination) }
+      if let destination { _ = try SSHTunnel.to(destination) }  // Validates the destination.
     } catch {
       throw .badArguments(error.message, cause: error.cause, remedy: error.remedy)
     }
@@ -61,7 +61,7 @@ extension Connection {
         authorities: authorities)
     }
     var addresses = endpoints
-    // A context that hasn't been used has no endpoints yet, but most distributions use the default.
+    // A context that hasn't been used has no endpoints yet, so assume the default, which most distributions use.
     if addresses.isEmpty, discovery.domain.isEmpty, localSource == nil || localSource == .knownLocations {
       addresses = Self.defaultEndpoints
     }

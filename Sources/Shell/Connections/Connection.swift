@@ -40,9 +40,9 @@ package struct Connection: Sendable, Equatable {
   /// The name expected in the server's certificate, if it isn't the endpoint's host.
   package var serverName: String?
   package var user: String?
-  package var password: String? { didSet { isPasswordOfUser = false } }
+  package var password: String? { didSet { isPasswordTiedToUser = false } }
   /// True if the password was given as `name:password`. Another user doesn't inherit it then.
-  private var isPasswordOfUser = false
+  private var isPasswordTiedToUser = false
   /// The place that supplied the user, password or token; nil if the user gave them to this session.
   package internal(set) var credentialSource: CredentialSource?
   /// A token to use instead of a user and password.
@@ -127,6 +127,7 @@ package struct Connection: Sendable, Equatable {
     return connection
   }
 
+  /// Whether any setting selects a cluster to connect to.
   package var namesNodes: Bool {
     !endpoints.isEmpty || !discovery.domain.isEmpty || localSource != nil || sshDestination != nil
   }
@@ -135,21 +136,21 @@ package struct Connection: Sendable, Equatable {
   /// they replace any endpoints that were given.
   package func withDiscoveredEndpoints() async throws -> Connection {
     if discovery.domain.isEmpty { return self }
-    var found = self
-    found.endpoints = try await discovery.endpoints()
-    found.discovery = ServiceDiscovery()
+    var resolved = self
+    resolved.endpoints = try await discovery.endpoints()
+    resolved.discovery = ServiceDiscovery()
     if !acceptsPlaintextDiscovery {
-      found.endpoints.removeAll { !$0.hasPrefix("https:") }
-      if found.endpoints.isEmpty {
+      resolved.endpoints.removeAll { !$0.hasPrefix("https:") }
+      if resolved.endpoints.isEmpty {
         throw ShellError(
           "the SRV records of \(discovery.domain) name no endpoint with TLS",
           plainly: "the SRV records of \(discovery.domain) do not list any TLS endpoints",
           remedy: "remove --insecure-discovery=false, or specify the addresses with --endpoints")
       }
       // The certificates then have to be valid for the domain.
-      found.serverName = serverName ?? discovery.domain
+      resolved.serverName = serverName ?? discovery.domain
     }
-    return found
+    return resolved
   }
 
   /// Returns a copy with only the timeouts and reporting options: no endpoints, certificates or credentials.
@@ -169,13 +170,13 @@ package struct Connection: Sendable, Equatable {
   /// Sets the user from etcdctl's notation, `NAME` or `NAME:PASSWORD`.
   package mutating func setUser(_ text: String) {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-    if parts[0] != user, isPasswordOfUser { password = nil }
+    if parts[0] != user, isPasswordTiedToUser { password = nil }
     user = parts[0]
     token = nil
     credentialSource = nil
     if parts.count == 2 {
       password = parts[1]
-      isPasswordOfUser = true
+      isPasswordTiedToUser = true
     }
   }
 

@@ -47,7 +47,7 @@ struct CSVFile {
 
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     let lines = bytes.split(separator: newline, maxSplits: headerSearchLines, omittingEmptySubsequences: false)
-      .dropLast()
+      .dropLast()  // The last piece is the unsplit rest of the file.
     guard let start = lines.firstIndex(where: { Header($0) != nil }), let header = Header(lines[start]) else {
       throw text.error(
         "\(text.name) has no header with the columns key and value",
@@ -66,12 +66,12 @@ struct CSVFile {
     for (index, name) in header.names.enumerated() where index != header.key && index != header.value && !name.isEmpty {
       if name == "key" || name == "value" { throw text.flaw("has two columns named \(name)", line: start + 1) }
       let column = "has the unknown column \(Quoting.shown(Array(name.utf8)))"
-      let what = "\(column), which is ignored"
+      let message = "\(column), which is ignored"
       // Ignoring a TTL or a lease loses data, since the keys would never expire. Other columns count as comments.
       if name == "ttl" || name == "lease" {
-        try text.reportGap("\(column), which is left out", plainly: what, line: start + 1)
+        try text.reportGap("\(column), which is left out", plainly: message, line: start + 1)
       } else {
-        text.note(what, kind: name, line: start + 1)
+        text.note(message, kind: name, line: start + 1)
       }
     }
     var file = CSVFile(rest: bytes[(lines[start].endIndex + 1)...], delimiter: header.delimiter, line: start + 2)
@@ -98,15 +98,14 @@ struct CSVFile {
     in cells: [[UInt8]], below header: Header, line: Int, _ text: inout KeyFileText
   ) throws(ShellError) -> ([UInt8], [UInt8])? {
     if cells.allSatisfy(\.trimmed.isEmpty) { return nil }
-    let isRule = { (cell: [UInt8]) in cell.contains(UInt8(ascii: "-")) && cell.allSatisfy(" -:".utf8.contains) }
-    if header.delimiter == UInt8(ascii: "|"), isRule(cells.first { !$0.isEmpty } ?? []),
-      cells.allSatisfy({ $0.isEmpty || isRule($0) })
+    let isMarkdownRule = { (cell: [UInt8]) in cell.contains(UInt8(ascii: "-")) && cell.allSatisfy(" -:".utf8.contains) }
+    if header.delimiter == UInt8(ascii: "|"), isMarkdownRule(cells.first { !$0.isEmpty } ?? []),
+      cells.allSatisfy({ $0.isEmpty || isMarkdownRule($0) })
     {
       return nil
     }
-    let hasExtraCells = cells.indices.contains {
-      !cells[$0].isEmpty && header.names.dropFirst($0).allSatisfy(\.isEmpty)
-    }
+    let lastNamedColumn = header.names.lastIndex { !$0.isEmpty } ?? 0
+    let hasExtraCells = cells.dropFirst(lastNamedColumn + 1).contains { !$0.isEmpty }
     guard cells.count > max(header.key, header.value), !hasExtraCells else {
       throw text.flaw(
         "has \(hasExtraCells ? "more" : "fewer") cells than the header",
@@ -139,7 +138,7 @@ struct CSVFile {
       let start = rest.drop { $0 == Self.space }
       if start.first == Self.quote {
         rest = start.dropFirst()
-        guard let cell = quoted() else { return nil }
+        guard let cell = readQuotedCell() else { return nil }
         cells.append((cell, true))
       } else {
         let cell = rest.prefix { [delimiter] in $0 != delimiter && $0 != Self.newline }
@@ -151,7 +150,7 @@ struct CSVFile {
     return cells
   }
 
-  private mutating func quoted() -> [UInt8]? {
+  private mutating func readQuotedCell() -> [UInt8]? {
     var cell: [UInt8] = []
     while let byte = rest.popFirst() {
       if byte == Self.quote {
@@ -159,7 +158,7 @@ struct CSVFile {
           rest = rest.drop { $0 == Self.space }
           return [nil, delimiter, Self.newline].contains(rest.first) ? cell : nil
         }
-        rest.removeFirst()
+        rest.removeFirst()  // A doubled quote stands for one quote.
       }
       if byte == Self.newline { line += 1 }
       cell.append(byte)

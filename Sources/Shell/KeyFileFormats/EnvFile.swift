@@ -40,7 +40,7 @@ struct EnvFile {
   private mutating func name(_ text: KeyFileText) throws(ShellError) -> ArraySlice<UInt8>? {
     guard let first = restOfLine.trimmed.first, first != UInt8(ascii: "#") else { return nil }
     let beforeEquals = restOfLine.prefix { $0 != UInt8(ascii: "=") }
-    var words = beforeEquals.split { $0 == 0x20 || $0 == 0x09 }
+    var words = beforeEquals.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
     isExported = words.count == 2 && words[0].elementsEqual("export".utf8)
     if isExported { words.removeFirst() }
     guard words.count == 1, beforeEquals.count < restOfLine.count else {
@@ -54,16 +54,18 @@ struct EnvFile {
   private mutating func value(_ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
     let typed = restOfLine
     let restBefore = rest
-    let start = line
+    let startLine = line
     let quote = typed.trimmed.first.flatMap { "\"'`".utf8.contains($0) ? $0 : nil }
     let value: [UInt8]
     if let quote {
       skip(typed.trimmed.startIndex - rest.startIndex + 1)
-      value = try quoted(by: quote, &text)
+      value = try readQuoted(by: quote, &text)
       if quote == UInt8(ascii: "`") {
-        try text.warn("has a value in backticks; it is stored as text, not run as a command", kind: "`", line: start)
+        try text.warn(
+          "has a value in backticks; it is stored as text, not run as a command", kind: "`", line: startLine)
       }
     } else {
+      // A # begins a comment only after whitespace.
       let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
       if comment != nil {
         try text.warn(
@@ -77,12 +79,12 @@ struct EnvFile {
     let hasVariable = source.indices.dropLast().contains { index in
       let isEscaped = quote != nil && source[..<index].last == UInt8(ascii: "\\")
       let next = source[index + 1]
-      let startsExpansion = next >= UInt8(ascii: "A") || next == UInt8(ascii: "(")
+      let startsExpansion = next >= UInt8(ascii: "A") || next == UInt8(ascii: "(")  // Roughly $NAME, ${ or $(.
       return source[index] == UInt8(ascii: "$") && !isEscaped && startsExpansion
     }
     if hasVariable, quote != UInt8(ascii: "'") {
       try text.warn(
-        "has a $ in a value; the value is stored literally, without expanding variables", kind: "$", line: start)
+        "has a $ in a value; the value is stored literally, without expanding variables", kind: "$", line: startLine)
     }
     return value
   }
@@ -99,15 +101,15 @@ struct EnvFile {
       }
       try text.warn("has two assignments; the second is stored as part of the first value", kind: "=", line: line)
     }
-    if typed.contains(/\\([:=]|u[0-9a-fA-F]{4}|$)/) {
+    if typed.contains(/\\([:=]|u[0-9a-fA-F]{4}|$)/) {  // Java's \:, \=, \uXXXX or line continuation.
       try text.warn(
         "has a backslash, which is stored literally; use --format properties to interpret Java escapes", kind: "Java",
         line: line)
     }
   }
 
-  private mutating func quoted(by quote: UInt8, _ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
-    let start = line
+  private mutating func readQuoted(by quote: UInt8, _ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
+    let startLine = line
     var value: [UInt8] = []
     while let byte = rest.first, byte != quote {
       let isEscape = byte == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"")
@@ -120,11 +122,11 @@ struct EnvFile {
       value.append(escaped ?? byte)
       skip(escaped == nil ? 1 : 2)
     }
-    guard !rest.isEmpty else { throw text.flaw("has a quote that is never closed", line: start) }
+    guard !rest.isEmpty else { throw text.flaw("has a quote that is never closed", line: startLine) }
     skip(1)
     if let next = restOfLine.trimmed.first, next != UInt8(ascii: "#") {
       throw text.flaw(
-        "has text after a closing quote", cause: line > start ? "the quote was opened on line \(start)" : nil,
+        "has text after a closing quote", cause: line > startLine ? "the quote was opened on line \(startLine)" : nil,
         line: line)
     }
     return value

@@ -67,7 +67,7 @@ package struct ExportForm {
       format == .yaml
       ? "omit --nested, --depth and --spread-lists to export a flat map"
       : "export with --format yaml, or without --format"
-    for kv in keys {
+    for kv in keys {  // Tries each key alone, to name the one that cannot be represented.
       try Task.checkCancellation()
       if let text = text(of: [kv], nesting?.nestedMap(of: [kv])), await readsBack(text, as: [kv]) { continue }
       let isText = [kv.key, kv.value].allSatisfy { String(validating: $0, as: UTF8.self) != nil }
@@ -84,7 +84,7 @@ package struct ExportForm {
 
   /// True if `import` without `--format` would take the map for records or for an etcd response.
   private func couldBeMisdetected(_ map: Document) -> Bool {
-    if UnreadFormat(map) != nil { return true }
+    if UnsupportedFileFormat(map) != nil { return true }
     return format == .json ? KeyRecords.isRecord(map) : KeyRecords.hasPrevious(map)
   }
 

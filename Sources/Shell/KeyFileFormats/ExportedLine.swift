@@ -38,6 +38,7 @@ struct ExportedLine {
     self.key = key
     self.value = value
     if line.skip("}") {
+      // Without revision fields, the line may come from a tool that writes Base64. Leave doubtful ones to `KeyRecords`.
       let isUnambiguous = isBinary || (!needsRevisions && key.decodedBase64 == nil)
       guard isUnambiguous, line.position == bytes.count else { return nil }
       return
@@ -80,7 +81,7 @@ private struct Scanner {
     guard skip(name) else { return false }
     let start = position
     while position < line.count, line[position] &- UInt8(ascii: "0") < 10 { position += 1 }
-    return position > start && line[start] != UInt8(ascii: "0")
+    return position > start && line[start] != UInt8(ascii: "0")  // JSON forbids leading zeros.
   }
 
   mutating func string() -> ExportedLine.Text? {

@@ -16,10 +16,10 @@ package struct ExportedPages {
   private var pages: FilteredScan
   /// The leases that have been written already.
   private var leases: Set<Int64> = []
-  private var isEmpty = true
+  private var hasNoKeysYet = true
   private var isAtEnd = false
-  private var hasNotedLeases = false
-  /// The first member of a JSON map, and those named like record fields, to check if the map looks like a record.
+  private var hasShownLeaseNote = false
+  /// The JSON map's first field and any named like `key` or `value`, to warn if `import` would take it for a record.
   private var recordLikeMembers: [Document.Member] = []
 
   package init(
@@ -51,9 +51,9 @@ package struct ExportedPages {
       let keys = try await allKeys()
       return (try await form.checkedText(of: keys, warn: warn, note: note), keys.count)
     }
-    guard let page = try await nextKeys() else { return (try end(), 0) }
+    guard let page = try await nextKeys() else { return (try closingText(), 0) }
     if page.isEmpty { return ([], 0) }
-    defer { isEmpty = false }
+    defer { hasNoKeysYet = false }
     if format == .ndjson { return (try await records(page), page.count) }
     if format == .json { return (try json(page), page.count) }
     return (Document.map(page.map { Document.Member($0.key, .text($0.value)) }).yaml, page.count)
@@ -72,8 +72,8 @@ package struct ExportedPages {
       if pages.count == 0, let noKeysWarning { try warn(noKeysWarning) }
       return nil
     }
-    if format != .ndjson, !hasNotedLeases, let leased = page.first(where: { $0.lease != 0 }) {
-      hasNotedLeases = true
+    if format != .ndjson, !hasShownLeaseNote, let leased = page.first(where: { $0.lease != 0 }) {
+      hasShownLeaseNote = true
       note(
         """
         --format \(format.rawValue) does not store leases, so keys such as \(Quoting.quoted(leased.key)) would never \
@@ -90,9 +90,7 @@ package struct ExportedPages {
   ///   complete.
   package mutating func stream(
     marksTruncation: Bool, to write: (_ lines: [UInt8], _ countSoFar: Int) async throws -> Void
-  )
-    async throws
-  {
+  ) async throws {
     var hasWritten = false
     do {
       while let page = try await next() {
@@ -107,10 +105,10 @@ package struct ExportedPages {
     }
   }
 
-  private mutating func end() throws(ShellError) -> [UInt8] {
+  private mutating func closingText() throws(ShellError) -> [UInt8] {
     if format == .ndjson { return [] }
     if KeyRecords.isRecord(.map(recordLikeMembers)) { try warn(ExportForm.recordWarning) }
-    if isEmpty { return Array("{}\n".utf8) }
+    if hasNoKeysYet { return Array("{}\n".utf8) }
     return format == .json ? Array("\n}\n".utf8) : []
   }
 
@@ -119,7 +117,7 @@ package struct ExportedPages {
     for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(leases).sorted() {
       leases.insert(lease)
       let ttl = try await etcd.grantedTTL(ofLease: lease)
-      // A lease that has ended since the exported revision has no time to live.
+      // Skip a lease that has ended since the exported revision, because its TTL is no longer known.
       if ttl > 0 {
         NDJSONForm().write(
           .leaseGrant(
@@ -136,7 +134,7 @@ package struct ExportedPages {
   private mutating func json(_ page: [KeyValue]) throws(ShellError) -> [UInt8] {
     var out = ByteWriter()
     for kv in page {
-      out.text(isEmpty && out.bytes.isEmpty ? "{\n  " : ",\n  ")
+      out.text(hasNoKeysYet && out.bytes.isEmpty ? "{\n  " : ",\n  ")
       let isKeyText = out.text(kv.key, in: .json)
       out.text(": ")
       guard isKeyText, out.text(kv.value, in: .json) else {

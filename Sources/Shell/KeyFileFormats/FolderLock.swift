@@ -33,9 +33,9 @@ package struct FolderLock {
   private static func openLocked(_ path: String) throws(DiskError) -> Int32? {
     let descriptor = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw DiskError(.create, path, errno: errno) }
-    // Other errors mean that the file system has no locks. An export must still work there.
+    // Ignore errors other than EWOULDBLOCK, so that an export still works on a file system without locks.
     let isHeldByOther = flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
-    // The previous holder may have removed the file since it was opened.
+    // Compare the inodes, because the previous holder may have removed the file since it was opened.
     var opened = stat()
     var named = stat()
     if !isHeldByOther, fstat(descriptor, &opened) == 0, stat(path, &named) == 0, opened.st_ino == named.st_ino {

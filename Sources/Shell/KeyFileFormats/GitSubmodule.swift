@@ -13,7 +13,7 @@ enum GitSubmodule {
 
   private static func paths(in file: String) -> [String] {
     guard let bytes = try? PosixDisk().read(file, limit: .standard) else { return [] }
-    let setting = /\s*path\s*=\s*"?(.*?)\/?"?\s*/
+    let setting = /\s*path\s*=\s*"?(.*?)\/?"?\s*/  // `path = vendor/lib`, with optional quotes and final slash.
     return String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline).compactMap { line in
       line.wholeMatch(of: setting).map { String($0.1) }
     }

@@ -12,7 +12,7 @@ package struct KeyFile: KeyPages {
   private static let pageBytesMax = 1 << 20
 
   private var text: KeyFileText
-  private let requested: KeyFileFormat?
+  private let requestedFormat: KeyFileFormat?
   private let layout: MapLayout
   private let directory: Data
   private var isStarted = false
@@ -26,7 +26,7 @@ package struct KeyFile: KeyPages {
   package private(set) var isExplicitlyEmpty = false
   /// True if keys that are missing from the file will be deleted.
   package var isForPruning = false
-  /// Scripts written for etch 0.2.0 expect `cd` to have no effect on the names in a file.
+  /// True to warn when the current directory is added to a name, which older scripts don't expect.
   package var warnsOfRelativeNames = false
 
   package var leaseTTLs: [Int64: Int64] { records.leaseTTLs }
@@ -36,7 +36,7 @@ package struct KeyFile: KeyPages {
   ///   - directory: the prefix for relative names in a map or table. It doesn't apply to records.
   package init(_ text: KeyFileText, as format: KeyFileFormat?, layout: MapLayout, in directory: Data) {
     self.text = text
-    requested = format
+    requestedFormat = format
     self.layout = layout
     self.directory = directory
   }
@@ -70,31 +70,31 @@ package struct KeyFile: KeyPages {
 
   /// Reads to the end, to find mistakes and to set ``isAscending``.
   ///
-  /// - Returns: true if the keys came all at once, and are kept for ``next()``. Otherwise the file has to be read
-  ///   again.
+  /// - Returns: true if the keys came in one batch, which is kept for ``next()``; false if the file must be reread.
   package mutating func check() async throws -> Bool {
-    var last = [UInt8]()
+    var previousKey = [UInt8]()
     var ascends = true
     func checkOrder(_ key: UnsafeRawBufferPointer) {
       guard ascends else { return }
-      ascends = last.lexicographicallyPrecedes(key)
-      last.replaceSubrange(last.indices, with: key)
+      ascends = previousKey.lexicographicallyPrecedes(key)
+      previousKey.replaceSubrange(previousKey.indices, with: key)
     }
-    var whole = try await read()
-    for kv in whole ?? [] { kv.key.withUnsafeBytes(checkOrder) }
+    var onlyBatch = try await read()
+    for kv in onlyBatch ?? [] { kv.key.withUnsafeBytes(checkOrder) }
     while true {
       try Task.checkCancellation()
       if !takeExportedLines({ $0.key.withBytes(checkOrder) }) {
         guard let keys = try await read() else { break }
         for kv in keys { kv.key.withUnsafeBytes(checkOrder) }
       }
-      whole = nil
+      onlyBatch = nil
     }
-    pending = whole?[...] ?? []
+    pending = onlyBatch?[...] ?? []
     isAscending = ascends
-    return whole != nil
+    return onlyBatch != nil
   }
 
+  /// The fast path for lines exactly as `export` writes them. Returns false if it has consumed none.
   private func takeExportedLines(_ take: (ExportedLine) -> Void) -> Bool {
     isStarted && !records.isBase64 && text.takeExportedLines(needsRevisions: !records.isMeantAsText, take)
   }
@@ -116,7 +116,7 @@ package struct KeyFile: KeyPages {
       kv.key.first != DirectoryPath.separator && !kv.key.starts(with: directory)
     }
     if warnsOfRelativeNames, let name = keys.first(where: isRelative)?.key {
-      // --into would also move the names that are whole keys.
+      // Suggest --into only if all names are relative, because it would also move the absolute ones.
       let advice = keys.allSatisfy(isRelative) ? "; add `--into .` to silence this warning" : ""
       let newName = Quoting.quoted(directory + name)
       try text.warnOfWhole(
@@ -134,13 +134,13 @@ package struct KeyFile: KeyPages {
     isStarted = true
     guard let head = try await text.head() else { return nil }
     content = ["{}", "[]"].contains(head.joined()) ? .empty : .text
-    if let format = UnreadFormat(firstLine: head.first { !$0.isEmpty } ?? "") { throw text.error(format) }
+    if let format = UnsupportedFileFormat(firstLine: head.first { !$0.isEmpty } ?? "") { throw text.error(format) }
     let keys: [KeyValue]?
-    let format = requested ?? KeyFileFormat(name: text.name, head: head)
+    let format = requestedFormat ?? KeyFileFormat(name: text.name, head: head)
     do {
       keys = try await self.keys(as: format)
-    } catch let error as ShellError where error.status == ExitStatus.invalidInput && requested == nil {
-      throw UnreadFormat(ending: KeyFileFormat.ending(of: text.name), head: head).map(text.error) ?? error
+    } catch let error as ShellError where error.status == ExitStatus.invalidInput && requestedFormat == nil {
+      throw UnsupportedFileFormat(ending: KeyFileFormat.ending(of: text.name), head: head).map(text.error) ?? error
     }
     let isJSON = format == .json || format == .ndjson
     let hasNoEntries = keys?.isEmpty == true && (isMap || !isJSON)
@@ -166,7 +166,7 @@ package struct KeyFile: KeyPages {
         plainly: "cannot detect the format of \(text.name) from its name or its first lines",
         remedy: """
           specify the format with --format: \
-          \(KeyFileFormat.allCases.dropLast().map(\.rawValue).joined(separator: ", "))
+          \(KeyFileFormat.allCases.filter { $0 != .folder }.map(\.rawValue).joined(separator: ", "))
           """
       )
     case .folder:
@@ -181,8 +181,9 @@ package struct KeyFile: KeyPages {
       return []
     case .json:
       guard let first = try await text.nextJSON() else { return nil }
-      if requested == nil, let format = UnreadFormat(first) { throw text.error(format) }
-      guard first.members != nil, requested != nil || !KeyRecords.isRecord(first) else {
+      if requestedFormat == nil, let format = UnsupportedFileFormat(first) { throw text.error(format) }
+      let holdsRecords = first.members == nil || (requestedFormat == nil && KeyRecords.isRecord(first))
+      if holdsRecords {
         if first.members?.map(\.name) == ["key", "value"], KeyFileFormat.ending(of: text.name) == "json" {
           try text.warn(
             "is read as one key-value pair; to read two keys named 'key' and 'value', pass --format json",
@@ -226,8 +227,12 @@ package struct KeyFile: KeyPages {
     for document in documents { try text.meter.add(values: document.valueCount) }
     let mistakes = YAMLMistakes(in: bytes)
     for document in documents { try mistakes.check(document, &text) }
-    if requested == nil, let format = documents.first.flatMap(UnreadFormat.init) { throw text.error(format) }
-    if documents.count == 1, documents[0].items != nil || (requested == nil && KeyRecords.hasPrevious(documents[0])) {
+    if requestedFormat == nil, let format = documents.first.flatMap(UnsupportedFileFormat.init) {
+      throw text.error(format)
+    }
+    if documents.count == 1,
+      documents[0].items != nil || (requestedFormat == nil && KeyRecords.hasPrevious(documents[0]))
+    {
       return try records.keys(in: documents[0], &text)
     }
     if let profile = documents.dropFirst().first(where: \.isSpringProfile) {

@@ -21,9 +21,9 @@ package struct KeyFileText {
   package var showPossibleMistake: WarningHandler = { _ in }
   /// If set, ``reportGap(_:plainly:line:)`` throws an error with this remedy instead of warning.
   private let remedyForGaps: String?
-  private var warnings: Set<String> = []
+  private var shownKinds: Set<String> = []
   /// Lines that ``head()`` has read, with their numbers.
-  private var ahead: ArraySlice<(number: Int, bytes: [UInt8])> = []
+  private var peekedLines: ArraySlice<(number: Int, bytes: [UInt8])> = []
   /// The line that the last JSON value began in.
   package private(set) var line = 1
   /// Limits the memory for the file's text and parsed values. It is reset for each JSON value.
@@ -42,23 +42,23 @@ package struct KeyFileText {
   /// Peeks at the first lines, trimmed; nil if all are blank. JSON needs only one line, so a pipe isn't waited for.
   package mutating func head() async throws -> [String]? {
     var head: [String] = []
-    var filledCount = 0
+    var contentLineCount = 0
     var meter = InputMeter(name)
-    while filledCount < 10, let bytes = try await input.nextLine(prompt: "") {
+    while contentLineCount < 10, let bytes = try await input.nextLine(prompt: "") {
       try meter.add(text: bytes.count)
       try meter.add(values: 1)
-      ahead.append((input.lineNumber, bytes))
-      if ahead.count == 1 { try refuseForeignFile(bytes) }
+      peekedLines.append((input.lineNumber, bytes))
+      if peekedLines.count == 1 { try refuseForeignFile(bytes) }
       head.append(String(decoding: bytes.trimmed.prefix(1000), as: UTF8.self))
       guard let first = bytes.trimmed.first, first != UInt8(ascii: "#") else { continue }
-      filledCount += 1
-      if filledCount == 1, "{[".utf8.contains(first) { break }
+      contentLineCount += 1
+      if contentLineCount == 1, "{[".utf8.contains(first) { break }
     }
     return head.allSatisfy(\.isEmpty) ? nil : head
   }
 
   private mutating func nextLine() async throws -> (number: Int, bytes: [UInt8])? {
-    var next = ahead.popFirst()
+    var next = peekedLines.popFirst()
     if next == nil, let bytes = try await input.nextLine(prompt: "") { next = (input.lineNumber, bytes) }
     if let next, String(validating: next.bytes, as: UTF8.self) == nil {
       throw flaw("is not in UTF-8", remedy: "save the file as UTF-8", line: next.number)
@@ -71,8 +71,7 @@ package struct KeyFileText {
     var text: [UInt8] = []
     while let next = try await nextLine() {
       try meter.add(text: next.bytes.count + 1)
-      // The parsers keep an entry for each line.
-      try meter.add(values: 1)
+      try meter.add(values: 1)  // A line counts as a value, because the parsers keep an entry for each.
       text += next.bytes
       text.append(UInt8(ascii: "\n"))
     }
@@ -83,7 +82,7 @@ package struct KeyFileText {
   ///
   /// - Returns: false if no line was taken.
   func takeExportedLines(needsRevisions: Bool, _ take: (ExportedLine) -> Void) -> Bool {
-    guard ahead.isEmpty else { return false }
+    guard peekedLines.isEmpty else { return false }
     var hasTaken = false
     input.takeLinesAtHand { bytes in
       guard bytes.count <= KeyFile.valueMax, let line = ExportedLine(bytes, needsRevisions: needsRevisions) else {
@@ -157,51 +156,49 @@ package struct KeyFileText {
 
   package func error(
     _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil
-  )
-    -> ShellError
-  {
+  ) -> ShellError {
     ShellError(
       message.escapingControls, plainly: plainMessage?.escapingControls, cause: cause?.escapingControls,
       remedy: remedy ?? "see `help import` for the supported formats", status: ExitStatus.invalidInput)
   }
 
-  func error(_ format: UnreadFormat) -> ShellError {
+  func error(_ format: UnsupportedFileFormat) -> ShellError {
     error("\(name) is \(format.name), which import doesn't read", remedy: format.remedy)
   }
 
   /// An error about one line, by default the line on which the last JSON value began.
   func flaw(
-    _ what: String, plainly plainText: String? = nil, cause: String? = nil, remedy: String? = nil, line: Int? = nil
+    _ problem: String, plainly plainText: String? = nil, cause: String? = nil, remedy: String? = nil, line: Int? = nil
   ) -> ShellError {
     let place = "line \(line ?? self.line) of \(name)"
-    return error("\(place) \(what)", plainly: plainText.map { "\(place) \($0)" }, cause: cause, remedy: remedy)
+    return error("\(place) \(problem)", plainly: plainText.map { "\(place) \($0)" }, cause: cause, remedy: remedy)
   }
 
-  /// - Parameter kind: only the first warning of a kind is shown.
-  package mutating func warn(_ what: String, kind: String, line: Int? = nil) throws(ShellError) {
-    try warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
+  /// Warns about a line, once for each `kind`. `problem` completes the sentence "line N of FILE …".
+  package mutating func warn(_ problem: String, kind: String, line: Int? = nil) throws(ShellError) {
+    try warnOfWhole("line \(line ?? self.line) of \(name) \(problem)", kind: kind)
   }
 
   /// Shows a note about how a line is interpreted, once for each `kind`.
-  mutating func note(_ what: String, kind: String, line: Int?) {
-    if warnings.insert(kind).inserted { showNote("line \(line ?? self.line) of \(name) \(what)".escapingControls) }
+  mutating func note(_ problem: String, kind: String, line: Int?) {
+    if shownKinds.insert(kind).inserted { showNote("line \(line ?? self.line) of \(name) \(problem)".escapingControls) }
   }
 
   /// Reports something suspicious that can also occur in a correct file.
   ///
   /// - Parameter line: nil for the whole file.
-  mutating func notePossibleMistake(_ what: String, kind: String, line: Int?) throws(ShellError) {
+  mutating func notePossibleMistake(_ problem: String, kind: String, line: Int?) throws(ShellError) {
     let subject = line.map { "line \($0) of \(name)" } ?? name
-    if warnings.insert(kind).inserted { try showPossibleMistake("\(subject) \(what)".escapingControls) }
+    if shownKinds.insert(kind).inserted { try showPossibleMistake("\(subject) \(problem)".escapingControls) }
   }
 
   mutating func warnOfWhole(_ message: String, kind: String) throws(ShellError) {
-    if warnings.insert(kind).inserted { try warn(message.escapingControls) }
+    if shownKinds.insert(kind).inserted { try warn(message.escapingControls) }
   }
 
   /// Warns that something is missing from the file, or can't be imported. Strict mode and `--prune` refuse that.
-  mutating func reportGap(_ what: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
-    if let remedyForGaps { throw flaw(what, plainly: plainText, remedy: remedyForGaps, line: line) }
-    try warn(plainText ?? what, kind: what, line: line)
+  mutating func reportGap(_ problem: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
+    if let remedyForGaps { throw flaw(problem, plainly: plainText, remedy: remedyForGaps, line: line) }
+    try warn(plainText ?? problem, kind: problem, line: line)
   }
 }

@@ -17,7 +17,9 @@ package struct KeyFolder {
   private let disk = PosixDisk()
 
   private static let slash = DirectoryPath.separator
-  /// etcd warns of a `--max-request-bytes` above this.
+  private static var newline: UInt8 { UInt8(ascii: "\n") }
+  private static var carriageReturn: UInt8 { UInt8(ascii: "\r") }
+  /// Larger files are refused. This is the highest `--max-request-bytes` that etcd accepts without a warning.
   private static let fileSizeMax = 10 << 20
   /// A marker file that exists while an export is writing, and is left behind if the export fails.
   private static let unfinishedMark = ".etch.unfinished"
@@ -40,15 +42,15 @@ package struct KeyFolder {
 
   /// True for a line of text, with nothing but line ends after it.
   private static func isOneLine(_ bytes: some BidirectionalCollection<UInt8>) -> Bool {
-    let line = bytes.prefix { $0 >= 0x20 || $0 == 0x09 }
-    return bytes[line.endIndex...].allSatisfy { $0 == 0x0a || $0 == 0x0d } && bytes.last != 0x0d
+    let line = bytes.prefix { $0 >= 0x20 || $0 == UInt8(ascii: "\t") }
+    return bytes[line.endIndex...].allSatisfy { $0 == newline || $0 == carriageReturn } && bytes.last != carriageReturn
       && String(validating: line, as: UTF8.self) != nil
   }
 
-  private func refusal(_ name: String, _ what: String, plainly plainText: String? = nil, remedy: String) -> ShellError {
+  private func refusal(_ name: String, _ flaw: String, plainly plainText: String? = nil, remedy: String) -> ShellError {
     let file = Quoting.quoted("\(path)/\(name)".utf8)
     return ShellError(
-      "\(file) \(what)", plainly: plainText.map { "\(file) \($0)" }, remedy: remedy, status: ExitStatus.invalidInput)
+      "\(file) \(flaw)", plainly: plainText.map { "\(file) \($0)" }, remedy: remedy, status: ExitStatus.invalidInput)
   }
 
   // MARK: Listing
@@ -79,7 +81,7 @@ package struct KeyFolder {
           continue
         }
         var status = stat()
-        var real = "\(parents[parents.count - 1])/\(entry)"
+        var realPath = "\(parents[parents.count - 1])/\(entry)"
         guard lstat("\(path)/\(name)", &status) == 0 else { throw DiskError(.open, "\(path)/\(name)", errno: errno) }
         if status.st_mode & S_IFMT == S_IFLNK {
           guard followsLinks else {
@@ -87,8 +89,9 @@ package struct KeyFolder {
               name, "is a link", plainly: "is a symbolic link",
               remedy: "remove the symbolic link, or export to another directory")
           }
-          real = PosixDisk.withoutLinks(real)
-          guard stat(real, &status) == 0, real.utf8.starts(with: "\(root)/".utf8), !parents.contains(real) else {
+          realPath = PosixDisk.withoutLinks(realPath)
+          guard stat(realPath, &status) == 0, realPath.utf8.starts(with: "\(root)/".utf8), !parents.contains(realPath)
+          else {
             throw refusal(
               name, "is a link that is broken, or leads out of the folder or in a circle",
               plainly: "is a symbolic link that is broken, forms a loop or points outside the directory",
@@ -96,7 +99,7 @@ package struct KeyFolder {
           }
         }
         switch status.st_mode & S_IFMT {
-        case S_IFDIR: try add(name + "/", within: parents + [real])
+        case S_IFDIR: try add(name + "/", within: parents + [realPath])
         case S_IFREG: listing.files.append(name)
         default:
           throw refusal(
@@ -123,18 +126,18 @@ package struct KeyFolder {
       if let name = listing.files.first(where: { name in Self.leftoverSuffixes.contains { name.hasSuffix($0) } }) {
         try warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a backup or system file, but is treated as a key")
       }
-      // git keeps no empty folder, except for a submodule that is not checked out.
+      // Warn of an empty directory, because in a Git checkout it is usually a submodule whose files are missing.
       if let name = listing.empty.first {
         try warn("the subdirectory \(Quoting.quoted(name.utf8)) in \(path) is empty")
       }
       var hidden = ChangeSet.Sample()
-      let expectedName = /(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/
+      let expectedName = /(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/  // Includes Kubernetes' `..data`.
       for name in listing.hidden where name != FolderLock.fileName && !name.contains(expectedName) {
         hidden.add(Data(name.utf8))
       }
       if hidden.count > 0 { note("hidden files in \(path) are ignored: \(hidden.listed)") }
-      var marked = ChangeSet.Sample()
-      var padded = ChangeSet.Sample()
+      var withBOMOrCRLF = ChangeSet.Sample()
+      var withBlankLastLine = ChangeSet.Sample()
       var meter = InputMeter(path, limit: .database)
       let prefix = Array(directory)
       let keys = try listing.files.map { name in
@@ -142,24 +145,24 @@ package struct KeyFolder {
         let value = try value(in: name)
         let kv = KeyValue(Data(prefix + name.utf8), Data(value))
         try meter.addItem(bytes: value.count)
-        if value.split(separator: 0x0a).contains(where: { $0.starts(with: Self.conflictMarker) }) {
+        if value.split(separator: Self.newline).contains(where: { $0.starts(with: Self.conflictMarker) }) {
           try warn("\(Quoting.quoted(name.utf8)) in \(path) contains git conflict markers")
         }
-        if Self.hasBOMOrCRLF(value) { marked.add(kv.key) }
-        if value.last == 0x0a, Self.isOneLine(value) { padded.add(kv.key) }
+        if Self.hasBOMOrCRLF(value) { withBOMOrCRLF.add(kv.key) }
+        if value.last == Self.newline, Self.isOneLine(value) { withBlankLastLine.add(kv.key) }
         if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { try warn(warning) }
         return kv
       }
-      if marked.count > 0 {
+      if withBOMOrCRLF.count > 0 {
         note(
           """
           files in \(path) have a byte order mark or Windows line endings, which are kept in the values: \
-          \(marked.listed)
+          \(withBOMOrCRLF.listed)
           """
         )
       }
-      if padded.count > 0 {
-        note("files in \(path) end in a blank line, so their values end in a newline: \(padded.listed)")
+      if withBlankLastLine.count > 0 {
+        note("files in \(path) end in a blank line, so their values end in a newline: \(withBlankLastLine.listed)")
       }
       let submodules = listing.empty.filter { GitSubmodule.isDeclared(at: "\(path)/\($0)") }
       return KeptKeys(
@@ -193,7 +196,9 @@ package struct KeyFolder {
         name, "has \(size) bytes, more than etcd takes", plainly: "is too large for an etcd value (\(size) bytes)",
         remedy: "move the file out of the directory")
     }
-    if bytes.last == 0x0a, Self.isOneLine(bytes) { bytes.removeLast(bytes.suffix(2) == [0x0d, 0x0a] ? 2 : 1) }
+    if bytes.last == Self.newline, Self.isOneLine(bytes) {
+      bytes.removeLast(bytes.suffix(2) == [Self.carriageReturn, Self.newline] ? 2 : 1)
+    }
     return bytes
   }
 
@@ -220,9 +225,7 @@ package struct KeyFolder {
     for kv in keys { try checkName(Array(kv.key), among: names) }
   }
 
-  /// Finds the files that are there already.
-  ///
-  /// - Parameter prefix: the prefix of all exported names. Other files are ignored.
+  /// Finds the existing files whose names begin with `prefix`, and divides them by whether they belong to a key.
   package func files(beside keys: [KeyValue], within prefix: Data) throws -> Files {
     let names = Set(keys.map { Array($0.key) })
     let present =
@@ -240,7 +243,7 @@ package struct KeyFolder {
       try createAnew(mark).close()
       for name in files.others { try remove(name) }
       for kv in keys { try write(kv, rightsIfNew: rights) }
-      // Some file systems ignore case, or change the spelling of accents.
+      // Check that every key has its file, because some file systems ignore case or normalize accents.
       let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
       if let lost = Set(keys.map { Array($0.key) }).subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
         throw Self.invalidFileName(
@@ -273,7 +276,7 @@ package struct KeyFolder {
     try createDirectory(PosixDisk.folder(of: target), forFilesWith: rights)
     if PeekedFile.isDirectory(target) { try disk.remove(target) }
     let file = try AtomicFile(target, rightsIfNew: rights)
-    try file.append(Array(kv.value) + (Self.isOneLine(kv.value) ? [0x0a] : []))
+    try file.append(Array(kv.value) + (Self.isOneLine(kv.value) ? [Self.newline] : []))
     try file.commit(isDurable: false)
   }
 

@@ -21,15 +21,15 @@ struct KeyList {
       return keys.append(KeyValue(key, value))
     }
     if keys[first.index].value == value { return }
-    let what = "gives \(Quoting.shown(Array(key))) a second value"
+    let scriptProblem = "gives \(Quoting.shown(Array(key))) a second value"
     let problem = "repeats the key \(Quoting.shown(Array(key))) with a different value"
     guard lastWins else {
       throw text.flaw(
-        what, plainly: problem, cause: first.line.map { "the first value is on line \($0)" },
+        scriptProblem, plainly: problem, cause: first.line.map { "the first value is on line \($0)" },
         remedy: "remove one of the two entries",
         line: line)
     }
-    try text.warn("\(problem); the last value is used", kind: what, line: line)
+    try text.warn("\(problem); the last value is used", kind: scriptProblem, line: line)
     keys[first.index].value = value
   }
 }

@@ -21,8 +21,7 @@ struct KeyRecords {
   static let fields = Set(
     [
       "key", "key_base64", "value", "value_base64", "lease", "ttl", "flags", "create_revision", "mod_revision",
-      "version",
-      "type", "prev",
+      "version", "type", "prev",
     ].map { Array($0.utf8) })
 
   /// True if the object is a record or an etcd response, rather than a map from keys to values.
@@ -65,7 +64,7 @@ struct KeyRecords {
 
   private mutating func detectEncoding(of records: [Document], _ text: inout KeyFileText) throws(ShellError) {
     guard let first = records.first(where: { $0["value"] != nil }) ?? records.first, first["flags"] == nil else {
-      return
+      return  // Consul's records, which have flags, always use the same encoding.
     }
     let key = first.index(of: "key")
     let value = first.index(of: "value")
@@ -103,7 +102,7 @@ struct KeyRecords {
   {
     let previous = response["prev_kvs"] ?? response["prev_kv"] ?? response["prev"]
     let records = response["kvs"]?.items ?? previous.map { $0.items ?? [$0] } ?? []
-    // A file without any value would empty every key.
+    // Refuse a `get` response without any values, because importing it would empty every key.
     guard records.isEmpty || previous != nil || records.contains(where: { $0["value"] != nil }) else {
       throw text.flaw("has keys without values", cause: "the file may have been written with --keys-only")
     }
@@ -134,13 +133,14 @@ struct KeyRecords {
     if let flags, flags != "0" {
       text.note("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
     }
+    let isConsul = flags != nil
     let file = text
     let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }
     func field(_ name: String, isBase64: Bool) throws(ShellError) -> Data? {
       let encoded = record[name + "_base64"].flatMap { $0.isJSONNull ? nil : $0 }
       guard let value = encoded ?? record[name] else { return nil }
       // Consul has null for an empty value.
-      if value.isJSONNull { return flags == nil ? nil : Data() }
+      if value.isJSONNull { return isConsul ? Data() : nil }
       guard encoded != nil || isBase64 else { return try value.storedValue(in: file) }
       guard let bytes = value.base64 else {
         throw file.flaw(
@@ -149,8 +149,8 @@ struct KeyRecords {
       }
       return bytes
     }
-    let lease = try self.lease(in: record, isDecimal: isBase64, text)
-    guard let key = try field("key", isBase64: isBase64 && flags == nil), !key.isEmpty else {
+    let lease = try self.lease(in: record, isDecimal: isBase64, text)  // etcdctl's lease IDs are decimal.
+    guard let key = try field("key", isBase64: isBase64 && !isConsul), !key.isEmpty else {
       guard lease != 0, let ttl = ttl?.string.flatMap({ Int64($0) }) else {
         throw text.flaw("has no key", line: line)
       }
@@ -163,7 +163,8 @@ struct KeyRecords {
         cause: "in etcd only leases have a TTL, so the imported key would never expire",
         remedy: "remove the field, or write the key with `put --ttl`", line: line)
     }
-    guard let value = try field("value", isBase64: isBase64 || flags != nil) ?? (isBase64 ? Data() : nil) else {
+    let defaultValue: Data? = isBase64 ? Data() : nil  // etcdctl omits an empty value.
+    guard let value = try field("value", isBase64: isBase64 || isConsul) ?? defaultValue else {
       throw text.flaw("has no value", line: line)
     }
     return .with {

@@ -116,14 +116,14 @@ package struct MapLayout: Equatable {
       guard level < min(depth ?? .max, Self.levelsMax), let slash = Self.splittingSlash(in: name),
         !names.contains(name[..<slash])
       else {
-        let structure = level == depth ? Self.structure(in: value) : nil
-        members.append(
-          Document.Member(name, structure.flatMap { $0.fits(in: Self.levelsMax) ? $0 : nil } ?? .text(value)))
+        let structure = level == depth ? Self.structure(in: value) : nil  // At the last level, JSON is embedded.
+        let withinLimit = structure.flatMap { $0.fits(in: Self.levelsMax) ? $0 : nil }
+        members.append(Document.Member(name, withinLimit ?? .text(value)))
         continue
       }
       if directories[name[..<slash]] == nil {
         directories[name[..<slash]] = (members.count, [])
-        members.append(Document.Member(name[..<slash], .null))
+        members.append(Document.Member(name[..<slash], .null))  // A placeholder, which the next loop fills.
       }
       directories[name[..<slash]]?.entries.append((name[(slash + 1)...], value))
     }

@@ -20,13 +20,13 @@ enum PropertiesFile {
     var lines = bytes.split(omittingEmptySubsequences: false) { $0 == 0x0a || $0 == 0x0d }[...]
     while var part = lines.popFirst()?.drop(while: isBlank) {
       // `popFirst` has advanced `startIndex`, which is now the one-based number of this line.
-      let number = lines.startIndex
+      let lineNumber = lines.startIndex
       guard let first = part.first, !"#!".utf8.contains(first) else { continue }
       // Java would silently read a conflict marker as a property.
       if part.starts(with: "<<<<<<< ".utf8) {
         throw text.flaw(
           "begins a conflict of git", plainly: "has a git conflict marker", remedy: "resolve the merge conflict first",
-          line: number)
+          line: lineNumber)
       }
       var line: [UInt8] = []
       // An odd number of final backslashes continues the line.
@@ -35,21 +35,23 @@ enum PropertiesFile {
         part = lines.popFirst()?.drop(while: isBlank) ?? []
       }
       line += part
-      var end = 0
-      while end < line.count, !isBlank(line[end]), !isSeparator(line[end]) { end += line[end] == backslash ? 2 : 1 }
-      var value = line[end...].drop(while: isBlank)
+      var keyEnd = 0
+      while keyEnd < line.count, !isBlank(line[keyEnd]), !isSeparator(line[keyEnd]) {
+        keyEnd += line[keyEnd] == backslash ? 2 : 1
+      }
+      var value = line[keyEnd...].drop(while: isBlank)
       if let next = value.first, isSeparator(next) {
         value = value.dropFirst().drop(while: isBlank)
       } else {
-        try text.warn("has no = or : after the key, so the key ends at the first space", kind: "=", line: number)
+        try text.warn("has no = or : after the key, so the key ends at the first space", kind: "=", line: lineNumber)
       }
       if value.count > 1, value.first == value.last, "\"'".utf8.contains(value.first!) {
         try text.warn(
           "has a quoted value; the quotes will be stored too, unless you pass --format env", kind: "quotes",
-          line: number)
+          line: lineNumber)
       }
-      let key = try unescaped(line[..<end], line: number, &text)
-      try list.add(key, try unescaped(value, line: number, &text), line: number, lastWins: true, &text)
+      let key = try unescaped(line[..<keyEnd], line: lineNumber, &text)
+      try list.add(key, try unescaped(value, line: lineNumber, &text), line: lineNumber, lastWins: true, &text)
     }
     return list.keys
   }

@@ -39,7 +39,7 @@ package struct Renaming {
     if strip.isEmpty { return key }
     guard key.starts(with: strip) else { return nil }
     let rest = key.dropFirst(strip.count)
-    // On import, `joined` absorbs one leading slash, so these names need an extra one.
+    // On import, `joined` absorbs one leading slash, so add one if the rest is empty or begins with a slash.
     return rest.isEmpty || rest.first == DirectoryPath.separator ? [DirectoryPath.separator] + rest : Data(rest)
   }
 }

@@ -13,7 +13,7 @@ struct YAMLMistakes {
   private let aliases: Set<ArraySlice<UInt8>>
 
   init(in bytes: [UInt8]) {
-    // libyaml's line breaks.
+    // Split at the same line breaks as libyaml, so that the line numbers agree with those in the document.
     let all = String(decoding: bytes, as: UTF8.self).unicodeScalars.split(omittingEmptySubsequences: false) {
       [0x0a, 0x0d, 0x85, 0x2028, 0x2029].contains($0.value)
     }

@@ -16,10 +16,11 @@ struct CompletedWord {
   /// The word after one character was typed or deleted at the cursor. Nil after any other edit, or after a space.
   func continued(in new: UndoStack.State) -> CompletedWord? {
     let start = range.lowerBound
-    guard abs(new.cursor - line.cursor) == 1, new.cursor > start, !new.text[new.cursor - 1].properties.isWhitespace,
+    let lengthChange = new.cursor - line.cursor
+    guard abs(lengthChange) == 1, new.cursor > start, !new.text[new.cursor - 1].properties.isWhitespace,
       new.text[..<start] == line.text[..<start], new.text[new.cursor...] == line.text[line.cursor...]
     else { return nil }
-    return CompletedWord(line: new, range: start..<(range.upperBound + new.cursor - line.cursor))
+    return CompletedWord(line: new, range: start..<(range.upperBound + lengthChange))
   }
 
   var endsLine: Bool { range.upperBound == line.text.count }

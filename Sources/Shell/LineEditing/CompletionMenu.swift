@@ -48,12 +48,12 @@ struct CompletionMenu {
   }
 
   /// The menu with a newer result for the same word. The selection stays, even if the result lacks that candidate.
-  func updated(with found: Completion) -> CompletionMenu {
-    guard let selected else { return CompletionMenu(found, word: word) }
-    var found = found
-    let index = found.candidates.firstIndex { $0.insertion.utf8.elementsEqual(selected.insertion.utf8) }
-    if index == nil { found.candidates.insert(selected, at: 0) }
-    var menu = CompletionMenu(found, word: word)
+  func updated(with newer: Completion) -> CompletionMenu {
+    guard let selected else { return CompletionMenu(newer, word: word) }
+    var newer = newer
+    let index = newer.candidates.firstIndex { $0.insertion.utf8.elementsEqual(selected.insertion.utf8) }
+    if index == nil { newer.candidates.insert(selected, at: 0) }
+    var menu = CompletionMenu(newer, word: word)
     menu.selection = index ?? 0
     menu.preview = preview
     menu.firstRow = firstRow
@@ -68,7 +68,7 @@ struct CompletionMenu {
       return
     }
     let frame = frame(in: size)
-    let rowCount = frame.grid.rowCount
+    let rowCount = frame.grid.rowCount  // The grid is filled column by column, so this is the step to the next column.
     switch movement {
     case .next: selection = current == last ? 0 : current + 1
     case .previous: selection = current == 0 ? last : current - 1
@@ -91,7 +91,7 @@ struct CompletionMenu {
     let typed = word.text.split(separator: "/", omittingEmptySubsequences: false).last ?? ""
     var rows = visible.map { frame.grid.row($0, selection: selection, typed: typed, dim: dim) }
     func add(_ text: String) { rows.append(Cell.cells(plain: text.unicodeScalars, style: dim)) }
-    // Without the sign, a short value would look like another candidate.
+    // Begin the preview with "= ", so that a short value doesn't look like another candidate.
     if frame.hasPreviewRow, selection != nil { add(preview.map { "= \($0)" } ?? "") }
     var footer = completion.footer.map { [$0] } ?? []
     if visible.count < frame.grid.rowCount {

@@ -7,6 +7,7 @@ private let newLine = UInt8(CC_NEWLINE)
 private let unchanged = UInt8(CC_NORM)
 
 extension EditLoop {
+  /// Registers etch's commands with libedit. They are C callbacks, so each finds its `EditLoop` through `line`.
   func addFunctions() {
     add("etch-return", "Run the command, or insert a newline if it is incomplete") { line, _ in
       EditLoop.of(line!).enter()
@@ -66,7 +67,7 @@ extension EditLoop {
     editline_add_function(line, keep(wide(name)), keep(wide(help)), function)
   }
 
-  /// Allocates a text permanently, because libedit keeps the pointers to a command's name and help.
+  /// Copies a text into `commandTexts`, because libedit keeps the pointers to a command's name and help.
   private func keep(_ text: [wchar_t]) -> UnsafePointer<wchar_t> {
     let kept = UnsafeMutableBufferPointer<wchar_t>.allocate(capacity: text.count)
     _ = kept.initialize(from: text)
@@ -169,7 +170,7 @@ extension EditLoop {
   /// removed, because they must not have any effect.
   func insert(pasted text: String) {
     var text = text
-    if text.unicodeScalars.contains("\r") {
+    if text.unicodeScalars.contains("\r") {  // Converts CRLF, and then any lone CR, to LF.
       let lines = text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
         .map { $0.last == "\r" ? $0.dropLast() : $0 }
       text = String(String.UnicodeScalarView(lines.joined(separator: "\n".unicodeScalars)))

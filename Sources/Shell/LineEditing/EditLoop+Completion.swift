@@ -22,7 +22,8 @@ extension EditLoop {
     // The menu may be out of date, because keys that vi's `.` replays bypass the reader that narrows it.
     narrowMenu()
     let wasOpen = menu?.candidates.isEmpty == false
-    if !wasOpen || (isNarrowing && menu?.selection == nil) {
+    let needsNewCandidates = !wasOpen || (isNarrowing && menu?.selection == nil)
+    if needsNewCandidates {
       awaitCandidates()
       if let menu, menu.completion.isPartial { return UInt8(CC_REFRESH) }
     }
@@ -48,9 +49,9 @@ extension EditLoop {
     lastTaskID += 1
     let task = Task.detached { [id = lastTaskID, completer = configuration.completer, mailbox] in
       while !Task.isCancelled {
-        let found = await completer(text, cursor)
-        mailbox.post(.completed(id, found))
-        guard found.isPartial else { return }
+        let result = await completer(text, cursor)
+        mailbox.post(.completed(id, result))
+        guard result.isPartial else { return }
       }
     }
     completionSearch = CompletionSearch(id: lastTaskID, task: task, line: line, mayInsert: mayInsert)
@@ -63,38 +64,38 @@ extension EditLoop {
     startCompletionSearch(in: lineState, mayInsert: true)
     let deadline = ContinuousClock.now + Self.completionTimeout
     while !isCancelled, !decoder.holdsInterrupt, waitForInput() {
-      guard let found = completionSearch?.arrived else { continue }
+      guard let result = completionSearch?.arrived else { continue }
       guard takeCandidates() else { return closeMenu() }
-      if !found.isPartial { return }
-      guard found.isWorthWaitingFor, .now < deadline else { break }
+      if !result.isPartial { return }
+      guard result.isWorthWaitingFor, .now < deadline else { break }
       show()
     }
-    // The word is still incomplete, so an Enter that was typed ahead would run another line than the user meant.
+    // Drop an Enter that was typed ahead, because it would run the line with the word still incomplete.
     decoder.dropPendingLineEnd()
-    if menu == nil { closeMenu() }
+    if menu == nil { closeMenu() }  // No result has arrived, so this only cancels the search.
   }
 
   /// Puts the search's newest result in the menu. Returns false if there is nothing new to show.
   private func takeCandidates() -> Bool {
-    guard let search = completionSearch, let found = completionSearch?.arrived.take() else { return false }
-    let word = CompletedWord(line: search.line, offsets: found.replacing)
-    let new = menu?.updated(with: found) ?? CompletionMenu(found, word: word)
+    guard let search = completionSearch, let result = completionSearch?.arrived.take() else { return false }
+    let word = CompletedWord(line: search.line, offsets: result.replacing)
+    let newMenu = menu?.updated(with: result) ?? CompletionMenu(result, word: word)
     // A character such as a semicolon begins another word, which the user has not asked to complete.
-    let isOtherWord = new.word.range != word.range
-    if isOtherWord || (new.candidates.isEmpty && found.footer == nil) {
+    let isOtherWord = newMenu.word.range != word.range
+    if isOtherWord || (newMenu.candidates.isEmpty && result.footer == nil) {
       if search.mayInsert { SystemCalls.write(ANSI.bell, to: output) }
       // Keep a menu with a selection open, so that an Enter meant for the selection doesn't run the line.
-      if new.selection == nil { closeMenu() }
+      if newMenu.selection == nil { closeMenu() }
       return false
     }
-    menu = new
+    menu = newMenu
     return true
   }
 
   /// Inserts the only candidate, or the common prefix of several. Returns false if there is nothing to insert.
   private func insertCertainText() -> Bool {
     guard let menu, menu.selection == nil, !menu.completion.isPartial else { return false }
-    // Candidates that are missing might begin differently.
+    // If the list is incomplete, trust only the completer's `shared` prefix, as missing candidates may begin otherwise.
     let isComplete = menu.completion.footer == nil
     guard isComplete || menu.completion.shared != nil else { return false }
     if isComplete, menu.candidates.count == 1 {
@@ -102,7 +103,7 @@ extension EditLoop {
       return true
     }
     let prefix = menu.completion.commonPrefix
-    // The common prefix of inexact matches may lack the part that the user is looking for.
+    // Insert the prefix only if it keeps all that was typed, which the prefix of inexact matches may not.
     guard menu.word.isShorter(than: prefix), menu.word.abbreviates(prefix) else { return false }
     let word = menu.word.replaced(with: prefix)
     self.menu?.word = word

@@ -18,9 +18,9 @@ extension EditLoop {
   private func reserveCapacity(forLength length: Int) {
     guard reservedCapacity < 2 * length else { return }
     reservedCapacity = 3 * length
-    let cursor = el_cursor(line, 0)
+    let cursor = el_cursor(line, 0)  // `el_cursor` moves by an offset, and returns the new position.
     el_cursor(line, Int32(length) - cursor)
-    // libedit enlarges its buffer only to insert text, and never shrinks it.
+    // Append filler and remove it again, because libedit enlarges its buffer only to insert text, and never shrinks it.
     el_winsertstr(line, Array(repeating: wchar_t(UInt8(ascii: "x")), count: reservedCapacity - length) + [0])
     editline_truncate(line, length)
     el_cursor(line, cursor - Int32(length))
@@ -33,7 +33,7 @@ extension EditLoop {
     return forward(to: .lastCharacter)
   }
 
-  /// vi's `.`. libedit may replay typed text as commands, so a dot in that text would repeat it forever.
+  /// vi's `.`. It must not nest, because libedit may replay typed text as commands, and a dot there would loop forever.
   func repeatChange() -> UInt8 {
     if isRepeatingChange { return UInt8(CC_ERROR) }
     isRepeatingChange = true
@@ -43,6 +43,6 @@ extension EditLoop {
   /// Runs one of libedit's commands next, with the pending count and vi operator.
   private func forward(to binding: KeyBinding) -> UInt8 {
     el_wpush(line, [wchar_t(binding.rawValue), 0])
-    return UInt8(CC_ARGHACK)
+    return UInt8(CC_ARGHACK)  // Tells libedit not to reset the count and the operator.
   }
 }

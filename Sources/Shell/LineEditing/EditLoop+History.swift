@@ -72,19 +72,18 @@ extension EditLoop {
   /// Inserts the last word of the newest entry. Each repetition replaces it with the last word of an older entry.
   func insertLastWord() -> UInt8 {
     let (text, cursor) = lineAndCursor()
-    let last = insertedWord.flatMap { $0.line == .init(text: text, cursor: cursor) ? $0 : nil }
-    let current = text[(cursor - (last?.length ?? 0))..<cursor]
-    var position = last?.position ?? history.entries.count
+    let isRepetition = insertedWord?.line == UndoStack.State(text: text, cursor: cursor)
+    let previousInsertion = isRepetition ? insertedWord : nil
+    let textToReplace = text[(cursor - (previousInsertion?.length ?? 0))..<cursor]
+    var position = previousInsertion?.position ?? history.entries.count
     while position > 0 {
       position -= 1
       guard let word = configuration.lastWord(history.entries[position]).map({ Array($0.unicodeScalars) }),
-        !word.isEmpty, word[...] != current
+        !word.isEmpty, word[...] != textToReplace
       else { continue }
-      el_deletestr(line, Int32(current.count))
+      el_deletestr(line, Int32(textToReplace.count))
       el_winsertstr(line, wide(word))
-      let new = lineAndCursor()
-      insertedWord = InsertedWord(
-        position: position, length: word.count, line: .init(text: new.line, cursor: new.cursor))
+      insertedWord = InsertedWord(position: position, length: word.count, line: lineState)
       return UInt8(CC_REFRESH)
     }
     return UInt8(CC_NORM)

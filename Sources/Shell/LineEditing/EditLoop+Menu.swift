@@ -11,7 +11,7 @@ extension EditLoop {
   /// Returns true if the completion menu has used the key.
   func passToMenu(_ key: Key) -> Bool {
     guard let menu else { return false }
-    if decoder.isInSequence {
+    if decoder.isInSequence {  // The key continues a multi-key sequence, which libedit handles.
       closeMenu()
       return false
     }
@@ -28,7 +28,7 @@ extension EditLoop {
       accept(selected, for: menu.word)
     default:
       guard !menu.candidates.isEmpty, let movement = movement(for: key) else { return false }
-      if menu.selection == nil { undoStack.keep(before: "\t") { lineState } }
+      if menu.selection == nil { undoStack.keep(before: "\t") { lineState } }  // Undone like a Tab.
       moveSelection(movement)
     }
     prepareForKey()

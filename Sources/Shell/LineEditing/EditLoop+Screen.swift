@@ -14,6 +14,7 @@ extension EditLoop {
     SystemCalls.write(update, to: output)
   }
 
+  /// Lays out the line with its hint and menu, and sets `suggestion` to the text that the user can now accept.
   private func layout() -> Layout {
     var content = content()
     let isAtEnd = content.cursor == content.line.count
@@ -23,7 +24,7 @@ extension EditLoop {
       content.hint = Cell.cells(plain: nextSuggestion.unicodeScalars, style: configuration.dim)
     } else if isAtEnd && content.status == nil && !content.line.isEmpty && menu?.selection == nil {
       let text = String(String.UnicodeScalarView(content.line))
-      if content.line.count == typedLength,
+      if content.line.count == typedLength,  // Suggest only after typing, and not after a deletion.
         let entry = history.entry(
           beginningWith: text, where: { configuration.isSuggested($0) && !configuration.isSecret($0) })
       {
@@ -60,7 +61,7 @@ extension EditLoop {
       if !highlights.isEmpty { content.styles = Highlight.styles(of: content.line, highlights) }
     }
     if let historySearch {
-      content.status = content.line.count
+      content.status = content.line.count  // The index at which the search's status line begins.
       content.line += "\n\(historySearch.status)".unicodeScalars
     } else if let pendingViSearch {
       content.status = content.line.count
@@ -78,13 +79,12 @@ extension EditLoop {
   func lineAndCursor() -> (line: [Unicode.Scalar], cursor: Int) {
     let info = el_wline(line)!.pointee
     let count = lineLength
-    // Some of libedit's commands leave the cursor outside the line.
+    // Clamp the position, because some of libedit's commands leave the cursor outside the line.
     return (scalars(info.buffer, count: count), max(min(info.cursor - info.buffer, count), 0))
   }
 
   func scalars(_ text: UnsafePointer<wchar_t>, count: Int) -> [Unicode.Scalar] {
-    UnsafeBufferPointer(start: text, count: count)
-      .map { Unicode.Scalar(wide: $0) ?? "\u{fffd}" }
+    UnsafeBufferPointer(start: text, count: count).map { Unicode.Scalar(wide: $0) ?? "\u{fffd}" }
   }
 
   func measure() {

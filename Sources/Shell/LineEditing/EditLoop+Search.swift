@@ -38,7 +38,7 @@ struct HistorySearch {
     for position in stride(from: step.position, through: backward ? 0 : entries.count, by: backward ? -1 : 1) {
       let entry = text(at: position, of: entries)
       guard let offset = entry.offset(ofSearched: word), !skipsShown || entry != shown else { continue }
-      step.cursor = entry.utf8.prefix(offset).count { !UTF8.isContinuation($0) }
+      step.cursor = entry.utf8.prefix(offset).count { !UTF8.isContinuation($0) }  // Converts bytes to scalars.
       step.position = position
       step.isFound = true
       break
@@ -79,7 +79,7 @@ extension EditLoop {
     guard var search = historySearch.take() else { return false }
     switch key {
     case .scalar(.escape): return true
-    case .scalar(.control("G")):
+    case .scalar(.control("G")):  // Cancels the search, and restores the typed line.
       search.steps.removeSubrange(1...)
       show(search)
       historySearch = nil
@@ -91,7 +91,7 @@ extension EditLoop {
       search.find(step.word + String(scalar), backward: step.isBackward, skipsShown: false, in: history.entries)
       show(search)
     default:
-      endedSearch = search
+      endedSearch = search  // The key's command, such as another Ctrl-R, may continue from this search.
       return false
     }
     prepareForKey()

@@ -8,9 +8,7 @@ extension EditLoop {
   }
 
   func undo() -> UInt8 {
-    if let earlier = undoStack.undo(lineAndCursor().line) {
-      replaceLine(with: earlier.text, cursor: earlier.cursor)
-    }
+    if let earlier = undoStack.undo(lineAndCursor().line) { lineState = earlier }
     return UInt8(CC_REFRESH)
   }
 

@@ -59,8 +59,7 @@ extension EditLoop {
     let entries = history.entries
     let start = historyWalk?.position ?? entries.count
     guard !search.pattern.isEmpty, let found = search.position(from: start, in: entries) else { return UInt8(CC_ERROR) }
-    let (text, cursor) = lineAndCursor()
-    var typed = UndoStack.State(text: text, cursor: cursor)
+    var typed = lineState  // The line that Down eventually returns to. A walk in progress has already saved it.
     if let historyWalk, start < entries.count { typed = historyWalk.typed }
     replaceLine(with: Array(entries[found].unicodeScalars), cursor: 0)
     historyWalk = HistoryWalk(typed: typed, substring: "", position: found, shown: lineAndCursor().line)

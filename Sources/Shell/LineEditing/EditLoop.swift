@@ -24,7 +24,7 @@ final class EditLoop {
   /// Messages that arrived together with the current request. They must not wait for its result.
   private var arrivedWithRequest: [Mailbox.Message] = []
   /// Called at the end of the thread.
-  private var closed: (() -> Void)?
+  private var onClose: (() -> Void)?
 
   var decoder = KeyDecoder()
   private var lastInput = ContinuousClock.now
@@ -85,9 +85,9 @@ final class EditLoop {
     case editor([Unicode.Scalar])
   }
 
-  init(configuration: LineEditor.Configuration, input: Int32, output: Int32, mailbox: Mailbox) throws(LineEditor
-    .Failure)
-  {
+  init(
+    configuration: LineEditor.Configuration, input: Int32, output: Int32, mailbox: Mailbox
+  ) throws(LineEditor.Failure) {
     self.configuration = configuration
     self.input = input
     self.output = output
@@ -111,16 +111,16 @@ final class EditLoop {
   /// The main function of the thread.
   func run() {
     setUp()
-    while closed == nil {
+    while onClose == nil {
       if waiting.isEmpty { poll(forInput: false, milliseconds: -1) }
       waiting += mailbox.take()
-      while closed == nil, !waiting.isEmpty { handle(waiting.removeFirst()) }
+      while onClose == nil, !waiting.isEmpty { handle(waiting.removeFirst()) }
     }
     el_end(line)
     TerminalGuard.release()
     commandTexts.forEach { $0.deallocate() }
     fclose(nullFile)
-    closed?()
+    onClose?()
   }
 
   private func setUp() {
@@ -159,7 +159,7 @@ final class EditLoop {
     case .flush(let done): done()
     case .read(let request): request.answer(answer(request, with: readLine))
     case .readSecret(let request): request.answer(answer(request, with: readSecret))
-    case .close(let done): closed = done
+    case .close(let done): onClose = done
     case .cancel(let id): cancelledRequests.insert(id)
     case .continued:
       waitForForeground()
@@ -208,7 +208,7 @@ final class EditLoop {
       case .resized: resize()
       case .continued:
         waitForForeground()
-        // The terminal's modes may have changed while the process was stopped, unknown to libedit.
+        // Make libedit set the terminal's modes again, because they may have changed while the process was stopped.
         TerminalGuard.stopFlowControl(input)
         editline_set_edit_mode(line, 0)
         editline_set_edit_mode(line, 1)
@@ -282,14 +282,13 @@ final class EditLoop {
     isRepeatingChange = false
     restoreLongLine()
     let needsReview = start?.isEntered == false
-    let isOffer = start?.isOffer == true
+    let isOffer = start?.isOffer == true  // Typing a letter replaces an offered line.
     let isEntered = insertStart()
     prepareForKey()
     narrowMenu()
     if isBeginningLine {
       isBeginningLine = false
-      // Text typed before the line was read has been echoed where the prompt belongs. It will appear again after the
-      // prompt.
+      // Erase the terminal's echo of text that was typed ahead, because that text appears again after the prompt.
       if poll(forInput: true, milliseconds: 0).input { SystemCalls.write("\r\u{1b}[K", to: output) }
       if prompt().isQuestion || needsReview, !dropTypedAhead() {
         ending = .interrupted
@@ -383,7 +382,7 @@ final class EditLoop {
     let expiry = decoder.timeout.map { lastInput + .milliseconds($0) }
     let ready = poll(forInput: true, milliseconds: expiry.map(Self.milliseconds(until:)) ?? -1)
     if JobControl.isInBackground(of: input) {
-      // A read would fail, as if the terminal were closed.
+      // Don't read in the background, because that fails as if the terminal were closed.
       waitForForeground()
     } else if ready.input {
       if let bytes = SystemCalls.read(from: input) {
@@ -412,7 +411,7 @@ final class EditLoop {
       pollfd(fd: forInput ? input : -1, events: Int16(POLLIN), revents: 0),
     ]
     let count = SystemCalls.pollInput(&descriptors, milliseconds: milliseconds)
-    guard count > 0 else { return (false, count < 0) }
+    guard count > 0 else { return (false, count < 0) }  // After an interruption, check the mailbox anyway.
     return (descriptors[1].revents != 0, descriptors[0].revents != 0)
   }
 }

@@ -28,7 +28,7 @@ enum Editrc {
     var words: UnsafeMutablePointer<UnsafePointer<wchar_t>?>?
     guard tok_wstr(tokenizer, wide(translated(command)), &count, &words) == 0, count > 0, let words else { return }
     let texts = (0..<Int(count)).map { text(words[$0]!) }
-    // With `edit off`, libedit would insert the characters that stand for keys here.
+    // Skip `edit`, because after `edit off` libedit would insert the `KeyBinding` characters as text.
     guard let name = name(in: texts[0], for: program), name != "edit" else { return }
     el_wparse(line, count, words)
     let options = texts.dropFirst().prefix { $0.hasPrefix("-") }
@@ -60,7 +60,7 @@ enum Editrc {
       .replacing(#/-k\s+"?(up|down|left|right|home|end|delete)"?/#) { match in
         character(of: namedKeys[String(match.1)]) ?? String(match.0)
       }
-      .replacing(#/(?:\^\[|\\[eE]|\\033)([O\[][0-9;]*[A-Z~])/#) { match in
+      .replacing(#/(?:\^\[|\\[eE]|\\033)([O\[][0-9;]*[A-Z~])/#) { match in  // ESC as ^[, \e or \033, then a key.
         var decoder = KeyDecoder()
         decoder.feed([0x1b] + match.1.utf8)
         return character(of: decoder.next()) ?? String(match.0)

@@ -18,7 +18,7 @@ public final class FullScreen: Sendable {
   private struct State {
     /// The lines on the screen.
     var shown: [String] = []
-    var usualModes = termios()
+    var originalModes = termios()
     /// False while another program has the terminal.
     var isActive = false
   }
@@ -37,18 +37,17 @@ public final class FullScreen: Sendable {
   private let output: Int32
   private let report: @Sendable (Event) -> Void
   private let state = Mutex(State())
-  /// The pipe for messages, and the one on which the thread reports its end.
   private let messages: WakeUpPipe
-  private let ends: WakeUpPipe
+  private let threadExit: WakeUpPipe
   private let thread: ThreadPool
   private let signals: [SignalWatch]
 
   /// - Parameter report: called on a thread of its own, one event at a time.
-  public init(input: Int32 = 0, output: Int32 = 1, report: @escaping @Sendable (Event) -> Void) throws(LineEditor
-    .Failure)
-  {
+  public init(
+    input: Int32 = 0, output: Int32 = 1, report: @escaping @Sendable (Event) -> Void
+  ) throws(LineEditor.Failure) {
     let messages = try WakeUpPipe()
-    ends = try WakeUpPipe()
+    threadExit = try WakeUpPipe()
     thread = try LineEditor.reserveThread()
     self.messages = messages
     self.input = input
@@ -77,15 +76,15 @@ public final class FullScreen: Sendable {
       readKeys()
       leave()
       if ownsGuard { TerminalGuard.release() }
-      ends.write(0)
+      threadExit.write(0)
     }
   }
 
   /// Gives the terminal back, and returns when no more keys are read from it.
   public func end() {
     messages.write(Message.end.rawValue)
-    ends.wait()
-    _ = ends.read()
+    threadExit.wait()
+    _ = threadExit.read()
   }
 
   /// Shows these lines, which must fit on the screen. Writes only those that have changed.
@@ -108,7 +107,7 @@ public final class FullScreen: Sendable {
     var decoder = KeyDecoder()
     while true {
       if JobControl.isInBackground(of: input) {
-        _ = poll(nil, 0, JobControl.pollMilliseconds)
+        _ = poll(nil, 0, JobControl.pollMilliseconds)  // Sleeps.
         if messages.read().contains(Message.end.rawValue) { return }
         continue
       }
@@ -126,7 +125,7 @@ public final class FullScreen: Sendable {
         for message in messages.read().compactMap(Message.init) {
           switch message {
           case .end: return
-          // Another program may have changed the modes while this process was stopped.
+          // Set the modes again, because another program may have changed them while this process was stopped.
           case .continued: enter()
           case .resized: clear()
           }
@@ -170,8 +169,8 @@ public final class FullScreen: Sendable {
         state.isActive = false
         return
       }
-      if !state.isActive { tcgetattr(input, &state.usualModes) }
-      var modes = state.usualModes
+      if !state.isActive { tcgetattr(input, &state.originalModes) }
+      var modes = state.originalModes
       modes.c_lflag &= ~tcflag_t(ECHO | ICANON | ISIG | IEXTEN)
       modes.c_iflag &= ~tcflag_t(IXON | ICRNL | INLCR)
       withUnsafeMutableBytes(of: &modes.c_cc) { keys in
@@ -198,7 +197,7 @@ public final class FullScreen: Sendable {
       guard state.isActive else { return }
       state.isActive = false
       SystemCalls.write("\(Self.leaving)", to: output)
-      tcsetattr(input, TCSANOW, &state.usualModes)
+      tcsetattr(input, TCSANOW, &state.originalModes)
       TerminalGuard.endFullScreen()
     }
   }

@@ -75,7 +75,7 @@ struct HistoryFile {
         close(descriptor)  // Another session renamed a new file into place while this one waited.
         continue
       }
-      if locked.st_mode & 0o077 != 0 { fchmod(descriptor, 0o600) }
+      if locked.st_mode & 0o077 != 0 { fchmod(descriptor, 0o600) }  // Keeps the history private.
       return descriptor
     }
   }
@@ -88,7 +88,7 @@ struct HistoryFile {
     lseek(descriptor, start, SEEK_SET)
     var bytes: [UInt8] = []
     while let chunk = SystemCalls.read(from: descriptor), !chunk.isEmpty { bytes += chunk }
-    if start > 0 { bytes.trimPrefix { $0 != newline } }
+    if start > 0 { bytes.trimPrefix { $0 != newline } }  // The first line may be partial.
     return bytes[..<(bytes.lastIndex(of: newline) ?? 0)].split(separator: newline)
       .filter { !$0.elementsEqual(HistoryText.header.utf8) }
   }

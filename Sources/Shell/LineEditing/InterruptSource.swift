@@ -24,7 +24,7 @@ public final class InterruptSource: Sendable {
   private let watch: SignalWatch
 
   /// - Parameters:
-  ///   - number: another signal to handle in the same way, such as SIGTERM.
+  ///   - number: the signal to handle, for example SIGTERM instead of SIGINT.
   ///   - unhandled: called if there is no handler at that time.
   public init(_ number: Int32 = SIGINT, unhandled: @escaping @Sendable () -> Void = {}) {
     let handlers = Handlers()

@@ -107,8 +107,8 @@ enum KeyBinding: UInt8, CaseIterable {
     (":", "ed-unassigned", .command),
   ]
 
-  /// The modes in which a key is bound: vi has one for typing and one for commands. Only in emacs can ESC begin a
-  /// sequence.
+  /// The modes in which a key is bound: `typing` is emacs and vi's insert mode, and `command` is vi's command mode.
+  /// `emacs` is for sequences that begin with ESC, which in vi would leave insert mode.
   enum Modes { case typing, command, all, emacs }
 
   /// Binds all keys again, after libedit has reset them.

@@ -20,8 +20,8 @@ public enum Key: Sendable, Equatable {
 /// followed.
 struct KeyDecoder {
   private var bytes: [UInt8] = []
-  private var head = 0
-  private var pasted: [UInt8]?
+  private var head = 0  // The index of the first byte that is not yet decoded.
+  private var pasted: [UInt8]?  // The text of a paste so far; nil outside a paste.
   private var isExpired = false
   private var beginsSequence = false
   /// True if the key that `next()` last returned follows a prefix key: Ctrl-X, Ctrl-V or a single ESC.
@@ -38,8 +38,8 @@ struct KeyDecoder {
 
   /// Milliseconds to wait for more input before `expire`; nil if no incomplete input is pending.
   ///
-  /// A terminal sends an escape sequence at once, much faster than a user can type after ESC. The end of a paste may be
-  /// missing, because Ctrl-C during a program makes the terminal discard pending input.
+  /// A terminal sends an escape sequence at once, much faster than a user can type after ESC. A paste times out too,
+  /// because its end marker is lost if Ctrl-C makes the terminal discard pending input.
   var timeout: Int32? {
     if pasted != nil { return 1000 }
     return hasPendingInput ? 25 : nil
@@ -132,21 +132,21 @@ struct KeyDecoder {
     let parameters = controlSequence.dropLast().split(separator: UInt8(ascii: ";"), omittingEmptySubsequences: false)
       .map { Int(String(decoding: $0, as: UTF8.self)) ?? 1 }
     // The second parameter is 1 plus modifiers: 2 for Alt, 4 for Control. Both move by words.
-    let isModified = parameters.count > 1 && (parameters[1] - 1) & 6 != 0
+    let hasAltOrControl = parameters.count > 1 && (parameters[1] - 1) & 6 != 0
     switch final {
     case UInt8(ascii: "A"): return .up
     case UInt8(ascii: "B"): return .down
-    case UInt8(ascii: "C"): return isModified ? .wordRight : .right
-    case UInt8(ascii: "D"): return isModified ? .wordLeft : .left
+    case UInt8(ascii: "C"): return hasAltOrControl ? .wordRight : .right
+    case UInt8(ascii: "D"): return hasAltOrControl ? .wordLeft : .left
     case UInt8(ascii: "H"): return .home
     case UInt8(ascii: "F"): return .end
     case UInt8(ascii: "Z"): return .backTab
-    case UInt8(ascii: "M") where controlSequence.count == 1: return .scalar("\n")
+    case UInt8(ascii: "M") where controlSequence.count == 1: return .scalar("\n")  // The keypad's Enter.
     case UInt8(ascii: "~"):
       switch parameters.first {
       case 1, 7: return .home
       case 4, 8: return .end
-      case 3: return isModified ? .deleteWord : .delete
+      case 3: return hasAltOrControl ? .deleteWord : .delete
       case 5: return .pageUp
       case 6: return .pageDown
       default: return nil
@@ -179,14 +179,14 @@ struct KeyDecoder {
 
   /// Moves input to the paste up to its end marker. Returns the text if the marker was found.
   private mutating func nextPaste() -> String? {
-    let close = Array("\u{1b}[201~".utf8)
+    let endMarker = Array("\u{1b}[201~".utf8)
     pasted!.append(contentsOf: bytes[head...])
-    let searchFrom = max(0, pasted!.count - (bytes.count - head) - close.count)
+    let searchFrom = max(0, pasted!.count - (bytes.count - head) - endMarker.count)
     head = bytes.count
     var index = searchFrom
-    while index + close.count <= pasted!.count {
-      if pasted![index] == 0x1b && pasted![index..<(index + close.count)].elementsEqual(close) {
-        bytes = Array(pasted![(index + close.count)...])
+    while index + endMarker.count <= pasted!.count {
+      if pasted![index] == 0x1b && pasted![index..<(index + endMarker.count)].elementsEqual(endMarker) {
+        bytes = Array(pasted![(index + endMarker.count)...])
         head = 0
         pasted!.removeSubrange(index...)
         return takePaste()

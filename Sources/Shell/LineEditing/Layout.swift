@@ -34,16 +34,14 @@ struct Layout: Equatable {
     let columns = max(columns, 2)
     rows = [[]]
     var column = 0
-    var rowsOfLine = 1
 
     func newRow() {
       rows.append([])
       column = 0
-      rowsOfLine += 1
     }
     func add(_ cell: Cell) {
       if column + cell.width > columns { newRow() }
-      if cell.width == 0, let last = rows[rows.count - 1].indices.last {
+      if cell.width == 0, let last = rows[rows.count - 1].indices.last {  // A combining mark joins the previous cell.
         rows[rows.count - 1][last].text += cell.text
       } else {
         rows[rows.count - 1].append(cell)
@@ -87,7 +85,7 @@ struct Layout: Equatable {
     }
 
     let gap = columns - 1 - content.right.width - rows[0].width
-    if rowsOfLine == 1 && !content.right.isEmpty && gap >= 2 {
+    if rows.count == 1 && !content.right.isEmpty && gap >= 2 {
       rows[0] += Array(repeating: Cell(text: " ", width: 1, style: .plain), count: gap) + content.right
     }
     for row in content.below { rows.append(row.truncated(to: columns - 1)) }

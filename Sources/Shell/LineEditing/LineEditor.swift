@@ -15,7 +15,7 @@ public final class LineEditor: Sendable {
   private let output: Int32
   private let signals: [SignalWatch]
   private let isClosed = Mutex(false)
-  private let lastRequest = Atomic(0)
+  private let lastRequestID = Atomic(0)
 
   /// Whether lines can be edited: both descriptors must be a terminal that can move its cursor.
   public static func isPossible(input: Int32 = 0, output: Int32 = 1) -> Bool {
@@ -53,7 +53,8 @@ public final class LineEditor: Sendable {
     _ configuration: Configuration, input: Int32, output: Int32, mailbox: Mailbox
   ) {
     mailbox.waitForForeground(of: input, printingTo: output)
-    if JobControl.isInBackground(of: input) { return mailbox.declineRequests(printingTo: output) }
+    let wasClosedWhileWaiting = JobControl.isInBackground(of: input)
+    if wasClosedWhileWaiting { return mailbox.declineRequests(printingTo: output) }
     do {
       try EditLoop(configuration: configuration, input: input, output: output, mailbox: mailbox).run()
     } catch {
@@ -75,7 +76,7 @@ public final class LineEditor: Sendable {
   public func readLine(
     prompt: @autoclosure @escaping @Sendable () -> Prompt, start: LineStart? = nil
   ) async -> Input {
-    await ask(prompt, otherwise: .endOfFile) { request in
+    await ask(prompt, answerIfClosed: .endOfFile) { request in
       var request = request
       request.start = start
       return .read(request)
@@ -84,7 +85,7 @@ public final class LineEditor: Sendable {
 
   /// Reads a line without showing or saving it. Nil if it was cancelled.
   public func readSecret(prompt: String) async -> String? {
-    await ask({ Prompt(prompt) }, otherwise: nil) { .readSecret($0) }
+    await ask({ Prompt(prompt) }, answerIfClosed: nil) { .readSecret($0) }
   }
 
   /// Prints complete lines, above the line being edited if there is one. It is thread-safe, and keeps the order of each
@@ -115,14 +116,14 @@ public final class LineEditor: Sendable {
   }
 
   private func ask<Answer: Sendable>(
-    _ prompt: @escaping @Sendable () -> Prompt, otherwise: Answer,
+    _ prompt: @escaping @Sendable () -> Prompt, answerIfClosed: Answer,
     _ message: (Mailbox.Request<Answer>) -> Mailbox.Message
   ) async -> Answer {
-    let id = lastRequest.add(1, ordering: .relaxed).newValue
+    let id = lastRequestID.add(1, ordering: .relaxed).newValue
     return await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         let request = Mailbox.Request(id: id, prompt: prompt) { continuation.resume(returning: $0) }
-        if !post(message(request)) { continuation.resume(returning: otherwise) }
+        if !post(message(request)) { continuation.resume(returning: answerIfClosed) }
       }
     } onCancel: {
       post(.cancel(id))

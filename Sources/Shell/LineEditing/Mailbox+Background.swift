@@ -30,7 +30,7 @@ extension Mailbox {
     }
   }
 
-  /// Waits briefly for messages, and returns those that need the terminal.
+  /// Waits briefly for messages, handles printing and flushing, and returns those that need the terminal.
   private func nextRequests(printingTo output: Int32) -> [Message] {
     var wake = pollfd(fd: wakeDescriptor, events: Int16(POLLIN), revents: 0)
     _ = poll(&wake, 1, JobControl.pollMilliseconds)

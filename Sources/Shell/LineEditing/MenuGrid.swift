@@ -23,14 +23,15 @@ struct MenuGrid {
   private static let gap = 2
   /// Reverse video, which is also visible without colours.
   private static let selected: Cell.Style = "7"
-  private static let matched: Cell.Style = "1"
+  private static let matched: Cell.Style = "1"  // Bold.
 
   /// - Parameter height: the number of rows that can be shown without scrolling.
   init(_ candidates: [Completion.Candidate], widths: Widths, columns: Int, height: Int) {
     self.candidates = candidates
     let available = max(columns - 1, 1)
     let descriptionWidth = widths.description > 0 ? Self.gap + widths.description : 0
-    labelWidth = min(widths.label, max(available - descriptionWidth, columns / 2, 8))
+    let reservedForLabel = max(columns / 2, 8)  // Long descriptions must not crowd out the labels.
+    labelWidth = min(widths.label, max(available - descriptionWidth, reservedForLabel))
     columnWidth = min(labelWidth + descriptionWidth, available)
     // Descriptions are easiest to read in a single column.
     let isList = descriptionWidth > 0 && candidates.count <= height
@@ -57,11 +58,11 @@ struct MenuGrid {
     let cells = Cell.cells(plain: display.unicodeScalars)
     let cut = cells.truncated(to: labelWidth)
     let neighbours = [index - 1, index + 1].filter(candidates.indices.contains).map { candidates[$0].display }
-    guard cells.width > labelWidth, neighbours.contains(where: { $0.hasPrefix(display.prefix(cut.count - 1)) }) else {
-      return cut
-    }
+    guard cells.width > labelWidth else { return cut }
+    let looksLikeNeighbour = neighbours.contains { $0.hasPrefix(display.prefix(cut.count - 1)) }
+    guard looksLikeNeighbour else { return cut }
     let start = cells.truncated(to: labelWidth / 3)
-    // `dropLast` removes the second ellipsis.
+    // Truncate in reverse to keep the label's end. Drop the ellipsis that this adds, because `start` has one.
     let end = Array(cells.reversed()).truncated(to: labelWidth - start.width + 1).dropLast().reversed()
     return start + end
   }

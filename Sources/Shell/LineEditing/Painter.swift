@@ -1,14 +1,14 @@
 /// Keeps track of the edited rows on the screen, and updates them with as few bytes as possible. It only moves the
 /// cursor relatively, because the rows' position on the screen is unknown.
 ///
-/// Write each result with a single call, so that no intermediate state is visible.
+/// The methods return terminal output. Write each result with a single call, so that no intermediate state is visible.
 struct Painter {
   /// The rows on the screen. If empty, nothing is shown, and the cursor is at the start of an empty line.
   private var shown: [[Cell]] = []
-  private var row = 0
+  private var row = 0  // With `column`, the cursor's position in `shown`.
   private var column = 0
   private var columns = 80
-  private(set) var windowStart = 0
+  private(set) var windowStart = 0  // The first visible row of the layout.
 
   var isShowing: Bool { !shown.isEmpty }
 
@@ -22,10 +22,10 @@ struct Painter {
     for (index, new) in window.rows.enumerated() {
       let old = index < shown.count ? shown[index] : nil
       guard old != new else { continue }
-      let same = zip(old ?? [], new).prefix { $0 == $1 }.count
-      let start = new[..<same].reduce(0) { $0 + $1.width }
-      move(toRow: index, column: start, output: &output)
-      write(new[same...], output: &output)
+      let unchangedCount = zip(old ?? [], new).prefix { $0 == $1 }.count
+      let firstChangedColumn = new[..<unchangedCount].reduce(0) { $0 + $1.width }
+      move(toRow: index, column: firstChangedColumn, output: &output)
+      write(new[unchangedCount...], output: &output)
       if let old, old.width > new.width { output += "\u{1b}[K" }
       if index < shown.count { shown[index] = new } else { shown.append(new) }
     }
@@ -85,10 +85,11 @@ struct Painter {
     if newRow < row {
       output += "\u{1b}[\(row - newRow)A"
     } else if newRow > row {
-      let existing = min(newRow, max(shown.count - 1, row))
-      if existing > row { output += "\u{1b}[\(existing - row)B" }
-      if newRow > existing {
-        output += String(repeating: "\r\n", count: newRow - existing)
+      // Moving the cursor down doesn't scroll, so rows that don't exist yet are created with newlines.
+      let lastExistingRow = min(newRow, max(shown.count - 1, row))
+      if lastExistingRow > row { output += "\u{1b}[\(lastExistingRow - row)B" }
+      if newRow > lastExistingRow {
+        output += String(repeating: "\r\n", count: newRow - lastExistingRow)
         column = 0
       }
     }

@@ -21,7 +21,7 @@ package enum TerminalGuard {
     return saved
   }()
 
-  private static let install: Void = {
+  private static let installHandlersOnce: Void = {
     atexit { TerminalGuard.restore() }
     for number in [SIGHUP, SIGTERM, SIGQUIT, SIGABRT, SIGILL, SIGTRAP, SIGBUS, SIGFPE, SIGSEGV] {
       var current = sigaction()
@@ -48,7 +48,7 @@ package enum TerminalGuard {
   /// Also disables Ctrl-S, which stops the terminal's output, even between lines. Otherwise, if it is pressed just
   /// before a line is read, the editor would wait for a Ctrl-Q that the user doesn't know about.
   static func take(_ descriptor: Int32) {
-    _ = install
+    _ = installHandlersOnce
     guard tcgetattr(descriptor, &saved.pointee.modes) == 0 else { return }
     saved.pointee.descriptor = descriptor
     saved.pointee.isArmed.store(true, ordering: .releasing)
@@ -81,17 +81,18 @@ package enum TerminalGuard {
     guard saved.pointee.isArmed.exchange(false, ordering: .acquiringAndReleasing) else { return }
     let errorNumber = errno
     defer { errno = errorNumber }
-    if JobControl.isInBackground(of: saved.pointee.descriptor) { return }
+    if JobControl.isInBackground(of: saved.pointee.descriptor) { return }  // Another job owns the terminal.
     tcsetattr(saved.pointee.descriptor, TCSANOW, &saved.pointee.modes)
-    let leave: StaticString
+    let resetSequence: StaticString
     if saved.pointee.isInFullScreen.load(ordering: .acquiring) {
-      leave = FullScreen.leaving
+      resetSequence = FullScreen.leaving
     } else if saved.pointee.isInLine.load(ordering: .acquiring) {
-      leave = "\u{1b}[?2004l\u{1b}[0m\r\n"  // Turns off bracketed paste and colours.
+      resetSequence = "\u{1b}[?2004l\u{1b}[0m\r\n"  // Turns off bracketed paste and colours.
     } else {
       return
     }
     SystemCalls.write(
-      UnsafeRawBufferPointer(start: leave.utf8Start, count: leave.utf8CodeUnitCount), to: saved.pointee.descriptor)
+      UnsafeRawBufferPointer(start: resetSequence.utf8Start, count: resetSequence.utf8CodeUnitCount),
+      to: saved.pointee.descriptor)
   }
 }

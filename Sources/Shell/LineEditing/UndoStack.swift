@@ -23,9 +23,9 @@ struct UndoStack {
   mutating func keep(before key: Unicode.Scalar, isInSequence: Bool = false, _ state: () -> State) {
     let isControl = key.value < 0x20 || (0x7f..<0xa0).contains(key.value)
     let isTyped = !isControl && !isInSequence
-    let continuesWord = isTyped && lastTyped != nil && (lastTyped != " " || key == " ")
+    let startsWord = lastTyped == nil || (lastTyped == " " && key != " ")
     lastTyped = isTyped ? key : nil
-    guard !continuesWord else { return }
+    if isTyped, !startsWord { return }
     let state = state()
     guard state.text != states.last?.text else { return }
     states.append(state)

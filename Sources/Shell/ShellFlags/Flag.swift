@@ -158,9 +158,9 @@ extension Flag {
     typed(name, shorthand, .integer, fallback == 0 ? "" : "\(fallback)", summary, fallback, nil) { $0.integer }
   }
 
-  package static func duration(_ name: String, default fallback: Duration = .zero, _ summary: String) -> TypedFlag<
-    Duration
-  > {
+  package static func duration(_ name: String, default fallback: Duration = .zero, _ summary: String)
+    -> TypedFlag<Duration>
+  {
     typed(name, nil, .duration, fallback == .zero ? "" : GoValue.text(fallback), summary, fallback, nil) { $0.duration }
   }
 
@@ -177,9 +177,7 @@ extension Flag {
   }
 
   package static func secret(_ role: Role, _ name: String, short shorthand: Character? = nil, _ summary: String)
-    -> TypedFlag<
-      String
-    >
+    -> TypedFlag<String>
   {
     text(name, short: shorthand, summary).with(role)
   }
@@ -196,8 +194,7 @@ extension Flag {
 
   /// An integer flag that is accepted only for compatibility with `program`.
   package static func ignored(_ name: String, of program: String) -> TypedFlag<Int64> {
-    integer(name, "ignored (accepted for compatibility with \(program))")
-      .changed { $0.isIgnored = true }
+    integer(name, "ignored (accepted for compatibility with \(program))").changed { $0.isIgnored = true }
   }
 
   /// The ID of a lease; 0 is none.

@@ -35,8 +35,9 @@ package struct FlagReader {
           position += 1
         }
       } catch var error {
-        if flag.name == GlobalFlags.format.flag.name, let other = remedy(forGlobal: flag, in: word) {
-          error.remedy = "-w takes an output format (\(flag.placeholder)); \(other)"
+        // The user may have meant another tool's -w, so explain both.
+        if flag.name == GlobalFlags.format.flag.name, let advice = remedy(forGlobal: flag, in: word) {
+          error.remedy = "-w takes an output format (\(flag.placeholder)); \(advice)"
         }
         throw error
       }
@@ -59,6 +60,7 @@ package struct FlagReader {
 
   private typealias Visitor = (Flag, _ inlineValue: ArraySlice<UInt8>?) throws(ShellError) -> Void
 
+  /// Whether this is etch's own command line, before the command. Only its flags include `--from-snapshot`.
   private var isReadingLaunchFlags: Bool {
     commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name }
   }
@@ -143,22 +145,23 @@ package struct FlagReader {
         let step = added.isEmpty ? "omit \(name)" : "replace \(name) with \(added)"
         return "\(step), and pass its value as the first argument"
       case .flags(let text), .resembles(let text):
-        let first = text.prefix { $0 != " " }
-        guard let meant = lastFlag(in: Word(String(first)))?.flag else { continue }
-        return remedy(meant: meant.name + text.dropFirst(first.count))
+        let firstWord = text.prefix { $0 != " " }
+        guard let longName = lastFlag(in: Word(String(firstWord)))?.flag.name else { continue }
+        return remedy(meant: longName + text.dropFirst(firstWord.count))
       }
     }
     return nil
   }
 
   private func remedy(forUnknownShorthand letter: Character, in word: Word) -> String? {
-    let name = String(word.text.dropFirst().prefix { $0 != "=" })
+    let name = String(word.text.dropFirst().prefix { $0 != "=" })  // Perhaps a long flag with one dash: `-prefix`.
     if flags.contains(where: { $0.name == name }) { return remedy(meant: name) }
-    // In `put KEY -foo`, the f is not a flag.
+    // Don't look for other tools' flags in a word that may be a value, as in `put KEY -foo`.
     let spellings = takesValue ? [] : ["-\(name)", "--\(name)", "-\(letter)"]
     return spellings.lazy.compactMap(remedy(forSpelling:)).first ?? remedy(meant: nil)
   }
 
+  /// Suggests the flag that the user probably meant or, if that is nil, points to the valid flags.
   private func remedy(meant: String?) -> String? {
     if let meant { return "did you mean --\(meant)?" }
     if isReadingLaunchFlags {

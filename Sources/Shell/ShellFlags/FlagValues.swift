@@ -2,7 +2,7 @@ import GoText
 import ShellLanguage
 import ShellOutput
 
-/// The flags given to one command, each checked against its kind.
+/// The flags that the user specified for one command, with their parsed values.
 package struct FlagValues: Sendable {
   package enum Value: Sendable {
     case bool(Bool)
@@ -18,12 +18,12 @@ package struct FlagValues: Sendable {
   private struct Entry {
     let name: String
     var value: Value
-    /// Nil for a switch that was given alone.
+    /// The value as typed. Nil for a Boolean flag without `=VALUE`.
     let text: [UInt8]?
     let word: Word
   }
 
-  /// In the order typed; of a flag given twice, the last counts.
+  /// In the order typed. If a flag is repeated, its last value wins.
   private var entries: [Entry] = []
 
   package init() {}
@@ -116,7 +116,7 @@ package struct FlagValues: Sendable {
 
   private static func read(_ bytes: [UInt8], for flag: Flag, at word: Word) throws(ShellError) -> Value {
     let shown = Quoting.shown(bytes)
-    // pflag's message, and a remedy.
+    // Uses the wording of Go's pflag library, as etcdctl does.
     func refuse(_ reason: String, remedy: String) -> ShellError {
       let short = flag.shorthand.map { "-\($0), " } ?? ""
       return ShellError(
@@ -124,6 +124,9 @@ package struct FlagValues: Sendable {
         plainly: "invalid value \"\(shown)\" for --\(flag.name)", remedy: remedy, at: word)
     }
     let text = String(decoding: bytes, as: UTF8.self)
+    func notAnInteger(remedy: String) -> ShellError {
+      refuse("strconv.ParseInt: parsing \"\(shown)\": invalid syntax", remedy: remedy)
+    }
     switch flag.kind {
     case .bool:
       guard let value = GoValue.bool(text) else {
@@ -132,18 +135,12 @@ package struct FlagValues: Sendable {
       return .bool(value)
     case .duration where flag.role == .seconds:
       if let duration = Numbers.duration(text) { return .integer(duration.wholeSeconds) }
-      return .integer(
-        try Numbers.integer(text) { _ in
-          refuse(
-            "strconv.ParseInt: parsing \"\(shown)\": invalid syntax", remedy: "expected a duration such as 10 or 1m30s")
-        })
+      let seconds = try Numbers.integer(text) { _ in notAnInteger(remedy: "expected a duration such as 10 or 1m30s") }
+      return .integer(seconds)
     case .integer:
       if flag.role == .revision, Int64(text) == nil, let typed = TypedRevision(bytes, withTimes: true) {
-        let reason = "strconv.ParseInt: parsing \"\(shown)\": invalid syntax"
-        return .revision(
-          typed,
-          refusal: refuse(
-            reason, remedy: "specify a revision number; times such as 5m work only at the interactive prompt"))
+        let remedy = "specify a revision number; times such as 5m work only at the interactive prompt"
+        return .revision(typed, refusal: notAnInteger(remedy: remedy))
       }
       return .integer(
         try Numbers.integer(text) { problem in
@@ -209,10 +206,9 @@ extension FlagValues.Value {
 }
 
 extension ShellError {
-  /// - Parameter what: the beginning of etcdctl's message.
-  package static func badLease(_ what: String, _ word: Word, _ shown: String) -> ShellError {
+  package static func badLease(_ messagePrefix: String, _ word: Word, _ shown: String) -> ShellError {
     .badArguments(
-      "\(what) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
+      "\(messagePrefix) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
       plainly: "\(shown) is not a valid lease ID; use `lease list` to see the IDs",
       remedy: Int64(shown).map { "JSON shows lease IDs in decimal; in hexadecimal, this one is \(leaseText($0))" },
       at: word)

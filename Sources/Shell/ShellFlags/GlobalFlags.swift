@@ -74,7 +74,7 @@ package enum GlobalFlags {
     keepAliveTime, keepAliveTimeout, requestLimit, responseLimit, skipsVerification, allowsPlaintext, insecureDiscovery,
     discoveryDomain, discoveryName, debug)
 
-  /// The flags that say who the client or the server is, and so mean nothing without a cluster.
+  /// The flags that authenticate the client or the server.
   package static let identity = Flag.list(caFile, certificateFile, keyFile, serverName, user, password, token)
   package static let security = identity + [skipsVerification.flag]
 
@@ -123,12 +123,12 @@ package enum GlobalFlags {
   package static let configFile = Flag.file(
     "config-file", "configure the embedded node's TLS, limits and compaction with this etcd YAML file")
 
-  /// The flags that may stand before a command.
+  /// The flags that set up the session. They precede the command.
   package static let launch = Flag.list(
     file, line, keepGoing, readOnly, dataDirectory, snapshot, salvage, replay, until, version, nodeCount, listen,
     configFile)
 
-  // MARK: For scripts. A single command may have flags of the same names.
+  // MARK: For scripts (some commands define their own flags with these names)
 
   package static let variable = Flag.bytes(
     "variable", short: "v", "set a script variable; without =VALUE, copy the environment variable NAME; may be repeated"

@@ -18,7 +18,7 @@ package enum NearMiss {
     return best?.name
   }
 
-  /// The number of letters to insert, delete, replace or swap with their neighbour.
+  /// The edit distance, where a swap of adjacent letters is one edit. Keeps only the last three rows of the matrix.
   package static func distance(_ a: [UInt8], _ b: [UInt8]) -> Int {
     var beforeLast: [Int] = []
     var last = Array(0...b.count)

@@ -24,7 +24,7 @@ package enum Revision {
   package static let start = Flag.revision("rev", "start from this revision (-3 means three revisions ago)")
 }
 
-/// `--yes`, for commands that ask before they do harm.
+/// `--yes`, for commands that ask for confirmation before a destructive action.
 package enum Confirmation {
   package static let yes = Flag.bool("yes", short: "y", "do not ask for confirmation")
 }

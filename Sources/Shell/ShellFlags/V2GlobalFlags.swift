@@ -41,7 +41,7 @@ package enum V2GlobalFlags {
     var flags = FlagValues()
     // In reverse, so that earlier entries win: ETCDCTL_ENDPOINT takes precedence over ETCDCTL_PEERS.
     for (v2, v3) in all.reversed() where environment[v2.flag.variable] != nil {
-      guard let v3, v3.flag.name != v2.flag.name else { continue }
+      guard let v3, v3.flag.name != v2.flag.name else { continue }  // Only renamed flags need translating.
       try flags.set(v3.flag, toVariable: v2.flag.variable, in: environment)
     }
     return flags

@@ -23,7 +23,7 @@ package struct EtcdctlHelp {
     self.program = program
   }
 
-  /// Help for all commands, a family or one command. Like etcdctl, uses the closest match.
+  /// Help for all commands, a family or one command. Ignores extra words; nil if the first word is unknown.
   package func text(for words: [Word]) -> String? {
     guard let first = words.first?.text else { return overview() }
     let name = words.prefix(2).map(\.text).joined(separator: " ")
@@ -87,7 +87,9 @@ package struct EtcdctlHelp {
     let usage = ([program.rawValue, command.name] + (command.flags.isEmpty ? [] : ["[options]"]) + words + ["[flags]"])
       .joined(separator: " ")
     let details = command.details.isEmpty ? "" : "\nDESCRIPTION:\n\t\(command.details.replacing("\n", with: "\n\t"))\n"
-    let own = command.flags.filter { flag in program != .etcdutl || !globals.contains { $0.name == flag.name } }
+    var ownFlags = command.flags
+    // Some flags that belong to a command in etch, such as --timeout, are global in etcdutl. List them only once.
+    if program == .etcdutl { ownFlags.removeAll { flag in globals.contains { $0.name == flag.name } } }
     return """
       NAME:
       \t\(command.name) - \(command.summary)
@@ -96,7 +98,7 @@ package struct EtcdctlHelp {
       \t\(usage)
       \(details)
       OPTIONS:
-      \(options(own + [GlobalFlags.help.flag]))
+      \(options(ownFlags + [GlobalFlags.help.flag]))
       GLOBAL OPTIONS:
       \(options(globals))
 
@@ -122,7 +124,7 @@ package struct EtcdctlHelp {
 
   /// Writes two columns. The second starts at the first tab stop after the widest label.
   private static func columns(_ rows: [HelpLayout.Row]) -> String {
-    func width(_ text: String) -> Int { text.hasPrefix("\t") ? text.count - 1 : text.count }
+    func width(_ text: String) -> Int { text.hasPrefix("\t") ? text.count - 1 : text.count }  // Without the indent.
     let tabWidth = 8
     let stop = (rows.map { width($0.label) }.max() ?? 0) / tabWidth + 1
     return rows.map { left, right in

@@ -31,6 +31,7 @@ struct FlagIndex {
   }
 
   /// The flag that an environment variable sets: a global flag for `ETCDCTL_…`, and one of the server's for `ETCD_…`.
+  /// ``Flag/variable`` always starts with `ETCDCTL_`, so server variables are compared without their prefixes.
   func explanation(ofVariable name: String) -> String? {
     if let flag = GlobalFlags.withVariable.first(where: { $0.variable == name }) { return entry(flag, ["etch"]) }
     guard name.hasPrefix("ETCD_") else { return nil }

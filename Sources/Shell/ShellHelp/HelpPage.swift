@@ -14,18 +14,20 @@ package struct HelpPage {
   /// The argument of `help` that asks for the full list.
   package static let all = "all"
 
-  /// Help for all commands, a group (`@keys`), a family (`lease`), one command, or a search term.
+  private var hasManual: Bool { table.program == .etch }
+
+  /// Help for a group (`@keys`), command, finding, flag, variable, family (`lease`) or error. Other text is a search.
   package func text(for words: [Word]) throws(ShellError) -> String {
     guard let first = words.first else { return overview() }
     let query = words.map(\.text).joined(separator: " ")
     if [Self.all, "commands"].contains(query.lowercased()) { return overview() }
     if query.hasPrefix("@") { return try groupPage(String(query.dropFirst()).lowercased(), at: first) }
     if let command = table[query] { return page(command) }
-    if table.program == .etch, ["serve", "manual"].contains(query) {
+    if hasManual, ["serve", "manual"].contains(query) {  // These two commands are not in the table.
       let usage = UsagePage.synopsis.filter { line, _ in line.hasPrefix("etch \(query)") }
       return layout.list(usage) + "\n" + (related(HelpSearch(table: table).answers(for: query)) ?? "")
     }
-    let finding = table.program == .etch ? FindingEntry.named(query)?.text(in: layout) : nil
+    let finding = hasManual ? FindingEntry.named(query)?.text(in: layout) : nil
     // A hyphenated code can only mean the finding. A code such as `quota` is also searched for as an ordinary word.
     if let finding, query.contains("-") { return finding }
     let flags = FlagIndex(table: table, layout: layout, serveFlags: serveFlags)
@@ -36,7 +38,7 @@ package struct HelpPage {
     }
     let family = table.family(first.text)
     if words.count == 1, !family.isEmpty { return definition(of: query) + list(family) }
-    if table.program == .etch, let section = KnownError.found(in: query)?.section { return self.text(of: section) }
+    if hasManual, let section = KnownError.found(in: query)?.section { return self.text(of: section) }
 
     let answers = HelpSearch(table: table).answers(for: query)
     // `help snapshot backup` is a search, but `help snapshot svae` is a typo.
@@ -50,9 +52,7 @@ package struct HelpPage {
       throw error
     }
     var section: ManualPage?
-    if table.program == .etch {
-      section = ManualPage.section(titled: query) ?? answers.first?.section(about: SearchText(query))
-    }
+    if hasManual { section = ManualPage.section(titled: query) ?? answers.first?.section(about: SearchText(query)) }
     var parts = [finding, section.map(text(of:)), relatedFlags, related(answers)].compactMap(\.self)
     if section == nil, let advice = sectionAdvice(among: answers, for: SearchText(query)) { parts.append(advice) }
     return definition(of: query) + parts.joined(separator: "\n")
@@ -72,7 +72,7 @@ package struct HelpPage {
   }
 
   func overview() -> String {
-    let groups = Command.Group.allCases.map(section).filter { !$0.isEmpty }
+    let groups = Command.Group.allCases.map(titledList).filter { !$0.isEmpty }
     let manual = "Manual\n" + layout.list(ManualPage.all.map { ($0.name, $0.summary) })
     let footer = layout.paragraph(
       """
@@ -92,10 +92,10 @@ package struct HelpPage {
       throw .badArguments("unknown command group \(word.shown)", remedy: "use one of \(names)", at: word)
     }
     let pages = group.manualPages.map { "`help \($0)`" }.joined(separator: " and ")
-    return section(group) + "\n" + layout.paragraph("For a guide, see \(pages).")
+    return titledList(group) + "\n" + layout.paragraph("For a guide, see \(pages).")
   }
 
-  private func section(_ group: Command.Group) -> String {
+  private func titledList(_ group: Command.Group) -> String {
     let commands = table.commands.filter { $0.group == group }
     return commands.isEmpty ? "" : "\(group.title)\n" + list(commands)
   }
@@ -104,7 +104,7 @@ package struct HelpPage {
 
   /// The glossary's entry followed by an empty line, or nothing if the term has no entry.
   private func definition(of term: String) -> String {
-    guard table.program == .etch, let entry = GlossaryEntry.defining(SearchText(term)) else { return "" }
+    guard hasManual, let entry = GlossaryEntry.defining(SearchText(term)) else { return "" }
     return "\(entry.title)\n\(layout.paragraph(entry.definition, after: "  "))\n"
   }
 

@@ -62,7 +62,7 @@ struct HelpSearch {
     "changes", "benchmarks", "results", GlossaryEntry.pageName, KnownError.pageName, FindingEntry.pageName,
   ]
 
-  /// Dropped from a query, in this order, as long as other words remain.
+  /// "keys" and "many" are too vague to search for, so they are dropped, in that order, while other words remain.
   private static let vagueWords = SearchText("keys many")
   private static let topics = (HelpTopics.all + HelpTopics.searchOnly).map { (SearchText($0.words), $0.names) }
 
@@ -102,12 +102,14 @@ struct HelpSearch {
         relevance *= Self.decay
       }
     }
-    // The words of a known phrase lose their separate meanings: `certificate expiry` is not about leases.
-    if query.stems.count == 1 || GlossaryEntry.defining(query) == nil {
+    // Skip the topics of a known phrase's single words: `certificate expiry` is not about the expiry of leases.
+    let isKnownPhrase = query.stems.count != 1 && GlossaryEntry.defining(query) != nil
+    if !isKnownPhrase {
       for (words, names) in Self.topics where words.contains(typed) {
         recommend(names, startingAt: Self.topicRelevance)
       }
     }
+    // A glossary term counts if the query has all of its words, and is weighted by how much of the query it covers.
     for entry in GlossaryEntry.all {
       for name in entry.names where name.contains(typed) && name.share(foundIn: query) == 1 {
         recommend(entry.references, startingAt: Self.definitionRelevance * query.share(foundIn: name))
@@ -131,8 +133,8 @@ struct HelpSearch {
     var score = 0.0
     var matchCount = 0
     for term in terms {
-      let own = document.relevance(of: term.stem, in: query) * (isSecondary ? Self.secondaryFactor : 1)
-      let relevance = max(own, term.recommendations[document.name] ?? 0) + own * Self.tieBreaker
+      let textRelevance = document.relevance(of: term.stem, in: query) * (isSecondary ? Self.secondaryFactor : 1)
+      let relevance = max(textRelevance, term.recommendations[document.name] ?? 0) + textRelevance * Self.tieBreaker
       if relevance > 0 { matchCount += 1 }
       score += term.rarity * relevance
     }

@@ -3,8 +3,6 @@ import ShellOutput
 
 extension ManualPage {
   /// The page for a terminal: headings at the margin, text indented and filled, transcripts and tables as they stand.
-  ///
-  /// - Parameter width: the columns that a line may take.
   package func text(width: Int, style: TerminalStyle) -> String {
     var parts: [String] = []
     var isInList = false
@@ -43,12 +41,13 @@ extension ManualPage {
 
   /// Columns as wide as their widest cell. The last one takes the rest of the line and is wrapped. Backticks are
   /// removed, because the columns already set commands apart.
-  private func lines(of rows: [[String]], width: Int) -> [String] {
-    let cells = rows.map { row in row.map { plain($0).replacing("`", with: "") } }
-    let rows = cells.filter { row in row.contains { !$0.isEmpty } }
-    let widths = (0..<(rows[0].count - 1)).map { column in rows.reduce(0) { max($0, $1[column].columnCount) } + 2 }
+  private func lines(of table: [[String]], width: Int) -> [String] {
+    let allRows = table.map { row in row.map { plain($0).replacing("`", with: "") } }
+    let rows = allRows.filter { !$0.allSatisfy(\.isEmpty) }  // Drops a blank header row.
+    func widestCell(in column: Int) -> Int { rows.map { $0[column].columnCount }.max() ?? 0 }
+    let widths = rows[0].indices.dropLast().map { widestCell(in: $0) + 2 }
     let indent = widths.reduce(0, +)
-    guard width - indent >= Self.narrowestColumn else { return Self.stacked(cells, width: width) }
+    guard width - indent >= Self.narrowestColumn else { return Self.stacked(allRows, width: width) }
     return rows.flatMap { row in
       let left = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.columnCount) }.joined()
       return wrapped(row[row.count - 1], at: width - indent).enumerated().map { index, line in

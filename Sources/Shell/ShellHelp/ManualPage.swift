@@ -32,7 +32,7 @@ package struct ManualPage: Sendable {
   /// All pages, in the manual's order.
   package static let all: [ManualPage] = {
     var pages: [ManualPage] = []
-    var file = manualPageFiles()!
+    var file = manualPageFiles()!  // A C array that ends with a null name.
     while let name = file.pointee.name {
       pages.append(ManualPage(name: String(cString: name), markdown: String(cString: file.pointee.markdown)))
       file += 1
@@ -73,7 +73,7 @@ package struct ManualPage: Sendable {
     return nil
   }
 
-  /// The section whose heading matches the query best and has all of its words, with its subsections.
+  /// The section with the shortest heading that has all words of the query, including its subsections.
   func section(matching query: SearchText) -> ManualPage? {
     let lines = markdown.split(separator: "\n", omittingEmptySubsequences: false)
     let headings = lines.indices.filter { lines[$0].hasPrefix("##") }

@@ -1,4 +1,4 @@
-/// A part of a Markdown text: as much of Markdown as the manual uses.
+/// A block of Markdown. Only the syntax that the manual uses is supported.
 enum MarkdownBlock: Equatable, Sendable {
   case heading(level: Int, String)
   /// A paragraph or an item of a list, its lines joined. An item has its marker: `-` or `1.`.
@@ -58,6 +58,6 @@ enum MarkdownBlock: Equatable, Sendable {
   private static func cells(in row: Substring) -> [String] {
     row.replacing("\\|", with: "\u{0}").split(separator: "|", omittingEmptySubsequences: false).dropFirst().dropLast()
       .map { $0.replacing("\u{0}", with: "|").trimmingPrefix(" ") }
-      .map { cell in String(cell.reversed().drop { $0 == " " }.reversed()) }
+      .map { cell in String(cell.reversed().drop { $0 == " " }.reversed()) }  // Trims trailing spaces.
   }
 }

@@ -38,14 +38,14 @@ package final class InputFile: Sendable {
   }
 
   deinit {
-    if isOwned, !state.withLock({ $0.hasStarted }) { close(descriptor) }
+    if isOwned, !state.withLock({ $0.hasStarted }) { close(descriptor) }  // Once started, the thread closes it.
   }
 
   /// Returns the next bytes, in pieces of any size; nil at the end.
   ///
   /// - Parameter beforeWaiting: called if nothing has been read ahead.
   package func next(beforeWaiting: () -> Void) async throws(ShellError) -> [UInt8]? {
-    if isOwned { try await waitForWriter() }
+    if isOwned { try await waitForWriter() }  // It may be a named pipe that was opened with `openFlags`.
     while true {
       let (piece, isDone, failure) = take()
       if let failure { throw failure }
@@ -101,7 +101,7 @@ package final class InputFile: Sendable {
     state.withLock { state in
       guard state.isAtEnd else { return }
       state = State()
-      room.signal()
+      room.signal()  // Returns the slot that the end-of-file read used.
     }
   }
 
@@ -112,6 +112,7 @@ package final class InputFile: Sendable {
     for _ in discarded { room.signal() }
   }
 
+  /// Removes the oldest buffered piece, if any. The first call starts the reader thread.
   private func take() -> (piece: [UInt8]?, isDone: Bool, failure: ShellError?) {
     state.withLock { state in
       if !state.hasStarted {
@@ -139,12 +140,12 @@ package final class InputFile: Sendable {
       room.wait()
       var failure: ShellError?
       let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceSize) { buffer, count in
-        var got = 0
-        repeat { got = read(descriptor, buffer.baseAddress!, buffer.count) } while got < 0 && waitToRetry()
-        if got < 0 {
+        var length = 0
+        repeat { length = read(descriptor, buffer.baseAddress!, buffer.count) } while length < 0 && waitToRetry()
+        if length < 0 {
           failure = ShellError("cannot read \(name): \(String(cString: strerror(errno)))", status: ExitStatus.io)
         }
-        count = max(0, got)
+        count = max(0, length)
       }
       let waiter = state.withLock { state in
         if piece.isEmpty {
@@ -153,8 +154,7 @@ package final class InputFile: Sendable {
         } else {
           state.pieces.append(piece)
         }
-        defer { state.waiter = nil }
-        return state.waiter
+        return state.waiter.take()
       }
       waiter?.resume()
       if piece.isEmpty {

@@ -42,10 +42,7 @@ package final class PeekedFile: Sendable {
 
   /// Returns the next bytes, in pieces of any size; nil at the end.
   package func next() async throws(ShellError) -> [UInt8]? {
-    let head = peeked.withLock { bytes in
-      defer { bytes = [] }
-      return bytes
-    }
+    let head = peeked.withLock { exchange(&$0, with: []) }
     return head.isEmpty ? try await read() : head
   }
 

@@ -3,7 +3,6 @@ import ShellLanguage
 import Synchronization
 
 extension ScriptReader {
-  /// Opens a script file.
   package static func file(_ path: String) throws(ShellError) -> ScriptReader {
     let descriptor = try openForReading(path)
     return ScriptReader(name: path, file: InputFile(descriptor: descriptor, name: path, isOwned: true)) {}

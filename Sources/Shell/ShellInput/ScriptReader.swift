@@ -11,7 +11,7 @@ package final class ScriptReader: LineInput {
     /// How far `input` has been searched for a newline. This avoids rescanning a very long line after each read.
     var searchedEnd = 0
     var isAtEnd = false
-    var file: TextFileReader
+    var decoder: TextFileReader
     var lineNumber = 0
     var endsWithoutNewline = false
   }
@@ -45,12 +45,10 @@ package final class ScriptReader: LineInput {
     self.isTyped = isTyped
     self.size = size
     self.more = more
-    state = Mutex(State(tokenizer: Tokenizer(isTyped: isTyped), file: TextFileReader(isFile: size != nil)))
+    state = Mutex(State(tokenizer: Tokenizer(isTyped: isTyped), decoder: TextFileReader(isFile: size != nil)))
   }
 
-  /// A script in memory.
-  ///
-  /// - Parameter line: the number of its first line in error messages.
+  /// Reads a script from memory. `line` is the number of its first line in error messages.
   package convenience init(name: String, text: [UInt8], line: Int = 1, isTyped: Bool = false) {
     let text = Mutex<[UInt8]?>(text)
     self.init(name: name, isTyped: isTyped) { _ in
@@ -85,7 +83,8 @@ package final class ScriptReader: LineInput {
 
   /// Reads more input until a statement is complete. Returns nil instead of waiting for the writer of a pipe.
   package func statementFromArrivedInput() async throws -> Statement? {
-    while !state.withLock({ $0.isAtEnd || $0.tokenizer.isLost }), size != nil || hasArrived() {
+    let isRegularFile = size != nil
+    while !state.withLock({ $0.isAtEnd || $0.tokenizer.isLost }), isRegularFile || hasArrived() {
       try await fill()
       if let statement = try bufferedStatement() { return statement }
     }
@@ -93,7 +92,7 @@ package final class ScriptReader: LineInput {
   }
 
   private static func step(_ state: inout State) throws(ShellError) -> (statement: Statement?, isDone: Bool) {
-    if state.tokenizer.isLost { return (nil, true) }
+    if state.tokenizer.isLost { return (nil, true) }  // It could not recover from an error.
     var position = state.position
     defer { state.position = position }
     let result = state.input.withUnsafeBufferPointer { buffer -> Result<Statement?, ShellError> in
@@ -114,11 +113,11 @@ package final class ScriptReader: LineInput {
     }
     state.withLock { state in
       guard let piece else {
-        state.file.finish()
+        state.decoder.finish()
         state.isAtEnd = true
         return
       }
-      let text = state.file.read(piece)
+      let text = state.decoder.read(piece)
       state.searchedEnd = max(0, state.searchedEnd - state.position)
       if state.position == state.input.count {
         state.input = text
@@ -157,7 +156,7 @@ package final class ScriptReader: LineInput {
   package var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
 
   /// The first line of a file that is not in UTF-8; nil if none has been read.
-  package var firstNonUTF8Line: Int? { state.withLock { $0.file.firstNonUTF8Line } }
+  package var firstNonUTF8Line: Int? { state.withLock { $0.decoder.firstNonUTF8Line } }
 
   /// True if the buffer has unconsumed bytes.
   package var hasMore: Bool { state.withLock { $0.position < $0.input.count } }
@@ -186,21 +185,24 @@ package final class ScriptReader: LineInput {
   /// Looks ahead for the first line that meets a condition, and returns its first words; nil if there is none.
   package func peekWords(where isWanted: ([String]) -> Bool) async throws -> [String]? {
     // Enough for the name of a command, and the beginning of the next word.
-    let length = 256
+    let headLength = 256
     var offset = 0
     while true {
-      let (head, end, isAtEnd) = state.withLock { state in
+      let (head, newlineOffset, isAtEnd) = state.withLock { state in
         let rest = state.input[(state.position + offset)...]
         let end = rest.firstIndex(of: UInt8(ascii: "\n"))
         let line = rest[..<(end ?? rest.endIndex)]
-        return (Array(line.prefix(length)), end.map { $0 - state.position }, state.isAtEnd)
+        return (Array(line.prefix(headLength)), end.map { $0 - state.position }, state.isAtEnd)
       }
-      if end == nil, head.isEmpty, isAtEnd { return nil }
-      if end != nil || isAtEnd || head.count == length {
+      let isLastLine = newlineOffset == nil && isAtEnd
+      if isLastLine, head.isEmpty { return nil }
+      let isHeadComplete = newlineOffset != nil || isLastLine || head.count == headLength
+      if isHeadComplete {
         let words = head.split(whereSeparator: RequestLine.isBlank).map { String(decoding: $0, as: UTF8.self) }
         if isWanted(words) { return words }
       }
-      if let end { offset = end + 1 } else if isAtEnd { return nil } else { try await fill() }
+      if isLastLine { return nil }
+      if let newlineOffset { offset = newlineOffset + 1 } else { try await fill() }
     }
   }
 

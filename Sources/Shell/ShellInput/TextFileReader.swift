@@ -11,7 +11,7 @@ package struct TextFileReader {
   /// The first line that is not UTF-8, counted from 1. Its bytes are left as they are.
   package private(set) var firstNonUTF8Line: Int?
 
-  private var isFirst = true
+  private var isFirstPiece = true
   private var utf16Reader: UTF16Reader?
   private var hasCRLineEndings = false
   /// The number of the next line to check, and the part of it that has been read.
@@ -25,23 +25,26 @@ package struct TextFileReader {
 
   package mutating func read(_ piece: [UInt8]) -> [UInt8] {
     var text = piece
-    if isFirst {
+    if isFirstPiece {
       if text.starts(with: [0xEF, 0xBB, 0xBF]) { text.removeFirst(3) }
       utf16Reader = UTF16Reader(head: text)
       if utf16Reader != nil { text.removeFirst(2) }
     }
     if let converted = utf16Reader?.read(text) { text = converted }
-    if isFirst, text.first == UInt8(ascii: "#"), !text.dropLast().contains(Self.newline) {
-      // Detect CR line endings here even for a pipe, because the whole text would otherwise be read as one comment.
-      hasCRLineEndings = text.dropLast(2).contains(Self.carriageReturn)
-    } else if isFirst, isFile, !text.contains(Self.newline) {
-      // A single CR in the middle of the text is more likely to be part of a value.
-      hasCRLineEndings = text.last == Self.carriageReturn || text.count { $0 == Self.carriageReturn } > 1
-    }
-    isFirst = false
+    if isFirstPiece { hasCRLineEndings = usesCRLineEndings(text) }
+    isFirstPiece = false
     if hasCRLineEndings { text = text.map { $0 == Self.carriageReturn ? Self.newline : $0 } }
     if isFile { check(text) }
     return text
+  }
+
+  private func usesCRLineEndings(_ text: [UInt8]) -> Bool {
+    // If all of the text would be skipped as one comment, any CR before a final CRLF is enough, even in a pipe.
+    let isOneComment = text.first == UInt8(ascii: "#") && !text.dropLast().contains(Self.newline)
+    if isOneComment { return text.dropLast(2).contains(Self.carriageReturn) }
+    guard isFile, !text.contains(Self.newline) else { return false }
+    // Ignore a single CR in the middle of the text, which is more likely to be part of a value.
+    return text.last == Self.carriageReturn || text.count { $0 == Self.carriageReturn } > 1
   }
 
   /// Validates the complete lines as UTF-8. A partial line is deferred, as a character may continue in the next piece.

@@ -33,8 +33,8 @@ public struct BashText {
         if rest.starts(with: "\r\n".utf8) { rest.removeFirst() }
         guard let next = rest.popFirst() else { continue }
         escaped.insert(next)
-        if next == UInt8(ascii: "\n") { continue }
-      case UInt8(ascii: "'") where !isQuoted: rest = rest.drop { $0 != byte }.dropFirst()
+        if next == UInt8(ascii: "\n") { continue }  // A line continuation leaves no placeholder.
+      case UInt8(ascii: "'") where !isQuoted: rest = rest.drop { $0 != UInt8(ascii: "'") }.dropFirst()
       case UInt8(ascii: "\"") where !isHereDocument: isQuoted.toggle()
       case UInt8(ascii: "`"):
         skip(past: "`")
@@ -47,21 +47,21 @@ public struct BashText {
         continue
       }
       if isExpansion { expansions.append(String(decoding: text[start..<rest.startIndex], as: UTF8.self)) }
-      unquoted.append(UInt8(ascii: "\""))
+      unquoted.append(UInt8(ascii: "\""))  // The placeholder for the quote, escape or expansion.
     }
   }
 
   /// True if Bash treats the `$` that was just read as an ordinary character.
   private var isDollarLiteral: Bool {
     guard let next = rest.first else { return true }
-    if "'\"".utf8.contains(next) { return isQuoted }
-    if rest.starts(with: "\\\n".utf8) { return false }
+    if "'\"".utf8.contains(next) { return isQuoted }  // $'…' and $"…" are special only outside quotes.
+    if rest.starts(with: "\\\n".utf8) { return false }  // A name may follow on the continued line.
     return next >= 0x80 || " \t\r\n/.,:;=+%^~)]}|&<>\\".utf8.contains(next)
   }
 
   private mutating func readVariable() -> Bool {
     guard let (name, end) = Word.variableName(in: rest) else { return false }
-    // Bash joins continued lines before it looks for the end of a name.
+    // Reject a name that continues after a backslash and a newline, because `name` is only its first part.
     let isContinued = rest.first != UInt8(ascii: "{") && rest[end...].starts(with: "\\\n".utf8)
     if isContinued, let next = rest[end...].dropFirst(2).first, Word.isNameCharacter(next) { return false }
     variables.append((name, isQuoted))
@@ -105,6 +105,6 @@ public struct BashText {
 }
 
 extension Word {
-  /// The word as it was typed. A word that etch has made counts as properly quoted.
+  /// The word as it was typed. A generated word has no source, so `''` stands in for it unless it is bare.
   fileprivate var source: [UInt8] { quotedSource ?? (origin == .bare ? bytes : Array("''".utf8)) }
 }

@@ -13,7 +13,7 @@ struct JSONExtent {
   private var beginning: [UInt8] = []
   /// The bytes read so far of a possible `true`, `false` or `null` that begins the second line.
   private(set) var literal: [UInt8] = []
-  /// True if there is more than spaces after the first line.
+  /// True once the second line has been accepted as part of the JSON.
   private(set) var spansLines = false
 
   init(endsWithLine: Bool = false) { self.endsWithLine = endsWithLine }
@@ -27,16 +27,17 @@ struct JSONExtent {
   /// Returns true if `byte` can be the next byte of the JSON text.
   func continues(with byte: UInt8) -> Bool {
     if byte == 0 { return false }
-    if !literal.isEmpty {
-      if Self.literals.contains(literal) { return Self.isBlank(byte) || ",]}".utf8.contains(byte) }
-      return Self.literals.contains { $0.starts(with: literal + [byte]) }
-    }
-    if byte == UInt8(ascii: "\n") { return !endsWithLine && !nesting.isInString && mayBeginValue }
-    let beginsSecondLine = isAtLineStart && !spansLines
-    return !beginsSecondLine || Self.isBlank(byte) || Self.beginsValue(byte) || Self.beginsLiteral(byte)
+    if hasCompleteLiteral { return Self.isBlank(byte) || ",]}".utf8.contains(byte) }
+    if !literal.isEmpty { return Self.literals.contains { $0.starts(with: literal + [byte]) } }
+    if byte == UInt8(ascii: "\n") { return !endsWithLine && !nesting.isInString && beginsLikeJSON }
+    guard isAtStartOfSecondLine else { return true }
+    return Self.isBlank(byte) || Self.beginsValue(byte) || Self.beginsLiteral(byte)
   }
 
-  private var mayBeginValue: Bool {
+  private var isAtStartOfSecondLine: Bool { isAtLineStart && !spansLines }
+  private var hasCompleteLiteral: Bool { !literal.isEmpty && Self.literals.contains(literal) }
+
+  private var beginsLikeJSON: Bool {
     guard let first = beginning.first else { return true }
     return Self.beginsValue(first) || Self.literals.contains { beginning.starts(with: $0) }
   }
@@ -50,18 +51,17 @@ struct JSONExtent {
   /// Reads the next byte, beginning with the first bracket. Returns true if it closes that bracket.
   mutating func closes(with byte: UInt8) -> Bool {
     let isBlank = Self.isBlank(byte)
-    if !literal.isEmpty, !Self.literals.contains(literal) {
+    if !literal.isEmpty, !hasCompleteLiteral {
       literal.append(byte)
-    } else if isAtLineStart, !spansLines, Self.beginsLiteral(byte) {
-      literal = [byte]
-    } else if !literal.isEmpty || (isAtLineStart && !isBlank) {
+    } else if isAtStartOfSecondLine, Self.beginsLiteral(byte) {
+      literal = [byte]  // Undecided until the word ends: it may be `true`, or a command such as `txn`.
+    } else if hasCompleteLiteral || (isAtLineStart && !isBlank) {
       spansLines = true
       literal = []
     }
     if !isBlank { isAtLineStart = false } else if byte == UInt8(ascii: "\n") { isAtLineStart = true }
-    if nesting.depth > 0, beginning.count < Self.longestLiteralLength, !isBlank || !beginning.isEmpty {
-      beginning.append(byte)
-    }
+    let isLeadingBlank = isBlank && beginning.isEmpty
+    if nesting.depth > 0, beginning.count < Self.longestLiteralLength, !isLeadingBlank { beginning.append(byte) }
     nesting.add(byte)
     return nesting.depth == 0
   }

@@ -11,7 +11,7 @@ extension Quoting {
     if name.isEmpty || (isKey && name.last == slash) { return quoted(name, always: true) }
     guard let text = String(validating: name, as: UTF8.self), isPrintable(text), Typography.lookalike(in: name) == nil
     else {
-      let isDirectory = name.last == slash
+      let isDirectory = name.last == slash  // Its slash stays outside the quotes, or it would name a single key.
       return isDirectory ? quoted(name.dropLast(), always: true) + "/" : quoted(name, always: true)
     }
     var escaped: [UInt8] = []

@@ -49,14 +49,14 @@ public enum Quoting {
   /// The word for an error message: unprintable characters escaped, cut after 64 characters.
   public static func shown(_ bytes: [UInt8]) -> String {
     let limit = 64
-    let head = bytes.prefix(limit * 4)
     var text = ""
     var shownCount = 0
     if String(validating: bytes, as: UTF8.self) != nil {
-      let start = String(String.UnicodeScalarView(String(decoding: head, as: UTF8.self).unicodeScalars.prefix(limit)))
-      let isPrintable = isPrintable(start)
+      let head = String(decoding: bytes.prefix(limit * 4), as: UTF8.self)  // A scalar takes up to four bytes.
+      let start = String(String.UnicodeScalarView(head.unicodeScalars.prefix(limit)))
+      let isPrintableAsWhole = isPrintable(start)  // Unlike the test of each scalar, this allows joiners in emoji.
       for scalar in start.unicodeScalars {
-        text += isPrintable || scalar.isPrintable ? String(scalar) : escaped(String(scalar).utf8)
+        text += isPrintableAsWhole || scalar.isPrintable ? String(scalar) : escaped(String(scalar).utf8)
       }
       shownCount = start.utf8.count
     } else {
@@ -75,8 +75,6 @@ public enum Quoting {
   }
 
   /// True if nothing in the text is invisible, or would disturb a terminal. Emoji may be joined, as in 👩‍🚀.
-  ///
-  /// - Parameter keepsLines: counts newlines and tabs as printable.
   public static func isPrintable(_ text: String, keepsLines: Bool = false) -> Bool {
     func isPlain(_ scalar: Unicode.Scalar) -> Bool {
       scalar.isPrintable || (keepsLines && (scalar == "\n" || scalar == "\t"))

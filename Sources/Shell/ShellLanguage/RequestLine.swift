@@ -12,13 +12,6 @@ public struct RequestLine {
       while position < bytes.count, Self.isBlank(bytes[position]) { position += 1 }
       guard position < bytes.count else { return words }
       let column = position + 1
-      defer {
-        // Once the word is appended below, mark it as a template if it may contain variables.
-        let typed = bytes[(column - 1)..<position]
-        if typed.first != UInt8(ascii: "'"), typed.contains(UInt8(ascii: "$")) {
-          words[words.count - 1].template = .text
-        }
-      }
       switch bytes[position] {
       case UInt8(ascii: "\""):
         let (value, end) = try GoString.parse(bytes, from: position)
@@ -39,6 +32,9 @@ public struct RequestLine {
         words.append(Word(Array(bytes[position..<end]), column: column))
         position = end
       }
+      let source = bytes[(column - 1)..<position]
+      let mayHaveVariables = source.first != UInt8(ascii: "'") && source.contains(UInt8(ascii: "$"))
+      if mayHaveVariables { words[words.count - 1].template = .text }
     }
   }
 

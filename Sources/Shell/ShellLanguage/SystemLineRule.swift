@@ -7,7 +7,7 @@ public struct SystemLineRule: Sendable {
     case text
     /// The rest of the line is for the system shell.
     case systemLine
-    /// Like `systemLine`, except that in `! WORD`, with a space and one argument, the words are split as usual.
+    /// Like `systemLine`, except that in `! WORD` (a space and exactly one argument), both are ordinary words.
     case systemLineIfAttached
   }
 

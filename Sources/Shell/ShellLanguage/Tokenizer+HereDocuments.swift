@@ -30,7 +30,7 @@ extension Tokenizer {
       if withoutReturn.count < text.count { words[document.index].bytes.replace("\r\n".utf8, with: "\n".utf8) }
       if !words[document.index].bytes.contains(UInt8(ascii: "$")) { words[document.index].template = nil }
     } else {
-      if text.trimmed.elementsEqual(document.delimiter) { paddedDelimiterLine = number }
+      if text.trimmed.elementsEqual(document.delimiter) { paddedDelimiterLine = number }  // For error messages.
       words[document.index].bytes += text
       words[document.index].bytes.append(UInt8(ascii: "\n"))
     }

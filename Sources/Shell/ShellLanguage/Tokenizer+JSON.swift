@@ -9,7 +9,7 @@ extension Tokenizer {
     template = Word.Template(json: possibleJSON).map { ($0, possibleJSON.count) }
     verbatim = possibleJSON
     possibleJSON = []
-    bareCount = 0
+    bareCount = 0  // No unquoted bytes precede it.
     endQuote()
   }
 
@@ -26,14 +26,14 @@ extension Tokenizer {
 
   /// Discards invalid multi-line JSON, so that its lines don't run as commands, and returns the error to report.
   mutating func refuseJSON(isClosed: Bool) -> ShellError {
-    let place = Word([], line: wordStart.line, column: wordStart.column)
+    let location = Word([], line: wordStart.line, column: wordStart.column)
     countLines(of: possibleJSON)
     reset()
-    mode = isClosed ? .skip : .gap
+    mode = isClosed ? .skip : .gap  // After a closing bracket, discard the rest of the line too.
     return .badArguments(
       isClosed ? "the multi-line value is not valid JSON" : "the opening bracket is never closed",
       remedy: "to store the value exactly as typed, enclose it in single quotes or use a here-document (<<EOF)",
-      at: place)
+      at: location)
   }
 
   /// Tokenizes the buffered text again as ordinary words, after it has turned out not to be JSON.
@@ -51,7 +51,7 @@ extension Tokenizer {
     }
     var position = 0
     return try text.withUnsafeBufferPointer { buffer throws(ShellError) in
-      // Consume the rest. After a line break, the buffer holds at most the start of a command, so no statement is lost.
+      // Also tokenize the text after the first statement. It is at most the start of a command, so it has no result.
       defer { while position < buffer.count { _ = try? next(buffer, &position) } }
       return try next(buffer, &position)
     }

@@ -2,7 +2,7 @@
 ///
 ///     typed              a'b c'd
 ///     current            ab cd
-///     bareCount          1           the bytes before the first quote
+///     bareCount          1           the bytes before the first quote; nil until there is a quote
 ///     countAtQuoteEnd    4           the bytes up to the end of the last one
 extension Tokenizer {
   /// True if the byte never needs escaping. A backslash before it, as in `C:\temp`, was probably meant literally.
@@ -20,29 +20,28 @@ extension Tokenizer {
   /// True if a quote at this position is probably part of the value, as in `{port:"x"}` or `a["b"]`, rather than shell
   /// quoting, as in `--key="a b"`.
   var isInData: Bool {
-    guard let first = current.first, let last = current.last, !current.starts(with: Array("<<".utf8)) else {
-      return false
-    }
+    guard let first = current.first, let last = current.last else { return false }
+    if current.starts(with: Array("<<".utf8)) { return false }  // A here-document, as in `<<'EOF'`.
     let beginsBare = bareCount != 0
     let endsBare = bareCount == nil || current.count > countAtQuoteEnd
-    let beginsLikeData = JSONExtent.begins(with: first) || first == UInt8(ascii: "<")
+    let beginsLikeData = JSONExtent.begins(with: first) || first == UInt8(ascii: "<")  // JSON or XML.
     let followsBracket = JSONExtent.begins(with: last)
     return (beginsBare && beginsLikeData) || (endsBare && followsBracket)
   }
 
   mutating func openQuote(_ mode: Mode, _ column: Int) {
     switch mode {
-    case .single, .double: if isInData { losesCharacters = true }
+    case .single, .double: if isInData { losesCharacters = true }  // Removing these quotes alters the data.
     default: break
     }
     endBareRange()
     if bareCount == nil {
       bareCount = current.count
       verbatim = current
-      if case .ansi = mode { verbatim.append(UInt8(ascii: "$")) }
+      if case .ansi = mode { verbatim.append(UInt8(ascii: "$")) }  // The `$` of `$'…'` is not in `current`.
     }
     quoteStart = (line, column)
-    variables.end(at: current.count)
+    variables.end(at: current.count)  // Start a new part, because a variable's name cannot continue across a quote.
     variables.begin(at: current.count)
     self.mode = mode
   }
@@ -110,11 +109,11 @@ extension Tokenizer {
       let value = UInt32(byte - UInt8(ascii: "0"))
       mode = .ansiNumber(radix: 8, value: value, digits: 1, limit: 3, isScalar: false)
     default:
-      let place = Word([], line: line, column: column - 1)
+      let location = Word([], line: line, column: column - 1)
       abandon()
       throw .badArguments(
         "\\\(Quoting.shown([byte])) is not a valid escape sequence in $'…'",
-        remedy: "for a literal backslash, write \\\\", at: place)
+        remedy: "for a literal backslash, write \\\\", at: location)
     }
   }
 
@@ -130,9 +129,9 @@ extension Tokenizer {
     }
     mode = .ansi
     guard digits > 0, let bytes = Self.bytes(of: value, isScalar: isScalar) else {
-      let place = Word([], line: line, column: column - digits)
+      let location = Word([], line: line, column: column - digits)
       abandon()
-      throw .badArguments("a numeric escape sequence in $'…' has no digits or is out of range", at: place)
+      throw .badArguments("a numeric escape sequence in $'…' has no digits or is out of range", at: location)
     }
     current += bytes
   }

@@ -74,7 +74,7 @@ public struct Tokenizer {
   var isRereading = false
   /// The kind and length of the JSON that begins the current word, if that JSON contains a `$`.
   var template: (kind: Word.Template, count: Int)?
-  private var tail: Statement.Tail?
+  private var tail: Statement.Tail?  // The part of the statement from its first pipe or redirection on.
   /// True if the tail begins in text that is being read a second time.
   var tailIsReread = false
   /// The length of the tail's text at the end of the last word.
@@ -86,7 +86,7 @@ public struct Tokenizer {
   /// True between a `#` after words and the next byte, which may come in a later piece of input.
   private var isCommentNew = false
   private var statementLine = 1
-  private var size = 0
+  private var size = 0  // Of the current statement, in bytes.
 
   var hereDocuments: [(index: Int, delimiter: [UInt8], stripsTabs: Bool)] = []
   var hereLine: [UInt8] = []
@@ -167,19 +167,17 @@ public struct Tokenizer {
     let begin = position
     defer { size += position - begin }
     if size > Self.statementLimit {
-      let place = Word([], line: words.first?.line ?? line)
+      let location = Word([], line: words.first?.line ?? line)
       abandon()
       isLost = true
-      throw .badArguments("a statement cannot be longer than \(Self.statementLimit >> 20) MiB", at: place)
+      throw .badArguments("a statement cannot be longer than \(Self.statementLimit >> 20) MiB", at: location)
     }
 
     while position < input.count {
       let start = position
       let isInPossibleJSON = isJSON
-      // A here-document before the operator is the command's value, not a part of the other program's line.
-      let isInTail =
-        tail != nil && tailIsReread == isRereading && !(isHereDocument && hereDocuments[0].index < tail!.index)
-      defer {
+      let isInTail = tail != nil && isReadingTailText
+      defer {  // Keep the source text of whatever this iteration consumes.
         if bareCount != nil, !isInPossibleJSON { verbatim += input[start..<position] }
         if isInTail, !isAfterTrailingOperator { tail?.text += input[start..<position] }
       }
@@ -192,11 +190,12 @@ public struct Tokenizer {
           countLines(of: possibleJSON)
           lineStart = position - 1 - consumedOfLine
         }
-        let place = Word([], line: line, column: position - lineStart)
+        let location = Word([], line: line, column: position - lineStart)
         abandon()
         throw .badArguments(
           "the line contains a NUL byte",
-          remedy: "check that the input is UTF-8 text; to use a NUL byte in a key or value, write $'\\x00'", at: place)
+          remedy: "check that the input is UTF-8 text; to use a NUL byte in a key or value, write $'\\x00'",
+          at: location)
       }
       switch mode {
       case .gap:
@@ -214,6 +213,7 @@ public struct Tokenizer {
           isCommentNew = !words.isEmpty
           mode = .comment
         case _ where spacedSystemLineIndex != nil && continuesSpacedSystemLine(with: byte):
+          // Turn the last two words, such as `!` and `echo`, back into the start of a system line.
           current = [UInt8(ascii: " ")] + words.removeLast().bytes + [UInt8(ascii: " ")]
           let mark = words.removeLast()
           wordStart = (mark.line, mark.column)
@@ -239,7 +239,7 @@ public struct Tokenizer {
           position += 1
         }
         possibleJSON += input[start..<position]
-        let isEnded = isClosed || (position < input.count && input[position] != 0)
+        let isEnded = isClosed || (position < input.count && input[position] != 0)  // NUL is rejected above.
         if isClosed, JSONExtent.isJSON(possibleJSON) || Word.Template(json: possibleJSON) != nil {
           takeJSON()
           lineStart = position - consumedOfLine
@@ -275,7 +275,7 @@ public struct Tokenizer {
         case UInt8(ascii: "'"): openQuote(.single, column)
         case UInt8(ascii: "\""): openQuote(.double, column)
         case UInt8(ascii: "\\"): openQuote(.escape, column)
-        default: mode = .dollar
+        default: mode = .dollar  // `$` is the only other byte that ends a run.
         }
       case .single, .double, .ansi:
         readQuoted(input, &position, &lineStart)
@@ -459,6 +459,15 @@ public struct Tokenizer {
   // MARK: Words and lines
 
   private var isHereDocument: Bool { if case .hereDocument = mode { true } else { false } }
+
+  private var isReadingTailText: Bool {
+    // Text that is tokenized twice must be added to the tail only once.
+    guard let tailIndex = tail?.index, tailIsReread == isRereading else { return false }
+    // A here-document before the operator is the command's value, not a part of the other program's line.
+    return !(isHereDocument && hereDocuments[0].index < tailIndex)
+  }
+
+  /// True directly after a line continuation, which is the only way for a bare word to reach the start of a line.
   private var isCutAfterBackslash: Bool {
     if case .bare = mode { consumedOfLine == 0 } else { isAfterLineContinuation && !words.isEmpty }
   }

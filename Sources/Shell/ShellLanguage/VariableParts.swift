@@ -48,7 +48,7 @@ extension Word {
   ) throws(ShellError) {
     if variableParts.isEmpty { return }
     let references = references
-    if bytes.contains(where: Self.isSymbol) { rememberBareSymbols() }
+    if bytes.contains(where: Self.isSymbol) { rememberBareSymbols() }  // Typed wildcards must stay active.
     var json = keepsJSON && isJSONWithVariables ? JSONFiller() : nil
     var result: [UInt8] = []
     var position = 0
@@ -65,7 +65,7 @@ extension Word {
     if let first = references.first, origin != .hereDocument {
       origin = first.place.lowerBound == 0 ? .variable : .quoted
     }
-    if !references.isEmpty, position == bytes.count { endsBare = false }
+    if !references.isEmpty, position == bytes.count { endsBare = false }  // The word ends with a variable's value.
     bytes = result + bytes[position...]
     variableParts = []
   }
@@ -89,7 +89,7 @@ extension Word {
   /// True if the word is JSON once its variables are replaced. It must contain a `"`, so `[$host]` counts as text.
   var isJSONWithVariables: Bool {
     guard JSONExtent.begins(with: bytes.trimmed.first), bytes.contains(UInt8(ascii: "\"")) else { return false }
-    var sample = bytes
+    var sample = bytes  // Try 0 for each variable, because it is valid both as a JSON value and inside a string.
     for (_, place) in references.reversed() { sample.replaceSubrange(place, with: [UInt8(ascii: "0")]) }
     return JSONExtent.isJSON(sample)
   }

@@ -12,9 +12,9 @@ extension Word {
 
   /// The positions of the active symbols.
   public var activeSymbols: [Int] {
-    guard let bareSymbols else { return isBare ? symbols : [] }
-    // Counted from the end, because a directory may have been put before the typed text.
-    let pairs = zip(symbols.reversed(), bareSymbols.reversed())
+    guard let bareSymbols else { return isBare ? symbolPositions : [] }
+    // `bareSymbols` has one flag per typed symbol. Pair them from the end, because a directory may have been prepended.
+    let pairs = zip(symbolPositions.reversed(), bareSymbols.reversed())
     return pairs.compactMap { position, isUnquoted in isUnquoted ? position : nil }.reversed()
   }
 
@@ -34,30 +34,32 @@ extension Word {
   /// removed or its beginning replaced.
   public mutating func rewrite(to new: [UInt8]) {
     if new.contains(where: Self.isSymbol) { rememberBareSymbols() }
-    if bytes.starts(with: new) {
-      let cutCount = symbols.count { $0 >= new.count }
+    let isEndRemoved = bytes.starts(with: new)
+    if isEndRemoved {
+      let cutCount = symbolPositions.count { $0 >= new.count }
       bareSymbols = bareSymbols.map { Array($0.dropLast(cutCount)) }
     }
-    let shift = bytes.starts(with: new) ? 0 : new.count - bytes.count
+    let shift = isEndRemoved ? 0 : new.count - bytes.count
     valueParts = valueParts.map { ($0.lowerBound + shift..<$0.upperBound + shift).clamped(to: new.indices) }
     bytes = new
   }
 
+  /// Records that the current symbols of a bare word are active, so that symbols inserted later are not.
   mutating func rememberBareSymbols() {
-    if bareSymbols == nil, isBare { bareSymbols = symbols.map { _ in true } }
+    if bareSymbols == nil, isBare { bareSymbols = symbolPositions.map { _ in true } }
   }
 
   /// Records which symbols were typed outside quotes, given the word's unquoted ranges.
   mutating func markBareSymbols(in ranges: [Range<Int>]) {
     guard ranges.contains(where: { bytes[$0].contains(where: Self.isSymbol) }) else { return }
     var rest = ranges[...]
-    bareSymbols = symbols.map { position in
+    bareSymbols = symbolPositions.map { position in
       rest = rest.drop { $0.upperBound <= position }
       return rest.first?.contains(position) == true
     }
   }
 
-  private var symbols: [Int] {
+  private var symbolPositions: [Int] {
     bytes.indices.filter { index in Self.isSymbol(bytes[index]) && !valueParts.contains { $0.contains(index) } }
   }
 }

@@ -4,15 +4,11 @@ extension Word {
   /// Throws if the word probably doesn't mean what its author wanted: it would lose quotes or backslashes, or a word
   /// processor has changed it. Otherwise a wrong value would be stored without notice.
   public func checkTyping() throws(ShellError) {
-    if let verbatim {
+    if let verbatim {  // Set only if the word loses characters.
+      let quoted = Quoting.quoted(verbatim, always: true)
       throw .badArguments(
         "\(Quoting.shown(verbatim)) would lose its quotes or backslashes and become \(shown)",
-        remedy:
-          """
-          to keep the argument as typed, quote it: \
-          `\(Quoting.shown(Array(Quoting.quoted(verbatim, always: true).utf8)))`
-          """,
-        at: self)
+        remedy: "to keep the argument as typed, quote it: `\(Quoting.shown(Array(quoted.utf8)))`", at: self)
     }
     guard origin == .bare, let lookalike = Typography.lookalike(in: bytes) else { return }
     if let plainFlag {

@@ -91,9 +91,7 @@ public struct Word: Sendable, Equatable {
   /// begins with the value of a variable, is never a flag, even if it starts with a dash.
   public enum Origin: Sendable, Equatable { case bare, quoted, hereDocument, variable }
 
-  public init(
-    _ bytes: [UInt8], line: Int = 1, column: Int = 1, origin: Origin = .bare, endsBare: Bool? = nil
-  ) {
+  public init(_ bytes: [UInt8], line: Int = 1, column: Int = 1, origin: Origin = .bare, endsBare: Bool? = nil) {
     self.bytes = bytes
     self.line = line
     self.column = column
@@ -114,12 +112,12 @@ public struct Word: Sendable, Equatable {
   public var shown: String { Quoting.shown(bytes) }
 
   /// True if the word comes from etch's command line, so that the calling shell has already removed its quotes.
+  /// Arguments are marked by this combination of properties, which the tokenizer never produces.
   public var isArgument: Bool { origin == .bare && !endsBare }
 
   /// True if both come from the same typed word, even if one has been expanded since.
   public func hasPosition(of other: Word) -> Bool { line == other.line && column == other.column }
 
-  /// True if the word may be a flag.
   public var looksLikeFlag: Bool {
     bytes.count > 1 && bytes[0] == UInt8(ascii: "-") && (origin == .bare || origin == .quoted)
   }

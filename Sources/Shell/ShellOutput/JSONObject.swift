@@ -4,7 +4,7 @@ import GoText
 /// A JSON object that is written field by field into the output, in the order of the calls.
 struct JSONObject: ~Copyable {
   private var out: ByteWriter
-  private var isOpen = false
+  private var isOpen = false  // Whether the current object's `{` has been written, which happens with its first field.
 
   fileprivate init(into out: consuming ByteWriter) { self.out = out }
 
@@ -19,7 +19,7 @@ struct JSONObject: ~Copyable {
     out.byte(UInt8(ascii: ":"))
   }
 
-  private mutating func nested(_ body: (inout JSONObject) -> Void) {
+  fileprivate mutating func writeObject(_ body: (inout JSONObject) -> Void) {
     let wasOpen = isOpen
     isOpen = false
     body(&self)
@@ -90,30 +90,31 @@ struct JSONObject: ~Copyable {
 
   mutating func object(_ name: String, _ body: (inout JSONObject) -> Void) {
     self.name(name)
-    nested(body)
+    writeObject(body)
   }
 
   mutating func array<Value>(_ name: String, _ values: [Value], _ body: (Value, inout JSONObject) -> Void) {
     self.name(name)
-    objects(values, body)
+    writeObjects(values, body)
   }
 
-  private mutating func objects<Value>(_ values: [Value], _ body: (Value, inout JSONObject) -> Void) {
+  fileprivate mutating func writeObjects<Value>(_ values: [Value], _ body: (Value, inout JSONObject) -> Void) {
     out.text("[")
     for (index, value) in values.enumerated() {
       if index > 0 { out.text(",") }
-      nested { body(value, &$0) }
+      writeObject { body(value, &$0) }
     }
     out.text("]")
   }
 }
 
+// These move the buffer into the `JSONObject` and back, so that appending to it never triggers a copy.
 extension ByteWriter {
   mutating func json(_ body: (inout JSONObject) -> Void) {
     var output = ByteWriter()
     swap(&output, &self)
     var json = JSONObject(into: consume output)
-    json.root(body)
+    json.writeObject(body)
     self = json.close()
   }
 
@@ -121,14 +122,7 @@ extension ByteWriter {
     var output = ByteWriter()
     swap(&output, &self)
     var json = JSONObject(into: consume output)
-    json.root(values, body)
+    json.writeObjects(values, body)
     self = json.close()
-  }
-}
-
-extension JSONObject {
-  fileprivate mutating func root(_ body: (inout JSONObject) -> Void) { nested(body) }
-  fileprivate mutating func root<Value>(_ values: [Value], _ body: (Value, inout JSONObject) -> Void) {
-    objects(values, body)
   }
 }

@@ -37,29 +37,34 @@ package struct LineDifference {
     return shortened(all + old[(old.count - tail)...].map(Line.kept))
   }
 
-  /// The values as `get` lays them out for a person, so that only the changed members differ. Long JSON is laid out
+  /// The values as `get` lays them out for a person, so that only the changed fields differ. Long JSON is laid out
   /// only if both sides are long JSON; otherwise every line would differ.
   ///
   /// - Parameter decodes: false for the values as they are stored.
   package static func comparable(_ old: Data?, _ new: Data?, decodes: Bool) -> (Data?, Data?) {
     guard decodes else { return (old, new) }
-    let values = [old, new].map { (value: $0, object: $0.flatMap(KubernetesObject.init)) }
-    if values.allSatisfy({ $0.object == nil }), let one = old.flatMap(PrettyJSON.layOut),
-      let other = new.flatMap(PrettyJSON.layOut), one != other
+    let oldObject = old.flatMap(KubernetesObject.init)
+    let newObject = new.flatMap(KubernetesObject.init)
+    if oldObject == nil, newObject == nil, let oldJSON = old.flatMap(PrettyJSON.layOut),
+      let newJSON = new.flatMap(PrettyJSON.layOut), oldJSON != newJSON
     {
-      return (Data(one.utf8), Data(other.utf8))
+      return (Data(oldJSON.utf8), Data(newJSON.utf8))
     }
     // Different values must never look equal, so try a more exact form if the first one hides the change.
     for isExact in [false, true] {
-      let texts = values.map { value, object -> Data? in
-        if let object { return Data(object.yaml(showsManagers: isExact).dropLast()) }
-        guard let value, EncryptedValue(value) != nil else { return value }
-        let description = readable(value)
-        return isExact ? Data("\(description)\n".utf8) + value : Data(description.utf8)
-      }
-      if texts[0] != texts[1] || old == new { return (texts[0], texts[1]) }
+      let oldText = decoded(old, object: oldObject, isExact: isExact)
+      let newText = decoded(new, object: newObject, isExact: isExact)
+      if oldText != newText || old == new { return (oldText, newText) }
     }
     return (old, new)
+  }
+
+  /// YAML for a Kubernetes object, or a description of an encrypted value. `isExact` adds managed fields or ciphertext.
+  private static func decoded(_ value: Data?, object: KubernetesObject?, isExact: Bool) -> Data? {
+    if let object { return Data(object.yaml(showsManagers: isExact).dropLast()) }  // Without the final newline.
+    guard let value, EncryptedValue(value) != nil else { return value }
+    let description = readable(value)
+    return isExact ? Data("\(description)\n".utf8) + value : Data(description.utf8)
   }
 
   private static func split(_ text: Data?) -> [Data] {
@@ -70,10 +75,9 @@ package struct LineDifference {
   }
 
   private static func merged(_ old: [Data], _ new: [Data]) -> [Line] {
-    let difference = new.difference(from: old)
     var removed = Set<Int>()
     var added = Set<Int>()
-    for change in difference {
+    for change in new.difference(from: old) {
       switch change {
       case .remove(let offset, _, _): removed.insert(offset)
       case .insert(let offset, _, _): added.insert(offset)

@@ -29,7 +29,7 @@ public struct UnsupportedFormat: Error, Equatable {
   public var message: String { "\(format.rawValue) not supported as output format" }
 }
 
-/// The position of one page in the output of a `get`, which is written page by page. The first of several has keys.
+/// The position of one page in the output of a paginated `get`. If there are several, the first must not be empty.
 public struct RangePart: Sendable, Equatable {
   let isFirst: Bool
   let isLast: Bool
@@ -67,10 +67,11 @@ public struct OutputWriter: Sendable {
   /// True if releases of etcdctl write this output differently, so that the server's release has to be known.
   public func dependsOnRelease(_ output: CommandOutput) -> Bool {
     switch (format, output) {
-    case (.simple, .memberAdd(let response)): response.member.isLearner
-    case (.fields, .memberList), (.fields, .alarm), (.json, .watch): true
+    case (.simple, .memberAdd(let response)): response.member.isLearner  // 3.6 adds "as learner".
+    case (.json, .watch): true  // 3.7 adds CancelReason.
+    case (.fields, .memberList), (.fields, .alarm): true  // Their revision may be zero, which 3.6 omits.
     case (.fields, .watch(let response, _)): hex || response.header.revision == 0
-    case (.fields, _): hex
+    case (.fields, _): hex  // 3.6 applies --hex to IDs.
     case (.json, _): hex && (output.kind == .memberList || output.kind == .memberChange)
     default: false
     }

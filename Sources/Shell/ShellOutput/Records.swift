@@ -2,7 +2,7 @@ import Essentials
 import GoText
 import ShellLanguage
 
-/// Rows of named fields, for data that has no message in etcd's API. All formats are written from the names.
+/// Rows of named fields, for data that has no message in etcd's API. The names become headings or JSON keys.
 ///
 ///     names  node    match index      -w json   [{"node":"node-1","match_index":57}]
 ///     row    node-1  57               -w table  | NODE | MATCH INDEX | …

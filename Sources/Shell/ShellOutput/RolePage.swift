@@ -18,7 +18,7 @@ struct RolePage {
   var terminal: TerminalStyle?
 
   private static let root = "root"
-  private static let zero = Data([0])
+  private static let openEnd = Data([0])
 
   func write(to out: inout ByteWriter) {
     out.line("Role \(name)")
@@ -43,7 +43,7 @@ struct RolePage {
     out.text("[")
     bytes(key, to: &out)
     out.text(", ")
-    if end == Self.zero {
+    if end == Self.openEnd {
       out.text("<open ended>")
     } else {
       bytes(end, to: &out)

@@ -22,39 +22,42 @@ package struct FieldChange {
     self.new = new
   }
 
-  /// The members by which Kubernetes and others tell the items of a list apart.
-  private static let itemNames = ["name", "type", "id", "key"]
+  /// The fields by which Kubernetes and others tell the items of a list apart.
+  private static let identifyingFields = ["name", "type", "id", "key"]
 
   /// Returns the fields that differ, ignoring the order of members. A map must not have the same key twice.
   package static func all(from old: Document?, to new: Document?, at path: [Step] = []) -> [FieldChange] {
     if let old = old?.members, let new = new?.members {
-      return all(from: old.map { ($0.key, $0.value) }, to: new.map { ($0.key, $0.value) }) { path + [.member($0)] }
+      return diffByName(from: old.map { ($0.key, $0.value) }, to: new.map { ($0.key, $0.value) }) {
+        path + [.member($0)]
+      }
     }
-    if let old = old?.items, let new = new?.items { return all(fromItems: old, to: new, at: path) }
+    if let old = old?.items, let new = new?.items { return diffLists(from: old, to: new, at: path) }
     return old?.identity == new?.identity ? [] : [FieldChange(path: path, old: old, new: new)]
   }
 
-  private typealias Named = [(name: [UInt8], value: Document)]
+  private typealias NamedList = [(name: [UInt8], value: Document)]
 
-  private static func all(from old: Named, to new: Named, path: (String) -> [Step]) -> [FieldChange] {
+  private static func diffByName(from old: NamedList, to new: NamedList, path: (String) -> [Step]) -> [FieldChange] {
     var unmatched = Dictionary(old) { $1 }
     func changes(_ name: [UInt8], to value: Document?) -> [FieldChange] {
       all(from: unmatched.removeValue(forKey: name), to: value, at: path(String(decoding: name, as: UTF8.self)))
     }
     let changedOrAdded = new.flatMap { changes($0.name, to: $0.value) }
-    let removed = old.flatMap { changes($0.name, to: nil) }
+    let removed = old.flatMap { changes($0.name, to: nil) }  // A name that was matched above yields no change here.
     return changedOrAdded + removed
   }
 
-  private static func all(fromItems old: [Document], to new: [Document], at path: [Step]) -> [FieldChange] {
-    for member in itemNames {
+  private static func diffLists(from old: [Document], to new: [Document], at path: [Step]) -> [FieldChange] {
+    // If a field identifies every item, match the items by it, and report a new order as one further change.
+    for member in identifyingFields {
       guard let old = named(old, by: member), let new = named(new, by: member) else { continue }
       let oldNames = Set(old.map(\.name))
       let newNames = Set(new.map(\.name))
       let oldOrder = Document.list(old.map(\.name).filter(newNames.contains).map { .text($0) })
       let newOrder = Document.list(new.map(\.name).filter(oldNames.contains).map { .text($0) })
       let isReordered = oldOrder.identity != newOrder.identity
-      return all(from: old, to: new) { path + [.item($0)] }
+      return diffByName(from: old, to: new) { path + [.item($0)] }
         + (isReordered ? [FieldChange(path: path, old: oldOrder, new: newOrder)] : [])
     }
     // Compare by position. Skip the common head and tail, so that an inserted item doesn't change all later ones.
@@ -69,7 +72,7 @@ package struct FieldChange {
   }
 
   /// Pairs each item with the value of its `member`. Returns nil unless all items have distinct values for it.
-  private static func named(_ items: [Document], by member: String) -> Named? {
+  private static func named(_ items: [Document], by member: String) -> NamedList? {
     let names = items.compactMap { $0[member]?.bytes }
     return Set(names).count == items.count ? Array(zip(names, items)) : nil
   }

@@ -37,7 +37,7 @@ package struct CommandSpelling: Sendable {
   /// The number of bytes of a word to compare. No name in a pattern is this long, but a pasted value may be megabytes.
   private static let nameLimit = 32
 
-  private let pattern: [[Substring]]
+  private let pattern: [[Substring]]  // The alternatives for each word.
   private let acceptsMoreArguments: Bool
   package let meaning: Meaning
 
@@ -90,7 +90,7 @@ package struct CommandSpelling: Sendable {
         guard Self.accepts(word, as: names[0]) else { return nil }
         arguments[names[0]] = names[0] == "<commit>" ? Self.revision(forCommit: word) : word
       } else {
-        // The tokenizer removes the backslash from psql's `\q`.
+        // Prefer the verbatim spelling, because the tokenizer removes the backslash from psql's `\q`.
         let typed = String(decoding: (word.verbatim ?? word.bytes).prefix(Self.nameLimit), as: UTF8.self)
         let name = word.looksLikeFlag ? typed : typed.lowercased()
         guard names.contains(name[...]) else { return nil }

@@ -55,7 +55,7 @@ public enum BCrypt {
   }
 
   private static func hash(_ password: [UInt8], _ parameters: Parameters) -> [UInt8] {
-    // The original C implementation included the string's terminating zero.
+    // Include a terminating zero, to match the original C implementation.
     let key = Blowfish.keyWords(password + [0])
     let saltKey = Blowfish.keyWords(parameters.salt)
     var cipher = Blowfish()
@@ -70,7 +70,7 @@ public enum BCrypt {
     }
     let bytes = words.flatMap { word in [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: word >> $0) } }
     let cost = parameters.cost < 10 ? "0\(parameters.cost)" : "\(parameters.cost)"
-    // The original implementation omitted the last byte.
+    // Omit the last byte, to match the original implementation.
     let text = Radix64.encode(parameters.salt) + Radix64.encode(bytes.dropLast())
     return Array("$\(parameters.version)$\(cost)$".utf8) + text
   }

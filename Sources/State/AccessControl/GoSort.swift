@@ -2,22 +2,22 @@ extension Array {
   /// Adds an element to a sorted array. Equal elements end up in the order that Go's `append` and `sort.Sort` give
   /// them since Go 1.24.
   mutating func insertLikeGo(_ element: Element, by isLess: @escaping (Element, Element) -> Bool) {
-    let place = leadingCount { !isLess(element, $0) }
+    let position = leadingCount { !isLess(element, $0) }
     // If the element belongs last or the array is long, Go detects the nearly sorted input and moves only that element.
-    if place == count || count + 1 >= GoSort<Element>.longCount { return insert(element, at: place) }
+    if position == count || count + 1 >= GoSort<Element>.longArrayLength { return insert(element, at: position) }
     var sort = GoSort(elements: self + [element], isLess: isLess)
     sort.sort(sort.elements.indices)
     self = sort.elements
   }
 }
 
-/// Peters' pattern-defeating quicksort (2021), with the choices that Go makes for fewer than ``longCount`` elements.
+/// Peters' pattern-defeating quicksort (2021), with Go's choices for fewer than ``longArrayLength`` elements.
 /// The sort isn't stable, so it must make exactly Go's swaps to leave equal elements in the same order.
 ///
 /// Go's last resort, a heapsort after too many lopsided splits, is left out: arrays this short and almost sorted don't
 /// need it.
 private struct GoSort<Element> {
-  static var longCount: Int { 50 }
+  static var longArrayLength: Int { 50 }
   private static var insertionSortLimit: Int { 12 }
 
   var elements: [Element]
@@ -53,7 +53,7 @@ private struct GoSort<Element> {
       sort(shorter)
       rest = longer
     }
-    for next in rest {
+    for next in rest {  // Finish the short remainder with an insertion sort.
       var index = next
       while index > rest.lowerBound, precedes(index, index - 1) {
         elements.swapAt(index, index - 1)
@@ -75,14 +75,14 @@ private struct GoSort<Element> {
   private mutating func partition(
     _ range: Range<Int>, isLower: (Element) -> Bool
   ) -> (boundary: Int, hasSwapped: Bool) {
-    var open = range
+    var pending = range
     var hasSwapped = false
     while true {
-      open = open.drop { isLower(elements[$0]) }
-      guard let last = open.last(where: { isLower(elements[$0]) }) else { return (open.lowerBound, hasSwapped) }
-      elements.swapAt(open.lowerBound, last)
+      pending = pending.drop { isLower(elements[$0]) }
+      guard let last = pending.last(where: { isLower(elements[$0]) }) else { return (pending.lowerBound, hasSwapped) }
+      elements.swapAt(pending.lowerBound, last)
       hasSwapped = true
-      open = open.lowerBound + 1..<last
+      pending = pending.lowerBound + 1..<last
     }
   }
 

@@ -44,27 +44,29 @@ public struct KeyIntervals: Sendable {
   private mutating func insert(_ added: Interval) {
     var added = added
     if let end = added.end, !added.start.lexicographicallyPrecedes(end) { return }
-    let first = intervals.leadingCount { $0.ends(before: added.start) }
-    let last = intervals.leadingCount { !added.ends(before: $0.start) }
-    if first < last {
+    let mergeStart = intervals.leadingCount { $0.ends(before: added.start) }
+    let mergeEnd = intervals.leadingCount { !added.ends(before: $0.start) }
+    if mergeStart < mergeEnd {
       // Merge it with the intervals that it overlaps or touches.
-      if intervals[first].start.lexicographicallyPrecedes(added.start) { added.start = intervals[first].start }
-      if let lastEnd = intervals[last - 1].end {
+      if intervals[mergeStart].start.lexicographicallyPrecedes(added.start) {
+        added.start = intervals[mergeStart].start
+      }
+      if let lastEnd = intervals[mergeEnd - 1].end {
         if added.ends(before: lastEnd) { added.end = lastEnd }
       } else {
         added.end = nil
       }
     }
-    intervals.replaceSubrange(first..<last, with: CollectionOfOne(added))
+    intervals.replaceSubrange(mergeStart..<mergeEnd, with: CollectionOfOne(added))
   }
 
   /// Whether the set contains all keys of a range, given as in a request. For an empty range, it must contain the
   /// start, as in etcd.
   public func covers(key: Data, rangeEnd: Data = Data()) -> Bool {
     // Only the last interval that starts at or before the key can contain it.
-    let before = key.withUnsafeBytes { key in intervals.leadingCount { !key.lexicographicallyPrecedes($0.start) } }
-    if before == 0 { return false }
-    guard let end = intervals[before - 1].end else { return true }
+    let endIndex = key.withUnsafeBytes { key in intervals.leadingCount { !key.lexicographicallyPrecedes($0.start) } }
+    if endIndex == 0 { return false }
+    guard let end = intervals[endIndex - 1].end else { return true }
     if !key.withUnsafeBytes({ $0.lexicographicallyPrecedes(end) }) { return false }
     if rangeEnd.isEmpty { return true }
     return rangeEnd.withUnsafeBytes { wanted in

@@ -8,14 +8,15 @@ enum PiFraction {
     // Each of some ten thousand divisions may round by one in the last place. An extra limb absorbs that.
     let limbCount = 1 + (count + 1) / 2 + 1
     var pi = [UInt64](repeating: 0, count: limbCount)
-    addArcTangent(ofOneOver: 5, times: 16, isAdded: true, to: &pi)
-    addArcTangent(ofOneOver: 239, times: 4, isAdded: false, to: &pi)
+    addArcTangent(ofOneOver: 5, times: 16, isPositive: true, to: &pi)
+    addArcTangent(ofOneOver: 239, times: 4, isPositive: false, to: &pi)
     let words = pi.dropFirst().flatMap { [UInt32(truncatingIfNeeded: $0 >> 32), UInt32(truncatingIfNeeded: $0)] }
     return Array(words.prefix(count))
   }
 
   /// arctan 1/x = 1/x - 1/3x^3 + 1/5x^5 - …
-  private static func addArcTangent(ofOneOver x: UInt64, times factor: UInt64, isAdded: Bool, to sum: inout [UInt64]) {
+  private static func addArcTangent(ofOneOver x: UInt64, times factor: UInt64, isPositive: Bool, to sum: inout [UInt64])
+  {
     let count = sum.count
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * count) { buffer in
       buffer.initialize(repeating: 0)
@@ -24,18 +25,18 @@ enum PiFraction {
       power[0] = factor
       divide(power, from: 0, count, by: x, into: power)
       sum.withUnsafeMutableBufferPointer { sum in
-        var odd: UInt64 = 1
-        var isAdded = isAdded
+        var denominator: UInt64 = 1
+        var isPositive = isPositive
         // The first nonzero limb of `power`. The leading limbs become zero as it shrinks, and are skipped.
         var first = 0
         while true {
           while first < count && power[first] == 0 { first += 1 }
           if first == count { return }
-          divide(power, from: first, count, by: odd, into: term)
-          add(term, from: first, count, to: sum.baseAddress!, isNegative: !isAdded)
+          divide(power, from: first, count, by: denominator, into: term)
+          add(term, from: first, count, to: sum.baseAddress!, isNegative: !isPositive)
           divide(power, from: first, count, by: x * x, into: power)
-          odd += 2
-          isAdded.toggle()
+          denominator += 2
+          isPositive.toggle()
         }
       }
     }

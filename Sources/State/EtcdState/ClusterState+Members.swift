@@ -12,7 +12,7 @@ extension ClusterState {
     switch change.type {
     case .confChangeRemoveNode:
       guard membership[id] != nil else { throw .memberNotFound }
-      // Without another voter, nothing could be committed any more.
+      // Refuse to remove the last voter, because nothing could be committed any more.
       guard membership.members.contains(where: { $0.id != id && !$0.isLearner }) else { throw .memberNotEnoughStarted }
       membership.remove(id)
     case .confChangeAddNode, .confChangeAddLearnerNode:
@@ -20,12 +20,12 @@ extension ClusterState {
       if StoredMember.isPromotion(change.context) { try promote(id) } else { try add(member) }
     case .confChangeUpdateNode:
       var member = try Self.member(in: change)
-      guard let known = membership[id] else { throw .memberNotFound }
+      guard let existing = membership[id] else { throw .memberNotFound }
       try checkPeerURLs(of: member)
-      member.name = known.name
-      member.clientUrls = known.clientUrls
+      member.name = existing.name
+      member.clientUrls = existing.clientUrls
       // Ignore the entry's learner flag: its proposer may have missed a promotion, and later etcd releases omit it.
-      member.isLearner = known.isLearner
+      member.isLearner = existing.isLearner
       membership.put(member)
     case .UNRECOGNIZED(let number):
       throw EtcdError(.dataLoss, "the log contains a membership change of unknown type \(number)")

@@ -148,7 +148,7 @@ extension ClusterState {
 
   private func checkKeys(ofLease id: Int64, _ right: AccessRules.Right, by caller: Caller) throws(EtcdError) {
     if !access.isEnabled || id == 0 { return }
-    // Administrators may do this even with a token of an old auth revision.
+    // Skip the per-key checks for administrators, who must pass even with a token of an old auth revision.
     if (try? checkAdministrator(caller)) != nil { return }
     for key in store.keys(of: id) { try check(right, Data(key), of: caller) }
   }

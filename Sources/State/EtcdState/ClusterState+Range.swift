@@ -9,12 +9,12 @@ extension ClusterState {
   public func range(_ request: RangeRequest) throws(EtcdError) -> RangeResponse { try find(request).response }
 
   func find(_ request: RangeRequest, countsRest: Bool = true) throws(EtcdError) -> FoundKeys {
-    let needsAll =
+    let sortsOrFilters =
       request.sortOrder != .none || request.minModRevision != 0 || request.maxModRevision != 0
       || request.minCreateRevision != 0 || request.maxCreateRevision != 0
     let limit = Int(clamping: request.limit)
     // Fetch one more than the limit, to know whether there are more.
-    let isUnlimited = needsAll || limit <= 0 || limit == .max
+    let isUnlimited = sortsOrFilters || limit <= 0 || limit == .max
     let fetchLimit = isUnlimited ? 0 : limit + 1
 
     let found: RangeResult

@@ -9,19 +9,19 @@ extension ClusterState {
   /// `branches` records whether the compares held, for this transaction and each nested one in depth-first order.
   mutating func txn(_ request: TxnRequest) throws(EtcdError) -> TxnResponse {
     var branches: [Bool] = []
-    decide(request, into: &branches)
-    var decided = branches[...]
-    let hasIgnoringPut = try check(request, branches: &decided)
+    chooseBranches(request, into: &branches)
+    var remainingBranches = branches[...]
+    let hasPutThatKeepsOldData = try check(request, branches: &remainingBranches)
 
-    // An operation can fail midway only if a nested transaction deletes a key whose value or lease a put keeps.
-    let before = hasIgnoringPut ? store : nil
-    decided = branches[...]
+    // Prepare a rollback for the only late failure: a nested txn deletes a key whose value or lease a put keeps.
+    let rollbackStore = hasPutThatKeepsOldData ? store : nil
+    remainingBranches = branches[...]
     do throws(EtcdError) {
-      var response = try perform(request, branches: &decided)
+      var response = try perform(request, branches: &remainingBranches)
       response.header.revision = store.readRevision
       return response
     } catch {
-      if let before { store = before }
+      if let rollbackStore { store = rollbackStore }
       throw error
     }
   }
@@ -34,21 +34,21 @@ extension ClusterState {
 
   // MARK: Compares
 
-  private func decide(_ request: TxnRequest, into branches: inout [Bool]) {
-    let holds = request.compare.allSatisfy(holds)
-    branches.append(holds)
-    for operation in holds ? request.success : request.failure {
-      if case .requestTxn(let nested) = operation.request { decide(nested, into: &branches) }
+  private func chooseBranches(_ request: TxnRequest, into branches: inout [Bool]) {
+    let succeeded = request.compare.allSatisfy(holds)
+    branches.append(succeeded)
+    for operation in succeeded ? request.success : request.failure {
+      if case .requestTxn(let nested) = operation.request { chooseBranches(nested, into: &branches) }
     }
   }
 
   private func holds(_ compare: Compare) -> Bool {
-    guard let found = try? store.range(KeyRange(key: compare.key, rangeEnd: compare.rangeEnd)).records else {
+    guard let records = try? store.range(KeyRange(key: compare.key, rangeEnd: compare.rangeEnd)).records else {
       return false
     }
     // A missing value is not an empty one, so the compare fails. All other targets of a missing key are 0.
-    if found.isEmpty { return compare.target != .value && compare.holds(for: nil) }
-    return found.allSatisfy { compare.holds(for: $0) }
+    if records.isEmpty { return compare.target != .value && compare.holds(for: nil) }
+    return records.allSatisfy { compare.holds(for: $0) }
   }
 
   // MARK: Checks
@@ -59,10 +59,10 @@ extension ClusterState {
     var puts: [PutRequest] = []
     var ranges: [RangeRequest] = []
     Self.collect(request, branches: &branches, puts: &puts, ranges: &ranges)
-    var hasIgnoringPut = false
+    var hasPutThatKeepsOldData = false
     for put in puts {
       if put.ignoreValue || put.ignoreLease {
-        hasIgnoringPut = true
+        hasPutThatKeepsOldData = true
         if put.key.withUnsafeBytes({ store.current($0) }) == nil { throw .keyNotFound }
       }
       try checkLease(put.lease)
@@ -75,7 +75,7 @@ extension ClusterState {
         throw EtcdError(RevisionError.compacted(oldest: store.compactedRevision), wanted: range.revision)
       }
     }
-    return hasIgnoringPut
+    return hasPutThatKeepsOldData
   }
 
   private static func collect(
@@ -118,7 +118,7 @@ extension ClusterState {
 }
 
 extension Compare {
-  /// Whether a key satisfies the compare; nil is a missing key, whose numbers are all 0.
+  /// Whether a key satisfies the compare; nil is a missing key, whose numbers are all 0. `.value` needs a record.
   func holds(for record: Record?) -> Bool {
     let order: Int
     switch target {

@@ -56,7 +56,7 @@ public struct V2Request {
     if isRecipientsOwn { return nil }
     var entry = entry
     do {
-      // An entry without data changes nothing.
+      // A request that changes nothing becomes an empty entry.
       entry.data = try request.command()?.request(id: request.id, by: .root).serializedBytes() ?? Data()
       return entry
     } catch {
@@ -101,7 +101,7 @@ public struct V2Request {
     throw .v2Keys(in: "the cluster").explained(cause: "the Raft log contains the v2 request \(method) \(path)")
   }
 
-  /// True unless the request changes nothing, or publishes a member's attributes or the cluster version.
+  /// Whether this is a client's write to v2 keys, which is any request that ``command()`` rejects.
   public var isClientWrite: Bool {
     do { _ = try command() } catch { return true }
     return false

@@ -55,7 +55,7 @@ extension RequestOp {
     case .requestPut(let put): try put.validate()
     case .requestDeleteRange(let deleteRange): try deleteRange.validate()
     case .requestTxn(let txn): try txn.checkOperations(atMost: limit)
-    case nil: throw .keyNotFound
+    case nil: throw .keyNotFound  // etcd's error for an empty operation.
     }
   }
 }
@@ -69,7 +69,7 @@ private struct Writes {
   static func check(_ operations: [RequestOp]) throws(EtcdError) {
     // Most branches have a single operation, which conflicts with nothing.
     let isNested = if case .requestTxn = operations.first?.request { true } else { false }
-    if operations.count > 1 || isNested { _ = try Writes(of: operations) }
+    if operations.count > 1 || isNested { _ = try Writes(of: operations) }  // Throws on a conflict.
   }
 
   init(of operations: [RequestOp]) throws(EtcdError) {

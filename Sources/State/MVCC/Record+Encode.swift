@@ -36,7 +36,7 @@ extension Record {
 
   @inline(__always)
   fileprivate func writeFields(withValue includesValue: Bool, to writer: inout some FieldWriter) {
-    if keyCount == 0 { return }
+    if keyCount == 0 { return }  // A revision bump has no fields.
     withKey { writer.write(field: 1, bytes: $0) }
     if isTombstone { return }
     writer.write(field: 2, number: createRevision)

@@ -186,7 +186,7 @@ extension RecordTree {
     if onlyLive && node.live == 0 { return true }
     if node.isLeaf {
       var index = if let position { lowerBound(node, position).index } else { 0 }
-      if position == nil { node.prefetchRecords() }
+      if position == nil { node.prefetchRecords() }  // The scan is likely to read the whole leaf.
       while index < node.firsts.count {
         let record = node.firsts[index]
         let isSkipped = onlyLive && record.isTombstone

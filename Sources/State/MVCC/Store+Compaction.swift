@@ -40,7 +40,7 @@ extension Store {
     sweepPosition.withKey { key, revision in
       history.forEach(from: (key, revision)) { record in
         if visited == limit {
-          next = SweepPosition(of: scan.survivor ?? record)
+          next = SweepPosition(of: scan.survivor ?? record)  // Revisit the survivor, which may still become garbage.
           return false
         }
         visited += 1
@@ -96,7 +96,7 @@ private struct GarbageScan {
       } else if record.modRevision <= revision {
         garbage.append(previous)
       } else {
-        // The key's next record is newer than the revision, so a read at the revision finds this one.
+        // `previous` is what a read at the revision finds, so keep it unless it is an older tombstone.
         if previous.isTombstone && previous.modRevision < revision { garbage.append(previous) }
         survivor = nil
       }
@@ -115,7 +115,7 @@ private struct GarbageScan {
   /// Whether the key's newest record replaced `record` at or before the revision. A tombstone in `history` may itself
   /// be the newest record.
   private func isSuperseded(_ record: Record, in store: Store) -> Bool {
-    if !record.isTombstone && revision == store.revision { return true }
+    if !record.isTombstone && revision == store.revision { return true }  // Every put in `history` has been replaced.
     let head = record.withKey { store.heads.find($0) }!
     return head.revision != record.revision && head.modRevision <= revision
   }

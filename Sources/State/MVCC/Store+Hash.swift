@@ -14,17 +14,17 @@ extension Store {
 
     var crc = CRC32C()
     crc.update("key".utf8)
-    // If no key exists at the revision, etcd hashes all that its last compaction left. Skip only unswept garbage then.
     var skipped: Set<Revision> = []
     if hasKeys(at: revision) {
       skipped = Set(garbage(at: revision).map(\.revision))
     } else if needsSweep {
+      // Without live keys, etcd hashes every record that survived its last compaction, so skip only unswept garbage.
       skipped = Set(garbage(at: compactedRevision).map(\.revision))
     }
     var buffer: [UInt8] = []
     forEachRecord { record in
       if record.modRevision > revision { return false }
-      // Whether this tombstone was kept depends on the member's version, so it never counts.
+      // Skip a tombstone at the compacted revision, because only some etcd versions keep it.
       if record.isTombstone && record.modRevision == compactedRevision { return true }
       if record.modRevision <= compactedRevision && skipped.contains(record.revision) { return true }
       record.withEncodedRevision { crc.update($0) }

@@ -29,7 +29,7 @@ extension Store {
     var records: [Record] = []
     visit(range, at: revision) { record in
       records.append(record)
-      return records.count != limit
+      return records.count != limit  // Never stops for a limit of 0 or less.
     }
     let needsCount = countsRest && limit > 0 && records.count == limit
     return RangeResult(
@@ -98,11 +98,11 @@ extension Store {
   /// Whether the range may have records at or after a revision. Gives up and returns true after visiting more keys than
   /// there are later revisions, because scanning those revisions is then cheaper.
   private func mayHaveChanged(_ range: KeyRange, since revision: Int64) -> Bool {
-    var uncheckedRevisions = readRevision - revision
+    var keyBudget = readRevision - revision
     var hasChanged = false
     visit(range, onlyLive: false) { head in
-      uncheckedRevisions -= 1
-      hasChanged = head.modRevision >= revision || uncheckedRevisions < 0
+      keyBudget -= 1
+      hasChanged = head.modRevision >= revision || keyBudget < 0
       return !hasChanged
     }
     return hasChanged
@@ -146,25 +146,25 @@ extension Store {
   /// such writes than keys in the range, because visiting the keys is then faster.
   func countFromLaterWrites(_ range: KeyRange, at revision: Int64) -> Int? {
     var count = currentCount(range)
-    var allowedWrites = count
+    var writeBudget = count
     forEachRecord(since: revision + 1) { record in
       record.withKey { key in
-        // Only a key's last write counts.
+        // Adjust the count once per key, at the key's last write.
         guard range.contains(key), heads.find(key)?.revision == record.revision else { return }
         if !record.isTombstone { count -= 1 }
         if let earlier = historicalRecord(of: key, at: revision), !earlier.isTombstone { count += 1 }
       }
-      allowedWrites -= 1
-      return allowedWrites >= 0
+      writeBudget -= 1
+      return writeBudget >= 0
     }
-    return allowedWrites >= 0 ? count : nil
+    return writeBudget >= 0 ? count : nil
   }
 
   private func currentCount(_ range: KeyRange) -> Int {
     let start = range.start.withUnsafeBytes { heads.liveCount(before: $0) }
     let end =
       switch range.end {
-      case .single: start
+      case .single: start  // Unused: a single key is looked up, not counted.
       case .unbounded: heads.liveCount
       case .below(let end): end.withUnsafeBytes { heads.liveCount(before: $0) }
       }

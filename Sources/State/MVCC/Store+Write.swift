@@ -48,6 +48,7 @@ extension Store {
 
   private var nextRevision: Revision { Revision(main: revision + 1, sub: Int64(changes.count)) }
 
+  /// Adds a record to the log and the open transaction, and moves the put that it replaces to `history`.
   private mutating func append(_ record: Record, replacing replaced: Record?) -> Change {
     log.append(record)
     byteCount += record.fileByteCount

@@ -9,9 +9,9 @@ struct WatchIndex: Sendable {
   private var byPrefix: [[UInt8]: [WatchTable.ID]] = [:]
   /// The number of distinct prefixes of each length.
   private var prefixLengths: [Int: Int] = [:]
-  private var others: [KeyRange: [WatchTable.ID]] = [:]
+  private var byRange: [KeyRange: [WatchTable.ID]] = [:]
 
-  var isEmpty: Bool { byKey.isEmpty && byPrefix.isEmpty && others.isEmpty }
+  var isEmpty: Bool { byKey.isEmpty && byPrefix.isEmpty && byRange.isEmpty }
 
   mutating func insert(_ id: WatchTable.ID, _ range: KeyRange) {
     if range.end == .single {
@@ -20,7 +20,7 @@ struct WatchIndex: Sendable {
       if byPrefix[range.start] == nil { prefixLengths[range.start.count, default: 0] += 1 }
       Self.insert(id, into: &byPrefix[range.start, default: []])
     } else {
-      Self.insert(id, into: &others[range, default: []])
+      Self.insert(id, into: &byRange[range, default: []])
     }
   }
 
@@ -34,7 +34,7 @@ struct WatchIndex: Sendable {
         if prefixLengths[range.start.count] == 0 { prefixLengths[range.start.count] = nil }
       }
     } else {
-      Self.remove(id, from: &others[range])
+      Self.remove(id, from: &byRange[range])
     }
   }
 
@@ -59,7 +59,7 @@ struct WatchIndex: Sendable {
   /// The watches whose ranges contain the key, with one group for each range.
   func groups(matching record: Record) -> [[WatchTable.ID]] {
     record.withKey { key in
-      var found = others.compactMap { range, ids in range.contains(key) ? ids : nil }
+      var found = byRange.compactMap { range, ids in range.contains(key) ? ids : nil }
       if !byKey.isEmpty, let ids = byKey[Array(key)] { found.append(ids) }
       for length in prefixLengths.keys where length <= key.count {
         if let ids = byPrefix[Array(key[..<length])] { found.append(ids) }

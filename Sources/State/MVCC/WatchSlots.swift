@@ -26,7 +26,7 @@ public struct WatchSlots<Value: Sendable>: Sendable {
         yield &new
         guard new != nil else { return }
         while ids.count <= slot {
-          ids.append(-1)
+          ids.append(-1)  // Marks an unused slot.
           slots.append(nil)
         }
         ids[slot] = id

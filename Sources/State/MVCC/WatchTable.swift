@@ -147,7 +147,7 @@ public struct WatchTable: Sendable {
   private var freeIDs: [ID] = []
   /// The synced watchers.
   private var synced = WatchIndex()
-  /// How often a watcher has become synced.
+  /// Incremented whenever a watcher becomes synced, to detect the watchers that a prepared ``Matches`` lacks.
   private var syncCount = 0
 
   public init() {}
@@ -190,7 +190,7 @@ public struct WatchTable: Sendable {
 
   /// Queues the writes of a revision for the synced watches.
   ///
-  /// - Parameter prepared: the matches of these writes in an earlier copy of the table.
+  /// - Parameter prepared: the result of ``matches(of:at:)``, if it was computed in advance on a copy of the table.
   /// - Returns: the watches that have a message now, ascending.
   public mutating func publish(_ changes: [Change], at revision: Int64, prepared: Matches? = nil) -> [ID] {
     if synced.isEmpty { return [] }
@@ -222,7 +222,7 @@ public struct WatchTable: Sendable {
 
   /// Builds a revision's events for each synced watch. Watches with the same range and options share a batch.
   public func matches(of changes: [Change], at revision: Int64) -> Matches {
-    var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]
+    var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]  // One group per watched range.
     for change in changes where !synced.isEmpty {
       for ids in synced.groups(matching: change.record) {
         groupsByFirstID[ids[0], default: (ids, [])].changes.append(change)
@@ -322,23 +322,23 @@ public struct WatchTable: Sendable {
       return Replay(
         events: [], nextRevision: start, revision: store.revision, compactedRevision: store.compactedRevision)
     }
-    // The watch may start at a future revision.
+    // Unless a limit ends the batch early, continue after the store's revision, or at `start` if that is later.
     var replay = Replay(events: [], nextRevision: max(start, store.revision + 1), revision: store.revision)
     var revisionCount = 0
     var byteCount = 0
-    var last: Int64 = 0
+    var lastRevision: Int64 = 0
     store.forEachRecord(of: interest.range, since: start) { record in
       guard interest.matches(record) else { return true }
-      if record.modRevision != last {
+      if record.modRevision != lastRevision {
         if revisionCount == replayLimit || byteCount > replayByteLimit {
           replay.nextRevision = record.modRevision
           return false
         }
         revisionCount += 1
-        last = record.modRevision
+        lastRevision = record.modRevision
       }
       var previous: Record?
-      if interest.wantsPrevious && record.version != 1 {
+      if interest.wantsPrevious && record.version != 1 {  // Version 1 created the key.
         previous = record.withKey { try? store.record(of: $0, at: record.modRevision - 1) }
       }
       byteCount += record.keyCount + record.valueCount + (previous?.valueCount ?? 0)

@@ -36,9 +36,9 @@ public struct BoltReader: Sendable {
         what: "the file ends before its \(meta.pageCount) pages")
     }
     checksums = try Self.checksums(file, meta)
-    // A file from BoltWriter must have checksums, unless etcd has since reused their page. A new file from etcd has the
-    // same transaction numbers, but only four pages.
+    // BoltWriter uses only transactions 0 and 1. So does a new file from etcd, but that has only four pages.
     let isFromBoltWriter = meta.transaction <= 1 && meta.pageCount > 4
+    // A file from BoltWriter must have checksums, unless etcd has since reused their page.
     if checksums == nil, isFromBoltWriter, try !Self.hasReusedChecksums(file, meta) {
       throw .damaged(path: file.path, page: meta.freelist, what: "the checksums of the other pages are damaged")
     }
@@ -91,15 +91,15 @@ public struct BoltReader: Sendable {
     var level = [bucketRoot]
     // The root's children may be few and differ greatly in size, so descend until there are enough to divide evenly.
     for _ in 0..<3 where count > 1 && level.count < 4 * count {
-      var below: [Root] = []
+      var nextLevel: [Root] = []
       for root in level {
         guard case .page(let id) = root, let children = try children(of: try page(id), id) else {
-          below.append(root)
+          nextLevel.append(root)
           continue
         }
-        below += children.map(Root.page)
+        nextLevel += children.map(Root.page)
       }
-      level = below
+      level = nextLevel
     }
     let size = max(1, (level.count + count - 1) / count)
     return stride(from: 0, to: level.count, by: size).map { Part(roots: level[$0...].prefix(size)) }
@@ -108,7 +108,7 @@ public struct BoltReader: Sendable {
   public func forEach(
     in part: Part, _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> Void
   ) throws {
-    // Errors thrown by `body` are passed on unchanged.
+    // `walk` can only throw `BoltError`, so save an error from `body` and rethrow it afterwards.
     var failure: (any Error)?
     try walk(part.roots) { key, value, flags, page throws(BoltError) in
       guard failure == nil else { return }
@@ -156,7 +156,6 @@ public struct BoltReader: Sendable {
   private func walk(
     page id: UInt64, depth: Int, _ lastKey: inout [UInt8], _ pagesLeft: inout UInt64, _ visit: Visit
   ) throws(BoltError) {
-    // No valid tree is this deep.
     guard pagesLeft > 0, depth < 64 else { throw damaged(id, "the tree contains a cycle") }
     pagesLeft -= 1
     let bytes = try page(id)
@@ -229,14 +228,14 @@ public struct BoltReader: Sendable {
     let bytes = try boltErrors { () throws(DiskError) in try file.read(count * pageSize, at: Int(id) * pageSize) }
     guard bytes.count == count * pageSize else { throw damaged(id, "the file ends within it") }
     if let checksums {
-      var found = PageChecksums()
+      var computed = PageChecksums()
       bytes.withUnsafeBytes { buffer in
         for start in stride(from: 0, to: buffer.count, by: pageSize) {
-          found.add(UnsafeRawBufferPointer(rebasing: buffer[start..<start + pageSize]))
+          computed.add(UnsafeRawBufferPointer(rebasing: buffer[start..<start + pageSize]))
         }
       }
       let first = Int(id) - PageChecksums.firstPage
-      for (offset, checksum) in found.checksums.enumerated() {
+      for (offset, checksum) in computed.checksums.enumerated() {
         guard checksums.checksums.indices.contains(first + offset), checksums.checksums[first + offset] == checksum
         else { throw damaged(id + UInt64(offset), "its checksum is wrong") }
       }
@@ -244,8 +243,8 @@ public struct BoltReader: Sendable {
     return bytes
   }
 
-  private func damaged(_ page: UInt64, _ what: String) -> BoltError {
-    .damaged(path: file.path, page: page, what: what)
+  private func damaged(_ page: UInt64, _ problem: String) -> BoltError {
+    .damaged(path: file.path, page: page, what: problem)
   }
 
   /// The transaction IDs in the valid meta pages, newest first. They change whenever etcd writes to the file.

@@ -42,7 +42,8 @@ public struct BoltSalvage {
     self.reader = intact ?? reader(root: 0)
     (self.pageSize, self.pageCount) = (pageSize, pageCount)
     hasBuckets = intact != nil
-    mayBeBehind = !isFromBoltWriter && (readers.count < 2 || readers[0] == nil)
+    let mayLackNewestTree = readers.count < 2 || readers[0] == nil  // A meta page or the newest bucket list is damaged.
+    mayBeBehind = !isFromBoltWriter && mayLackNewestTree
     verifiesPages = checksums != nil
   }
 
@@ -59,14 +60,14 @@ public struct BoltSalvage {
   public func forEachStrayLeaf(_ body: ([Pair]) -> Void) {
     for id in 0..<pageCount where !visited.contains(id) {
       guard let bytes = try? reader.page(id), kind(of: bytes) == Page.Kind.leaf else { continue }
-      // The overflow pages of a freed leaf may have been used again. Then one of them begins with its own number.
+      // Skip a freed leaf if one of its overflow pages was reused. A reused page begins with its own ID.
       let isOverwritten = bytes.withUnsafeBytes { buffer in
         (1..<buffer.count / pageSize).contains { buffer.number(at: $0 * pageSize, UInt64.self) == id + UInt64($0) }
       }
-      guard !isOverwritten, let found = pairs(in: bytes, id) else { continue }
-      body(found)
-      // A small bucket has no root page, and lies within the list of buckets.
-      for pair in found where pair.value.starts(with: repeatElement(0, count: 8)) {
+      guard !isOverwritten, let leafPairs = pairs(in: bytes, id) else { continue }
+      body(leafPairs)
+      // Also report inline buckets, whose values begin with a root page number of 0.
+      for pair in leafPairs where pair.value.starts(with: repeatElement(0, count: 8)) {
         if let inline = pairs(in: Array(pair.value.dropFirst(Page.bucketHeaderSize)), id) { body(inline) }
       }
     }

@@ -22,12 +22,11 @@ struct PageStream {
     return id
   }
 
-  /// Writes the freelist and the checksums.
+  /// Appends the freelist and the checksum table, whose pages the freelist lists as free. Returns the meta pages.
   mutating func finish(root: UInt64) -> BoltEncoder.Head {
     let tableSize = PageChecksums.headerSize + 4 * (Int(nextPage) - PageChecksums.firstPage + 1)
     // The table contains the freelist's checksums, and the freelist the table's page numbers, so their sizes depend on
-    // each other. A freelist page has 510 numbers, and a table page covers 1024 pages: one freelist page is enough up
-    // to 2 GB.
+    // each other. Grow both until they fit, with 4 bytes per checksum and 8 per page number.
     var freelistPages = 1
     var tablePages = 0
     while true {
@@ -42,8 +41,8 @@ struct PageStream {
     let start = bytes.count
     bytes.append(number: freelist)
     bytes.append(number: Page.Kind.freelist)
-    bytes.append(number: UInt16(tablePages))
-    bytes.append(number: UInt32(freelistPages - 1))
+    bytes.append(number: UInt16(tablePages))  // element count
+    bytes.append(number: UInt32(freelistPages - 1))  // overflow pages
     for page in 0..<UInt64(tablePages) { bytes.append(number: table + page) }
     bytes.pad(to: start + freelistPages * pageSize)
     addChecksums(from: start)
@@ -56,8 +55,8 @@ struct PageStream {
     for id in 0...UInt64(1) {
       metas.append(number: id)
       metas.append(number: Page.Kind.meta)
-      metas.append(number: UInt16(0))
-      metas.append(number: UInt32(0))
+      metas.append(number: UInt16(0))  // element count
+      metas.append(number: UInt32(0))  // overflow pages
       metas += Meta(pageSize: pageSize, root: root, freelist: freelist, pageCount: nextPage, transaction: id).bytes
       metas.pad(to: Int(id + 1) * pageSize)
     }

@@ -37,7 +37,6 @@ struct TreeBuilder {
   private var leaf = Node(kind: Page.Kind.leaf)
   private var branches: [Node] = []
 
-  /// Adds a pair.
   /// - Parameter fill: writes the value.
   @inline(__always)
   mutating func add(

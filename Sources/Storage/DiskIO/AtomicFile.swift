@@ -69,7 +69,7 @@ public final class AtomicFile {
     let oldRights = AccessRights(of: destination)
     if isDurable || oldRights != nil { try contents.sync() }
     if !temporaryPathExists {
-      // A link can't replace a file, so the rename is still needed.
+      // Give the unnamed file its temporary name first, because `linkat` can't replace the destination.
       guard linkat(AT_FDCWD, "/proc/self/fd/\(descriptor)", AT_FDCWD, temporaryPath, AT_SYMLINK_FOLLOW) == 0 else {
         throw DiskError(.create, contents.path, errno: errno)
       }
@@ -83,7 +83,7 @@ public final class AtomicFile {
     do {
       try PosixDisk().syncDirectory(PosixDisk.folder(of: destination))
     } catch {
-      // A directory that the user may write to but not list can't be opened, and so can't be synced.
+      // Tolerate a directory that the user may write to but not list, because it can't be opened for syncing.
       guard error.operation == .open, error.reason == .notPermitted else { throw error }
     }
   }

@@ -8,7 +8,7 @@ package enum FileLockProbe {
     let lockFile = "\(member)/lock"
     if hasRecordLock(lockFile) { return lockFile }
     if let path = lockedFile(inWALDirectory: "\(member)/wal") { return path }
-    // The member may keep its WAL elsewhere.
+    // Also check the database, because the member may keep its WAL elsewhere.
     let database = "\(member)/snap/db"
     return hasDatabaseLock(database) ? database : nil
   }

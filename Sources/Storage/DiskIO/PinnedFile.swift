@@ -32,7 +32,7 @@ public final class PinnedFile: Sendable {
     var inode = ino_t()
     guard etch_file_identity(path, &device, &inode) == 0 else { return errno == ENOENT || errno == ENOTDIR }
     if (device, inode) == identity { return false }
-    // An overlay file system may renumber a file when it is first changed.
+    // Also compare with the open file, because an overlay file system may renumber a file when it is first changed.
     var opened = stat()
     return fstat(descriptor, &opened) != 0 || (device, inode) != (opened.st_dev, opened.st_ino)
   }

@@ -63,7 +63,7 @@ final class PosixFile: DiskFile {
 
   func nextWritten(from offset: Int) throws(DiskError) -> Int? {
     #if os(Linux)
-      let seekData: Int32 = 3
+      let seekData: Int32 = 3  // SEEK_DATA
     #else
       let seekData: Int32 = 4
     #endif
@@ -71,7 +71,7 @@ final class PosixFile: DiskFile {
     if found >= 0 { return Int(found) }
     switch errno {
     case ENXIO: return nil
-    case EINVAL, EOPNOTSUPP: return try offset < size() ? offset : nil
+    case EINVAL, EOPNOTSUPP: return try offset < size() ? offset : nil  // Without SEEK_DATA, assume no holes.
     default: throw DiskError(.read, path, errno: errno)
     }
   }
@@ -96,17 +96,17 @@ final class PosixFile: DiskFile {
   }
 
   func close() {
-    let last = descriptor.exchange(-1, ordering: .relaxed)
-    guard last >= 0 else { return }
+    let oldDescriptor = descriptor.exchange(-1, ordering: .relaxed)
+    guard oldDescriptor >= 0 else { return }
     // Unlock explicitly: a child process holds a copy of the descriptor until it execs, which would keep the lock.
-    _ = Self.setLock(false, on: last)
+    _ = Self.setLock(false, on: oldDescriptor)
     // Everything important was synced before, so an error here doesn't matter.
-    _ = systemClose(last)
+    _ = systemClose(oldDescriptor)
   }
 
   private static func setLock(_ isLocked: Bool, on descriptor: Int32) -> Int32 {
     #if os(Linux)
-      // etcd locks its log with fcntl, not flock, and the two don't exclude each other.
+      // Use fcntl, as etcd does for its log, because fcntl and flock locks don't exclude each other.
       var range = Glibc.flock()
       range.l_type = Int16(isLocked ? F_WRLCK : F_UNLCK)
       range.l_whence = Int16(SEEK_SET)
@@ -122,7 +122,9 @@ final class PosixFile: DiskFile {
     guard let own = ProcessDirectory.own.openFile(openDescriptor) else { return nil }
     let holder = ProcessDirectory.allIDs.first { id in
       ProcessDirectory(id: id).openFiles.contains { file in
-        file.path == own.path && !file.isDeleted && !(id == getpid() && file.descriptor == own.descriptor)
+        guard file.path == own.path, !file.isDeleted else { return false }
+        let isOwnDescriptor = id == getpid() && file.descriptor == own.descriptor
+        return !isOwnDescriptor
       }
     }
     return holder.map { Int($0) }

@@ -17,17 +17,17 @@ extension LogReader {
   public static func scan<Failure: Error>(
     in folder: String, on disk: any Disk, from index: UInt64 = 0, _ body: (ScanItem) throws(Failure) -> Void
   ) throws(Failure) {
-    let all: [Segment]
+    let segments: [Segment]
     do throws(DiskError) {
-      all = try disk.list(folder).compactMap { Segment(fileName: $0) }
+      segments = try disk.list(folder).compactMap { Segment(fileName: $0) }
     } catch {
       return try body(.damage(.disk(error)))
     }
     var chain: CRC32C?
-    let firstNeeded = all.lastIndex { $0.firstIndex <= index } ?? 0
-    for segment in all[firstNeeded...] {
+    let firstNeeded = segments.lastIndex { $0.firstIndex <= index } ?? 0
+    for segment in segments[firstNeeded...] {
       var scanner = SegmentScanner(
-        path: "\(folder)/\(segment.fileName)", disk: disk, isLast: segment == all.last, chain: chain)
+        path: "\(folder)/\(segment.fileName)", disk: disk, isLast: segment == segments.last, chain: chain)
       while let item = scanner.next() { try body(item) }
       chain = scanner.chain
     }
@@ -60,18 +60,19 @@ private struct SegmentScanner {
     }
   }
 
+  /// Classifies a step without a record as a clean end (nil), a torn write or damage, and moves past any damage.
   private mutating func item(
     after step: SegmentReader.Step, _ reader: inout SegmentReader
   ) throws(DiskError) -> LogReader.ScanItem? {
     let offset = reader.offset
     let checksum = reader.chain
-    var what = "records are missing"
-    if case .damage(let found) = step { what = found }
+    var problem = "records are missing"
+    if case .damage(let description) = step { problem = description }
     switch try reader.tail(after: step) {
     case .nothing:
       isAtEnd = true
       chain = reader.chain
-      // An empty segment counts as damaged, because every segment is created with its first records.
+      // This is a clean end, unless the segment is empty. That is damage, as every segment is created with records.
       if offset > 0 { return nil }
     case .torn:
       isAtEnd = try !reader.skipDamage()
@@ -86,7 +87,7 @@ private struct SegmentScanner {
       return .tornEnd
     }
     chain = nil
-    return .damage(.damaged(path: path, offset: offset, what: what))
+    return .damage(.damaged(path: path, offset: offset, what: problem))
   }
 
   /// Whether a running member has written at the offset since it was read. Its later writes then look like damage.
@@ -95,7 +96,7 @@ private struct SegmentScanner {
   ) throws(DiskError) -> Bool {
     var reader = try SegmentReader(file, continuing: checksum, at: offset)
     switch (step, try reader.next()) {
-    case (_, .record), (.end, .damage): return true
+    case (_, .record), (.end, .damage): return true  // A whole or partial record has appeared.
     default: return false
     }
   }

@@ -20,13 +20,13 @@ public enum LogReader {
         step = try logErrors { () throws(DiskError) in try reader.next() }
       }
       chain = reader.chain
-      guard case .damage(var what) = step else { continue }
+      guard case .damage(var problem) = step else { continue }
       if segment == segments.last {
         let tail = try logErrors { () throws(DiskError) in try reader.tail(after: step) }
-        guard case .damage(let found) = tail else { continue }
-        what = found
+        guard case .damage(let tailProblem) = tail else { continue }
+        problem = tailProblem
       }
-      throw LogError.damaged(path: path, offset: reader.offset, what: what)
+      throw LogError.damaged(path: path, offset: reader.offset, what: problem)
     }
   }
 }

@@ -30,7 +30,7 @@ public final class LogWriter {
   private var position: Int
   /// The tail contains written zeros from `position` up to here.
   private var zeroedEnd: Int
-  private var chain: CRC32C
+  private var chain: CRC32C  // The running checksum of all payloads.
   private var metadata: LogRecord?
   private var state: LogRecord?
   private var failure: LogError?
@@ -154,10 +154,11 @@ public final class LogWriter {
       zeroedEnd = min(segmentSize, (end / Self.zeroAhead + 1) * Self.zeroAhead)
       buffer.append(contentsOf: [UInt8](repeating: 0, count: zeroedEnd - end))
     }
+    let hasZeroPadding = position + buffer.count > end
     do {
       try tail.write(buffer, at: position)
-    } catch  where error.reason == .full && position + buffer.count > end {
-      // Retry without the zeros. The records may already be on disk, and recovery would then find a "failed" write.
+    } catch  where error.reason == .full && hasZeroPadding {
+      // Retry without the padding. If only the padding didn't fit, recovery would replay a write reported as failed.
       try tail.write(Array(buffer.prefix(end - position)), at: position)
     }
     byteCount += end - position
@@ -187,7 +188,7 @@ public final class LogWriter {
   ) throws(DiskError) -> any DiskFile {
     let temporary = "\(folder)/\(segment.sequence).tmp"
     let file = try disk.open(temporary, .create)
-    // A nearly full disk may have no room for a whole segment, but still for the next entries.
+    // Ignore a failure, because a disk without room for a whole segment may still have room for the next entries.
     try? file.preallocate(segmentSize)
     try file.write(head, at: 0)
     try file.sync()

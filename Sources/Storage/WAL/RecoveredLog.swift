@@ -18,14 +18,14 @@ public struct RecoveredLog {
     _ folder: String, on disk: any Disk, from index: UInt64, segmentSize: Int = LogWriter.segmentSize,
     each: (LogRecord) throws(InvalidRecord) -> Void
   ) throws(LogError) -> RecoveredLog {
-    let all = try LogWriter.segments(in: folder, on: disk)
-    let first = try position(of: index, in: all, folder)
+    let segments = try LogWriter.segments(in: folder, on: disk)
+    let first = try position(of: index, in: segments, folder)
     var state: LogRecord?
     var metadata: LogRecord?
     var chain: CRC32C?
-    for (number, segment) in all.enumerated() where number >= first {
+    for (number, segment) in segments.enumerated() where number >= first {
       let path = "\(folder)/\(segment.fileName)"
-      let isTail = number == all.count - 1
+      let isTail = number == segments.count - 1
       let file = try logErrors { () throws(DiskError) in try disk.open(path, isTail ? .update : .read) }
       if isTail { try logErrors { () throws(DiskError) in try file.lock() } }
       var reader = try logErrors { () throws(DiskError) in try SegmentReader(file, continuing: chain) }
@@ -47,17 +47,17 @@ public struct RecoveredLog {
       }
       chain = reader.chain
       guard isTail else {
-        if case .damage(let what) = step { throw .damaged(path: path, offset: reader.offset, what: what) }
+        if case .damage(let problem) = step { throw .damaged(path: path, offset: reader.offset, what: problem) }
         continue
       }
       var brokenCopy: String?
       switch try logErrors({ () throws(DiskError) in try reader.tail(after: step) }) {
-      case .damage(let what): throw .damaged(path: path, offset: reader.offset, what: what)
+      case .damage(let problem): throw .damaged(path: path, offset: reader.offset, what: problem)
       case .torn: brokenCopy = path + ".broken"
       case .nothing: break
       }
       let writer = LogWriter(
-        folder: folder, disk: disk, segmentSize: segmentSize, segments: all, tail: file, position: reader.offset,
+        folder: folder, disk: disk, segmentSize: segmentSize, segments: segments, tail: file, position: reader.offset,
         chain: reader.chain, metadata: metadata, state: state)
       return RecoveredLog(
         brokenCopy: brokenCopy, writer: writer, tail: file, lastBatch: reader.batchOffset..<reader.offset)

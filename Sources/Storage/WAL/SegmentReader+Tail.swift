@@ -28,19 +28,20 @@ extension SegmentReader {
 
   /// - Parameter step: the result of ``next()`` at the current offset: `.end` or `.damage`.
   mutating func tail(after step: Step) throws(DiskError) -> Tail {
-    let remains = try remains()
-    if remains == .laterBatch { return .damage("the record is unreadable, and later writes follow it") }
+    let remainder = try scanRemainder()
+    if remainder == .laterBatch { return .damage("the record is unreadable, and later writes follow it") }
     let sectorEnd = min(size, (offset / Self.sectorSize + 1) * Self.sectorSize)
     let sector = try bytes(offset..<sectorEnd)
-    guard case .damage(let what) = step else {
+    guard case .damage(let problem) = step else {
       guard sector.allSatisfy({ $0 == 0 }) else {
         return .damage("the record's length field is zero, but more data follows")
       }
-      return remains == .bytes ? .torn : .nothing
+      return remainder == .nonZeroBytes ? .torn : .nothing
     }
     // A length field never spans sectors, so an invalid length means damage and not a torn write.
-    guard let (length, padding) = Frame.decodeLength(try lengthField(at: offset)) else { return .damage(what) }
-    if sector.count >= Frame.lengthSize + Frame.headerSizeMax {
+    guard let (length, padding) = Frame.decodeLength(try lengthField(at: offset)) else { return .damage(problem) }
+    let isHeaderInSameSector = sector.count >= Frame.lengthSize + Frame.headerSizeMax
+    if isHeaderInSameSector {  // The header was then written together with the length, so the two must agree.
       let header = sector.dropFirst(Frame.lengthSize).prefix(length)
       let stored = header.withUnsafeBytes { StoredRecord($0, isPrefix: true) }
       guard let stored, stored.payload.isEmpty || stored.payload.upperBound == length else {
@@ -49,7 +50,7 @@ extension SegmentReader {
     }
     let end = offset + Frame.lengthSize + length + padding
     if end > size { return .torn }
-    return try hasZeroSector(offset + Frame.lengthSize..<end) ? .torn : .damage(what)
+    return try hasZeroSector(offset + Frame.lengthSize..<end) ? .torn : .damage(problem)
   }
 
   /// Whether the range has a sector, or part of one, with only zeros.
@@ -63,12 +64,12 @@ extension SegmentReader {
     return false
   }
 
-  private enum Remains { case none, bytes, laterBatch }
+  private enum Remainder { case onlyZeros, nonZeroBytes, laterBatch }
 
   /// Searches everything after the current offset for non-zero bytes and for the beginning of a batch: a checksum
   /// record followed by a record that continues it.
-  private mutating func remains() throws(DiskError) -> Remains {
-    var found = Remains.none
+  private mutating func scanRemainder() throws(DiskError) -> Remainder {
+    var remainder = Remainder.onlyZeros
     var position = offset
     while position < size {
       let field = try lengthField(at: position)
@@ -77,18 +78,18 @@ extension SegmentReader {
         if position % Self.sectorSize == 0 {
           guard let written = try file.nextWritten(from: position) else { break }
           position = max(position, written & ~7)  // Frames are 8-byte aligned.
-          // In a copied segment, the unused space is real zeros and not a hole.
+          // Also skip whole blocks of zeros, because the unused space of a copied segment is not a hole.
           while position + Self.blockSize <= size, try isZero(position..<position + Self.blockSize) {
             position += Self.blockSize
           }
         }
         continue
       }
-      found = .bytes
+      remainder = .nonZeroBytes
       if position > offset, try beginsBatch(at: position, field) { return .laterBatch }
       position += Frame.lengthSize
     }
-    return found
+    return remainder
   }
 
   private mutating func isZero(_ range: Range<Int>) throws(DiskError) -> Bool {

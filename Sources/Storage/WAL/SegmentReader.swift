@@ -20,7 +20,7 @@ struct SegmentReader {
   private(set) var recordOffset: Int
   /// Offset of the last checksum record, and so of the current batch.
   private(set) var batchOffset: Int
-  private(set) var chain: CRC32C
+  private(set) var chain: CRC32C  // The running checksum of all payloads.
   /// Whether there is a previous checksum that the next must continue.
   private var isChained: Bool
 
@@ -84,7 +84,7 @@ struct SegmentReader {
       let field = try lengthField(at: position)
       let start = position + Frame.lengthSize
       position = start
-      if field == 0, position % Self.sectorSize == 0 {
+      if field == 0, position % Self.sectorSize == 0 {  // Jump over a hole in the file.
         guard let written = try file.nextWritten(from: position) else { break }
         position = max(position, written & ~7)  // Frames are 8-byte aligned.
       }
@@ -112,7 +112,7 @@ struct SegmentReader {
   mutating func load(_ position: Int, _ count: Int) throws(DiskError) -> Int {
     if position < windowStart || position + count > windowStart + window.count {
       window = try file.read(max(count, Self.windowSize), at: position)
-      // A running member may have cut off the unused end of the file.
+      // Pad a short read with zeros, because a running member may have cut off the unused end of the file.
       if window.count < count { window += repeatElement(0, count: count - window.count) }
       windowStart = position
     }

@@ -69,7 +69,7 @@ extension Document {
     var result = "\""
     for scalar in text.unicodeScalars {
       if scalar < " " || scalar == "\"" || scalar == "\\" {
-        result += GoValue.json(String(scalar)).dropFirst().dropLast()
+        result += GoValue.json(String(scalar)).dropFirst().dropLast()  // Go's escape, without the quotes.
       } else {
         result.unicodeScalars.append(scalar)
       }

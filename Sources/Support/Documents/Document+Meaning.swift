@@ -48,7 +48,7 @@ extension Document.Meaning {
       default: if !isHexadecimal || byte.hexValue == nil { return false }
       }
     }
-    return dashCount <= 2 && pointCount <= 1
+    return dashCount <= 2 && pointCount <= 1  // As in -1.5e-3.
   }
 
   private static func number(_ word: String) -> Self? {
@@ -58,7 +58,7 @@ extension Document.Meaning {
     let digits = word.dropFirst(sign.count).lowercased()
     for (mark, radix) in [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8), ("", 10)] where digits.hasPrefix(mark) {
       let rest = digits.dropFirst(mark.count)
-      guard rest.utf8.first?.hexValue != nil else { continue }
+      guard rest.utf8.first?.hexValue != nil else { continue }  // Int64 would accept the sign in `0x-1`.
       if let integer = Int64(sign + rest, radix: radix) { return .integer(integer) }
     }
     return digits.utf8.allSatisfy { $0.isDigit || ".e+-".utf8.contains($0) } ? Double(word).map(Self.real) : nil

@@ -10,26 +10,26 @@ extension Document.Flaw {
   init(of parser: yaml_parser_t, in text: [UInt8]) {
     let problem = parser.problem.map { String(cString: $0) } ?? "out of memory"
     if parser.error == YAML_READER_ERROR {
-      let words =
+      let message =
         switch parser.problem_value {
         case _ where !problem.hasPrefix("control"): "the text is not in UTF-8"
         case 0: "the file isn't text, or is UTF-16 without a byte-order mark; save it as UTF-8"
         case let code: "control characters (\(code)) aren't allowed"
         }
-      self.init(words, at: Document.Place(of: parser.problem_offset, in: text))
+      self.init(message, at: Document.Place(of: parser.problem_offset, in: text))
       return
     }
     let context = parser.context.map { String(cString: $0) } ?? ""
     let place = Document.Place(parser.problem_mark)
-    let start = Document.Place(parser.context_mark)
+    let contextStart = Document.Place(parser.context_mark)
     let lines = String(decoding: text, as: UTF8.self).split(
       omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     func line(_ place: Document.Place) -> Substring { lines.dropFirst(place.line - 1).first ?? "" }
     func missingSpace(_ place: Document.Place) -> Self? {
       let word = line(place).trimmingWhitespace().prefix { !$0.isWhitespace }
       guard word.dropLast().contains(":"), !word.hasSuffix(":"), !word.hasPrefix("#") else { return nil }
-      let text = "a space is missing after the colon"
-      return Self("\(text) in \(word)", withoutContent: text, at: place)
+      let message = "a space is missing after the colon"
+      return Self("\(message) in \(word)", withoutContent: message, at: place)
     }
     // A no-break space causes an error on its own line or on the next.
     let nearbyLines = lines.prefix(place.line).dropFirst(max(0, place.line - 2))
@@ -42,23 +42,25 @@ extension Document.Flaw {
     switch problem {
     case _ where isIndentedWithTab && !context.contains("flow"):
       self.init("the line is indented with a tab; use spaces", at: Document.Place(line: place.line, column: 1))
-    case "found unexpected end of stream": self.init("the quote is never closed", at: start)
+    case "found unexpected end of stream": self.init("the quote is never closed", at: contextStart)
     case "found unknown escape character":
       self.init("this is not a valid escape; within single quotes, a backslash stands for itself", at: place)
     case "found character that cannot start any token":
       self.init("a value that begins with this character must be in quotes", at: place)
     case "could not find expected ':'":
-      let text = "expected a colon and a space after the key"
-      self = missingSpace(start) ?? Self("\(text) \(line(start).trimmingWhitespace())", withoutContent: text, at: start)
+      let message = "expected a colon and a space after the key"
+      self =
+        missingSpace(contextStart)
+        ?? Self("\(message) \(line(contextStart).trimmingWhitespace())", withoutContent: message, at: contextStart)
     case _ where problem.hasPrefix("mapping values are not allowed"):
       let above = Document.Place(line: max(1, place.line - 1), column: 1)
-      let text = "a key can't begin here: check the indentation, or put a value with a colon in quotes"
-      self = missingSpace(above) ?? Self(text, at: place)
+      let message = "a key can't begin here: check the indentation, or put a value with a colon in quotes"
+      self = missingSpace(above) ?? Self(message, at: place)
     case _ where problem.hasPrefix("Maximum nesting"): self = .tooDeep(at: place)
     case "did not find expected key":
       self.init("expected a key: check the indentation, and that nothing follows a closing quote", at: place)
     case _ where textAfterError.isEmpty && problem.hasPrefix("did not find expected ','"):
-      self.init("the \(context.hasSuffix("mapping") ? "{" : "[") is never closed", at: start)
+      self.init("the \(context.hasSuffix("mapping") ? "{" : "[") is never closed", at: contextStart)
     default: self.init(context.isEmpty ? problem : "\(problem) \(context)", at: place)
     }
   }

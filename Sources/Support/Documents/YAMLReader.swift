@@ -37,12 +37,12 @@ extension Document {
   }
 
   /// The approximate size in bytes with all aliases expanded, assuming an overhead of 16 bytes per value.
-  fileprivate var weight: Int {
+  fileprivate var expandedSize: Int {
     switch content {
     case .plain(let word): 16 + word.utf8.count
     case .text(let bytes): 16 + bytes.count
-    case .list(let items): items.reduce(16) { $0 + $1.weight }
-    case .map(let members): members.reduce(16) { $0 + $1.key.count + $1.value.weight }
+    case .list(let items): items.reduce(16) { $0 + $1.expandedSize }
+    case .map(let members): members.reduce(16) { $0 + $1.key.count + $1.value.expandedSize }
     }
   }
 }
@@ -68,10 +68,10 @@ private struct YAMLReader {
   private let text: [UInt8]
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private var anchors: [String: Document] = [:]
-  private var roomForValues: Int
-  private var aliasWeight = 0
+  private var remainingValues: Int
+  private var aliasByteCount = 0
   /// Limits alias expansion, because a few lines of nested aliases can expand to gigabytes ("billion laughs").
-  private static let aliasWeightMax = 8 << 20
+  private static let aliasByteLimit = 8 << 20
 
   static func documents(in text: [UInt8], valueLimit: Int) throws(Document.Flaw) -> [Document] {
     let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
@@ -97,12 +97,12 @@ private struct YAMLReader {
   private init(text: [UInt8], parser: UnsafeMutablePointer<yaml_parser_t>, valueLimit: Int) {
     self.text = text
     self.parser = parser
-    roomForValues = valueLimit
+    remainingValues = valueLimit
   }
 
   private mutating func value(from event: Event, depth: Int) throws(Flaw) -> Document {
-    guard roomForValues > 0 else { throw .tooManyValues }
-    roomForValues -= 1
+    guard remainingValues > 0 else { throw .tooManyValues }
+    remainingValues -= 1
     if event.type == YAML_ALIAS_EVENT { return try alias(event, depth: depth) }
     let content: Document.Content
     if event.type == YAML_SCALAR_EVENT {
@@ -143,9 +143,9 @@ private struct YAMLReader {
         "no value above has the anchor &\(event.anchor ?? "")",
         withoutContent: "the alias has no anchor; a value that begins with * needs quotes", at: event.place)
     }
-    aliasWeight += document.weight
-    guard aliasWeight <= Self.aliasWeightMax else {
-      throw Flaw("the aliases stand for more than \(Self.aliasWeightMax >> 20) MiB", at: event.place)
+    aliasByteCount += document.expandedSize
+    guard aliasByteCount <= Self.aliasByteLimit else {
+      throw Flaw("the aliases stand for more than \(Self.aliasByteLimit >> 20) MiB", at: event.place)
     }
     guard depth + document.height <= Document.maxDepth else { throw .tooDeep(at: event.place) }
     return document

@@ -16,7 +16,7 @@ struct YAMLScalar {
     return !hasBreak && length <= 128
   }
 
-  /// A scalar that may be read as any type.
+  /// A scalar that may be read as any type, such as `8080`. In contrast, `init(text:)` must read back as a string.
   init(word: UnsafeBufferPointer<UInt8>) {
     bytes = word
     chooseStyle(isText: false)
@@ -46,14 +46,15 @@ struct YAMLScalar {
         // Escape trailing spaces and line breaks other than LF, which editors and YAML parsers treat inconsistently.
         if previous == " " || (isText && scalar != "\n") { needsEscapes = true }
       }
-      if !isText, previous.isYAMLBreak, scalar == " " { needsEscapes = true }
+      if !isText, previous.isYAMLBreak, scalar == " " { needsEscapes = true }  // Single quotes would lose the space.
       if (previous == ":" && scalar == " ") || (previous == " " && scalar == "#") { style = .singleQuoted }
       previous = scalar
     }
     if hasBreak { style = isText ? .literal : .singleQuoted }
     // A literal block may lose leading or trailing blank lines, or a final space, so use escapes for those too.
     let newline = UInt8(ascii: "\n")
-    if style == .literal, bytes.first == newline || bytes.suffix(2) == [newline, newline] || previous == " " {
+    let endsWithSpace = previous == " "
+    if style == .literal, bytes.first == newline || bytes.suffix(2) == [newline, newline] || endsWithSpace {
       needsEscapes = true
     }
     if needsEscapes { style = .doubleQuoted }

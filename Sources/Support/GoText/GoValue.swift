@@ -80,7 +80,7 @@ public enum GoValue {
         fraction = rest.dropFirst().prefix { $0.isASCII && $0.isNumber }
         rest = rest.dropFirst(1 + fraction.count)
       }
-      guard !(whole.isEmpty && fraction.isEmpty) else { throw invalid }
+      if whole.isEmpty && fraction.isEmpty { throw invalid }
       let unit = rest.prefix { $0 != "." && !($0.isASCII && $0.isNumber) }
       rest = rest.dropFirst(unit.count)
       if unit.isEmpty { throw DurationProblem(text: "time: missing unit in duration \(quoted(text))") }
@@ -88,12 +88,12 @@ public enum GoValue {
         throw DurationProblem(text: "time: unknown unit \(quoted(String(unit))) in duration \(quoted(text))")
       }
       guard let count = whole.isEmpty ? 0 : Int64(whole) else { throw invalid }
-      let (wholePart, overflows) = count.multipliedReportingOverflow(by: scale)
-      var part = 0.0
-      if !fraction.isEmpty { part = (Double("0." + fraction) ?? 0) * Double(scale) }
-      let (next, overflowsToo) = total.addingReportingOverflow(wholePart)
-      let (sum, overflowsLast) = next.addingReportingOverflow(Int64(part))
-      if overflows || overflowsToo || overflowsLast { throw invalid }
+      let (wholePart, wholeOverflows) = count.multipliedReportingOverflow(by: scale)
+      var fractionPart = 0.0
+      if !fraction.isEmpty { fractionPart = (Double("0." + fraction) ?? 0) * Double(scale) }
+      let (next, totalOverflows) = total.addingReportingOverflow(wholePart)
+      let (sum, fractionOverflows) = next.addingReportingOverflow(Int64(fractionPart))
+      if wholeOverflows || totalOverflows || fractionOverflows { throw invalid }
       total = sum
     }
     return .nanoseconds(isNegative ? -total : total)

@@ -18,7 +18,7 @@ package struct JSONNesting {
       isEscaped = byte == UInt8(ascii: "\\")
     } else if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") {
       depth += 1
-      valueCount += 2
+      valueCount += 2  // The container and its first element.
     } else if byte == UInt8(ascii: ",") || byte == UInt8(ascii: ":") {
       valueCount += 1
     } else if byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") {

@@ -1,18 +1,18 @@
 extension ArraySlice<UInt8> {
   /// Decodes a JSON string to UTF-8. `self` is the valid text between the quotes.
   ///
-  ///     a\u00e9\ud83d\ude00    ->   aé😀            an unpaired surrogate  ->   `halfPair`, by default U+FFFD
+  /// - Parameter halfPair: the replacement for an unpaired UTF-16 surrogate. The default is U+FFFD.
   package func unescaped(halfPair: [UInt8] = [0xef, 0xbf, 0xbd]) -> ArraySlice<UInt8> {
-    guard var next = firstIndex(of: UInt8(ascii: "\\")) else { return self }
-    var text = Array(self[startIndex..<next])
-    while next < endIndex {
-      guard self[next] == UInt8(ascii: "\\") else {
-        text.append(self[next])
-        next += 1
+    guard var index = firstIndex(of: UInt8(ascii: "\\")) else { return self }
+    var text = Array(self[startIndex..<index])
+    while index < endIndex {
+      guard self[index] == UInt8(ascii: "\\") else {
+        text.append(self[index])
+        index += 1
         continue
       }
-      let code = self[next + 1]
-      next += 2
+      let code = self[index + 1]
+      index += 2
       switch code {
       case UInt8(ascii: "b"): text.append(0x08)
       case UInt8(ascii: "f"): text.append(0x0c)
@@ -20,14 +20,14 @@ extension ArraySlice<UInt8> {
       case UInt8(ascii: "r"): text.append(0x0d)
       case UInt8(ascii: "t"): text.append(0x09)
       case UInt8(ascii: "u"):
-        let unit = hexUnit(at: next)
-        next += 4
+        let unit = hexUnit(at: index)
+        index += 4
         var scalar = Unicode.Scalar(unit)
-        if UTF16.isLeadSurrogate(UInt16(unit)), self[next...].starts(with: Array("\\u".utf8)) {
-          let low = hexUnit(at: next + 2)
+        if UTF16.isLeadSurrogate(UInt16(unit)), self[index...].starts(with: Array("\\u".utf8)) {
+          let low = hexUnit(at: index + 2)
           if UTF16.isTrailSurrogate(UInt16(low)) {
             scalar = Unicode.Scalar(0x10000 + ((unit & 0x3ff) << 10) + (low & 0x3ff))
-            next += 6
+            index += 6  // Skip the second `\uXXXX`.
           }
         }
         text.append(contentsOf: scalar.map { Array($0.utf8) } ?? halfPair)
@@ -46,8 +46,8 @@ extension ArraySlice<UInt8> {
   package func base64Decoded() throws(JSONError) -> [UInt8] {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(count / 4 * 3)
-    var quantum: UInt32 = 0
-    var digits = 0
+    var quantum: UInt32 = 0  // Collects a group of four 6-bit digits, which decodes to three bytes.
+    var digits = 0  // The number of digits in the current group.
     var index = startIndex
     func illegal(at index: Int) -> JSONError { JSONError("illegal base64 data at input byte \(index - startIndex)") }
     func isLineBreak(_ byte: UInt8) -> Bool { byte == 0x0a || byte == 0x0d }

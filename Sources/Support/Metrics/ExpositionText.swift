@@ -8,11 +8,11 @@ struct ExpositionText {
 
   /// Writes the two comment lines of a metric, followed by its samples; nothing if there are no samples.
   mutating func family(_ name: String, help: String, kind: MetricKind, samples: (inout ExpositionText) -> Void) {
-    let before = bytes.count
+    let headerStart = bytes.count
     append("# HELP \(name) \(Self.escape(help, quotes: false))\n# TYPE \(name) \(kind.rawValue)\n")
-    let begun = bytes.count
+    let headerEnd = bytes.count
     samples(&self)
-    if bytes.count == begun { bytes.removeSubrange(before...) }
+    if bytes.count == headerEnd { bytes.removeSubrange(headerStart...) }
   }
 
   mutating func sample(_ name: String, _ labels: [Label], _ value: Double) {

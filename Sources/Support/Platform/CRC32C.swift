@@ -3,13 +3,7 @@ import CPlatform
 /// The CRC-32C (Castagnoli) checksum of a sequence of bytes, which may be added in parts.
 ///
 /// Equal to Go's `crc32.Update(value, crc32.MakeTable(crc32.Castagnoli), bytes)`. The value is the whole state, so a
-/// checksum can continue from one file to the next. Where the processor has no instruction for it, eight bytes at a
-/// time go through eight tables ("slicing by 8"):
-///
-///     bytes   b0 b1 b2 b3 | b4 b5 b6 b7
-///             xor with value so far
-///     tables  [7][6][5][4] [3][2][1][0]     each byte's share, as if followed by 7, 6, … 0 zero bytes
-///     value   = xor of the eight
+/// checksum can continue from one file to the next. The processor's CRC instruction is used if there is one.
 public struct CRC32C: Sendable, Hashable {
   /// The checksum of all bytes so far.
   public private(set) var value: UInt32
@@ -43,6 +37,7 @@ public struct CRC32C: Sendable, Hashable {
 
   private static let hasInstruction = etch_has_crc32c()
 
+  /// The "slicing-by-8" algorithm: looks up each of eight bytes in its own table, and XORs the results.
   mutating func updateByTables(_ bytes: UnsafeRawBufferPointer) {
     var crc = ~value
     Self.tables.withUnsafeBufferPointer { tables in
@@ -66,7 +61,7 @@ public struct CRC32C: Sendable, Hashable {
     value = ~crc
   }
 
-  /// Eight tables of 256 entries. The first is that of the bytewise algorithm.
+  /// Eight tables of 256 entries. Table n starts at n * 0x100, and has the CRC of each byte followed by n zero bytes.
   private static let tables: [UInt32] = {
     let polynomial: UInt32 = 0x82f6_3b78  // Castagnoli's, bits reversed
     var tables = [UInt32](repeating: 0, count: 8 * 256)

@@ -6,7 +6,7 @@ public enum ProcessArguments {
   ///   - secrets: the start of each secret, which extends to the end of its argument.
   ///   - arguments: all arguments, beginning with the program's name.
   public static func hide(_ secrets: [(argument: Int, offset: Int)], in arguments: [[UInt8]]) {
-    guard !secrets.isEmpty, var start = first else { return }
+    guard !secrets.isEmpty, var start = firstArgumentAddress else { return }
     for (index, argument) in arguments.enumerated() {
       // The arguments should be consecutive C strings. Stop if the memory doesn't match that layout.
       guard strlen(start) == argument.count else { return }
@@ -19,7 +19,7 @@ public enum ProcessArguments {
   }
 
   /// The address of the first argument, in the memory that `ps` reads. On Linux, `CommandLine` has only a copy.
-  private static var first: UnsafeMutablePointer<CChar>? {
+  private static var firstArgumentAddress: UnsafeMutablePointer<CChar>? {
     #if os(Linux)
       guard let field = ProcessDirectory.own.status?[.argumentsAddress], let address = UInt(field) else { return nil }
       return UnsafeMutablePointer(bitPattern: address)

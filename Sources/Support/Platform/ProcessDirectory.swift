@@ -54,7 +54,7 @@ public struct ProcessDirectory: Sendable {
         return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
       }
       guard let field = status?[.startTicks], let ticks = Double(field) else { return nil }
-      // /proc/stat has the boot time too, but systemd may hide that file.
+      // Compute the boot time instead of reading it from /proc/stat, because systemd may hide that file.
       let bootTime = seconds(on: CLOCK_REALTIME) - seconds(on: CLOCK_BOOTTIME)
       return bootTime + ticks / Double(sysconf(Int32(_SC_CLK_TCK)))
     #else

@@ -65,9 +65,11 @@ public struct ProcessSpawner {
     #else
       // POSIX_SPAWN_SETSID, which glibc defines only with _GNU_SOURCE.
       let sessionFlag: Int32 = 0x80
-      let end = (keptDescriptors.max() ?? STDERR_FILENO) + 1
-      for own in 0..<end where !keptDescriptors.contains(own) { posix_spawn_file_actions_addclose(&actions, own) }
-      posix_spawn_file_actions_addclosefrom_np(&actions, end)
+      let highestKept = keptDescriptors.max() ?? STDERR_FILENO
+      for descriptor in 0...highestKept where !keptDescriptors.contains(descriptor) {
+        posix_spawn_file_actions_addclose(&actions, descriptor)
+      }
+      posix_spawn_file_actions_addclosefrom_np(&actions, highestKept + 1)
     #endif
     if startsSession { flags |= sessionFlag }
     posix_spawnattr_setflags(&attributes, Int16(flags))

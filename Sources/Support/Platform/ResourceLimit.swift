@@ -10,7 +10,7 @@ public enum ResourceLimit {
     var limits = openFiles.limits
     let previous = limits.rlim_cur
     limits.rlim_cur = min(limits.rlim_max, rlim_t(Int32.max))
-    // The kernel's maximum can be lower than the hard limit, which macOS reports as unlimited.
+    // Halve the limit until it is accepted, because the kernel's maximum can be below the hard limit, as on macOS.
     while limits.rlim_cur > previous, setrlimit(openFiles.resource, &limits) != 0 { limits.rlim_cur /= 2 }
     // macOS may accept a higher limit than it enforces. `getdtablesize` returns the enforced limit.
     return Int(getdtablesize())

@@ -62,7 +62,7 @@ private final class SignalHub: Sendable {
     sigfillset(&all)
     pthread_sigmask(SIG_BLOCK, &all, nil)
     while true {
-      for number in SystemCalls.read(from: end, limit: 1) ?? [] { shared.arrived(Int32(number)) }
+      for number in SystemCalls.read(from: end, limit: 1) ?? [] { shared.runActions(Int32(number)) }
     }
   }
 
@@ -74,10 +74,10 @@ private final class SignalHub: Sendable {
     }
     var disposition = sigaction()
     let handler: @convention(c) (Int32) -> Void = { number in
-      let before = errno
+      let savedErrno = errno
       var byte = UInt8(truncatingIfNeeded: number)
       _ = write(writeEnd.load(ordering: .relaxed), &byte, 1)
-      errno = before
+      errno = savedErrno
     }
     #if canImport(Darwin)
       disposition.__sigaction_u.__sa_handler = handler
@@ -91,7 +91,7 @@ private final class SignalHub: Sendable {
 
   func remove(_ id: Int) { watches.withLock { watches in watches.list.removeAll { $0.id == id } } }
 
-  private func arrived(_ number: Int32) {
+  private func runActions(_ number: Int32) {
     for watch in watches.withLock({ $0.list }) where watch.number == number { watch.action() }
   }
 }

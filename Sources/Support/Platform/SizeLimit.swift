@@ -10,10 +10,10 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
   public static let standard = SizeLimit(mebibytes: 64)
   /// For parsed text such as an import file. It can be as large as a database, so the limit depends on the memory.
   public static let document = {
-    let total = usableMemory >> 20
-    // The program itself needs memory too, above all for the stacks of its threads.
-    let reserve = max(total / 4, 96)
-    return SizeLimit(mebibytes: max(total - reserve, total / 16))
+    let totalMiB = usableMemory >> 20
+    // Reserve memory for the program itself, mainly for thread stacks, but always allow at least 1/16 of the total.
+    let reservedMiB = max(totalMiB / 4, 96)
+    return SizeLimit(mebibytes: max(totalMiB - reservedMiB, totalMiB / 16))
   }()
   /// For binary data that can be as large as a database. This is half the memory, because loading makes a copy.
   public static let database = SizeLimit(mebibytes: (usableMemory / 2) >> 20)
@@ -25,7 +25,7 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
     let physical = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
     let process = Int(clamping: min(ResourceLimit.addressSpace.current, ResourceLimit.dataSize.current))
     let container = SystemCalls.contents(of: "/sys/fs/cgroup/memory.max", limit: .small)
-      .flatMap { Int(String(decoding: $0.dropLast(), as: UTF8.self)) }
+      .flatMap { Int(String(decoding: $0.dropLast(), as: UTF8.self)) }  // Drop the trailing newline.
     return min(physical, process, container ?? physical)
   }
 }

@@ -36,8 +36,8 @@ public enum ThreadStack {
     var previous = sigset_t()
     sigfillset(&blocked)
     // Leave synchronous signals unblocked, because only the thread that causes them can handle them.
-    for own in [SIGILL, SIGTRAP, SIGABRT, SIGFPE, SIGBUS, SIGSEGV, SIGSYS, SIGPIPE, SIGPROF] {
-      sigdelset(&blocked, own)
+    for number in [SIGILL, SIGTRAP, SIGABRT, SIGFPE, SIGBUS, SIGSEGV, SIGSYS, SIGPIPE, SIGPROF] {
+      sigdelset(&blocked, number)
     }
     pthread_sigmask(SIG_BLOCK, &blocked, &previous)
     defer { pthread_sigmask(SIG_SETMASK, &previous, nil) }

@@ -19,8 +19,9 @@ package struct ProtobufFields {
       var rest = buffer[...]
       while !rest.isEmpty {
         guard let field = UnsafeProtobufField(from: &rest) else { return false }
-        let end = wire.endIndex - rest.count
-        let value = Value(field.value) { payload in wire[(end - payload.count)..<end] }
+        let fieldEnd = wire.endIndex - rest.count
+        // Slice the payload out of `wire` instead of copying it. It is the last part of the field.
+        let value = Value(field.value) { payload in wire[(fieldEnd - payload.count)..<fieldEnd] }
         fields.append((field.number, value))
       }
       return true

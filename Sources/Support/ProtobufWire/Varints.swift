@@ -38,10 +38,10 @@ extension Collection<UInt8> where SubSequence == Self {
 extension BidirectionalCollection<UInt8> where SubSequence == Self {
   /// Like `popVarint()`, but also rejects a varint that is padded with zeros, which no encoder writes.
   mutating func popShortestVarint() -> UInt64? {
-    let written = self
+    let original = self
     guard let value = popVarint() else { return nil }
-    let last = written.index(before: startIndex)
-    let isPadded = last > written.startIndex && written[last] == 0
+    let varint = original[..<startIndex]
+    let isPadded = varint.count > 1 && varint.last == 0
     return isPadded ? nil : value
   }
 }

@@ -4,8 +4,8 @@
 /// Swift's `Regex` decides which characters match each atom, so both engines agree on classes and case folding.
 package final class RegexAutomaton {
   private struct State: Hashable {
-    var active: [Int] = []
-    var left = RegexProgram.Neighbour.edge
+    var active: [Int] = []  // The program's steps that partial matches have reached.
+    var left = RegexProgram.Neighbour.edge  // The kind of the previous character.
   }
 
   private typealias CharacterClass = RegexProgram.CharacterClass
@@ -21,11 +21,12 @@ package final class RegexAutomaton {
   private let reversed: RegexProgram
   private let atoms: [Regex<AnyRegexOutput>]
   private let wordCharacter = /\w/
-  private var classes = [CharacterClass?](repeating: nil, count: 0x80)
+  private var classes = [CharacterClass?](repeating: nil, count: 0x80)  // By column. ASCII is classified lazily.
   private var columns: [Character: Int] = [:]
   private lazy var invalidByteColumn = column(of: "\u{fffd}")
-  private var states = [State(), State(), State()]
-  private var numbers: [State: Int] = [:]
+  private var states = [State(), State(), State()]  // By number, starting with the three special states.
+  private var stateNumbers: [State: Int] = [:]
+  /// The number of the next state, at `state * width + column`.
   private var table = [UInt16](repeating: 0, count: 3 * width)
   /// Marks the ASCII pairs `ab` for which `ab` and `b` lead from the start state to the same state, so that `a` can be
   /// skipped. Most pairs qualify. Unlike transitions, these lookups are independent, so the CPU can overlap them.
@@ -84,17 +85,18 @@ package final class RegexAutomaton {
       let bytes = line.baseAddress!
       func pair(at offset: Int) -> Int { Int(bytes.loadUnaligned(fromByteOffset: offset, as: UInt16.self)) }
       func next(from state: Int, at offset: Int) -> Int { Int(table[state &* Self.width &+ Int(line[offset])]) }
-      while position < last, pair(at: position) & 0x8080 == 0 {
+      let nonASCIIBits = 0x8080
+      while position < last, pair(at: position) & nonASCIIBits == 0 {
         let reached = next(from: state, at: position)
-        if reached <= Self.matched { break }
+        if reached <= Self.matched { break }  // Either `uncached` or `matched`.
         state = reached
         // If no earlier byte affects the state, record whether this pair is idle, and skip all known idle pairs.
         if state == next(from: Self.lineStart, at: position) {
-          let fresh = next(from: Self.lineStart, at: position + 1)
-          if fresh > Self.matched, fresh == next(from: state, at: position + 1) {
+          let stateIfSkipped = next(from: Self.lineStart, at: position + 1)
+          if stateIfSkipped > Self.matched, stateIfSkipped == next(from: state, at: position + 1) {
             isIdlePair[pair(at: position)] = true
           }
-          var end = position
+          var end = position  // The first loop below is the second one, unrolled for speed.
           while end &+ 4 <= last, isIdlePair[pair(at: end)], isIdlePair[pair(at: end &+ 1)],
             isIdlePair[pair(at: end &+ 2)], isIdlePair[pair(at: end &+ 3)]
           { end &+= 4 }
@@ -125,6 +127,7 @@ package final class RegexAutomaton {
     return classes[column]!
   }
 
+  /// Runs the program over one character, and returns the number of the next state, which is cached if there is room.
   private func computeMove(from state: Int, column: Int) -> Int {
     let character = characterClass(at: column)
     if state != Self.uncached { current = states[state] }
@@ -132,13 +135,13 @@ package final class RegexAutomaton {
       return Self.matched
     }
     current.left = character.kind
-    // Searching a full cache at every character would cost more than it saves.
+    // Once the cache is full, skip the lookup until no partial match remains, because it would cost more than it saves.
     if state == Self.uncached, !current.active.isEmpty { return Self.uncached }
     current.active.sort()
-    if let known = numbers[current] { return known }
+    if let known = stateNumbers[current] { return known }
     guard cacheBytesLeft > 0 else { return Self.uncached }
     cacheBytesLeft -= Self.width * MemoryLayout<UInt16>.size + current.active.capacity * MemoryLayout<Int>.size
-    numbers[current] = states.count
+    stateNumbers[current] = states.count
     states.append(current)
     table += repeatElement(UInt16(Self.uncached), count: Self.width)
     return states.count - 1
@@ -147,9 +150,9 @@ package final class RegexAutomaton {
   private func column(of character: Character) -> Int {
     if character.utf8.count == 1, let byte = character.utf8.first { return Int(byte) }
     if let known = columns[character] { return known }
-    let found = classify(character)
-    let column = classes.firstIndex(of: found) ?? classes.count
-    if column == classes.count { classes.append(found) }
+    let newClass = classify(character)
+    let column = classes.firstIndex(of: newClass) ?? classes.count
+    if column == classes.count { classes.append(newClass) }
     // Limit the cache, because binary data can contain any number of distinct characters.
     if columns.count < 90_000 { columns[character] = column }
     return column

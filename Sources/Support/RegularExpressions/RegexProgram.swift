@@ -1,13 +1,13 @@
 /// A regular expression as a nondeterministic automaton, by Thompson's construction.
 ///
-///     ab*     3: a, then 1     1: fork to 2 and 0     2: b, then 1     0: match
+/// For example, `ab*` starts at step 3 of `[.match, .fork(2, 0), .atom(b, next: 1), .atom(a, next: 1)]`.
 final class RegexProgram {
   /// What is next to a position, for anchors: the edge of the line, a word character, or another character.
   enum Neighbour { case edge, word, other }
 
   /// Characters that the pattern doesn't tell apart.
   struct CharacterClass: Equatable {
-    var accepted: [Bool] = []
+    var accepted: [Bool] = []  // For each atom, whether it matches these characters.
     var kind = Neighbour.edge
   }
 
@@ -25,10 +25,11 @@ final class RegexProgram {
   private var start = 0
   /// Limits the program's size. `x{n}` is compiled to n copies of x, so nested repetitions grow exponentially.
   private var nodesLeft = 200_000
-  /// Increases with each character, so that `visits` never has to be cleared.
-  private var visit = 0
-  /// The value of `visit` when each step was last reached. Unsafe buffers make `advance` several times faster.
-  private var visits = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
+  /// Increases with each character, so that `lastVisited` never has to be cleared.
+  private var generation = 0
+  /// The value of `generation` when each step was last reached. Unsafe buffers make `advance` several times faster.
+  private var lastVisited = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
+  /// The work list of `advance`.
   private var queue = UnsafeMutableBufferPointer<Int>(start: nil, count: 0)
 
   /// - Parameter forward: if given, the new program matches from right to left, with the atom numbers of `forward`.
@@ -36,13 +37,13 @@ final class RegexProgram {
     isReversed = forward != nil
     atoms = forward?.atoms ?? [:]
     start = try add(tree, next: 0)
-    visits = .allocate(capacity: steps.count)
-    visits.initialize(repeating: 0)
+    lastVisited = .allocate(capacity: steps.count)
+    lastVisited.initialize(repeating: 0)
     queue = .allocate(capacity: steps.count)
   }
 
   deinit {
-    visits.deallocate()
+    lastVisited.deallocate()
     queue.deallocate()
   }
 
@@ -66,14 +67,16 @@ final class RegexProgram {
       var first = next
       for copy in (0..<most).reversed() {
         first = try add(body, next: first)
-        if copy >= least { first = add(.fork(first, next)) }
+        if copy >= least { first = add(.fork(first, next)) }  // This copy is optional.
       }
       return first
     case .repetition(let body, let least, nil):
-      let loop = add(.fork(next, next))
+      let loop = add(.fork(next, next))  // A placeholder until the body's first step is known.
       let lastCopy = try add(body, next: loop)
       steps[loop] = .fork(lastCopy, next)
-      return least == 0 ? loop : try add(.repetition(body, least: least - 1, most: least - 1), next: lastCopy)
+      if least == 0 { return loop }
+      // Compile `x{3,}` as `x{2}x+`.
+      return try add(.repetition(body, least: least - 1, most: least - 1), next: lastCopy)
     }
   }
 
@@ -86,32 +89,32 @@ final class RegexProgram {
   ///
   /// - Parameter accepted: for each atom, whether it matches the character.
   func advance(_ active: inout [Int], from left: Neighbour, over right: Neighbour, accepted: [Bool]) -> Bool {
-    visit += 1
+    generation += 1
     var count = 0
-    let enqueue = { [visits, queue, visit] (step: Int) in
-      if visits[step] == visit { return }
-      visits[step] = visit
+    let enqueue = { [lastVisited, queue, generation] (step: Int) in
+      if lastVisited[step] == generation { return }
+      lastVisited[step] = generation
       queue[count] = step
       count += 1
     }
     // A match may begin anywhere.
     enqueue(start)
     for step in active { enqueue(step) }
-    var done = 0
+    var processedCount = 0
     var advanced = 0
-    while done < count {
-      switch steps[queue[done]] {
+    while processedCount < count {
+      switch steps[queue[processedCount]] {
       case .match: return true
       case .atom(let number, let next):
         // Collect the next active steps at the front of the queue, overwriting entries that are already processed.
         queue[advanced] = next
-        if right != .edge, accepted[number] { advanced += 1 }
+        if right != .edge, accepted[number] { advanced += 1 }  // Keep the entry only if the atom matches.
       case .anchor(let anchor, let next): if Self.holds(anchor, between: left, and: right) { enqueue(next) }
       case .fork(let first, let second):
         enqueue(first)
         enqueue(second)
       }
-      done += 1
+      processedCount += 1
     }
     active.replaceSubrange(active.indices, with: UnsafeBufferPointer(rebasing: queue[..<advanced]))
     return false
@@ -123,18 +126,18 @@ final class RegexProgram {
     precondition(isReversed)
     var matches: [Range<Int>] = []
     var advanced: [(step: Int, end: Int)] = []
-    var pending = advanced
+    var pending: [(step: Int, end: Int)] = []
     for position in (0...line.count).reversed() {
       let left = position > 0 ? line[position - 1] : CharacterClass()
       let right = position < line.count ? line[position].kind : .edge
-      visit += 1
+      generation += 1
       // Push the paths from shortest to longest, so that the longest is processed first.
       pending.append((start, position))
       pending += advanced.reversed()
       advanced.removeAll(keepingCapacity: true)
       while let (step, end) = pending.popLast() {
-        if visits[step] == visit { continue }
-        visits[step] = visit
+        if lastVisited[step] == generation { continue }
+        lastVisited[step] = generation
         switch steps[step] {
         case .match: matches.append(position..<end)
         case .atom(let number, let next): if position > 0, left.accepted[number] { advanced.append((next, end)) }

@@ -10,7 +10,7 @@ package struct RegexTokens {
     while !rest.isEmpty {
       let piece = Self.firstPiece(of: rest)
       rest = rest[piece.endIndex...]
-      if depth == 0 { all.append("") }
+      if depth == 0 { all.append("") }  // Inside brackets, pieces extend the current token instead.
       if piece == "[:punct:]" {
         // Add the characters that POSIX counts as punctuation but Unicode classifies as symbols.
         all[all.count - 1] += #"[[:punct:]$+<=>\^`|~]"#
@@ -33,6 +33,7 @@ package struct RegexTokens {
 
   /// True for `.*?` and the like, which ask for the shortest match.
   package var hasLazyQuantifier: Bool {
+    // Replace each escape and bracket expression with a letter, so that `\*?` and `[*?]` don't count.
     let withoutEscapesAndBrackets = all.map { $0.count == 1 ? $0 : "x" }.joined()
     return withoutEscapesAndBrackets.contains(/(?:[*+?]|\{[\d,]+\})\?/)
   }

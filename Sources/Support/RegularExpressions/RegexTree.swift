@@ -35,11 +35,13 @@ package indirect enum RegexTree {
     case .alternatives(let branches): return branches.flatMap { $0.requiredTexts(preferring: isUseful) }
     case .repetition(let body, let least, _): return least > 0 ? body.requiredTexts(preferring: isUseful) : [[]]
     case .sequence(let parts):
-      let runs = parts.map(\.literalByte).split(separator: nil).map { [$0.compactMap(\.self)] }
-      func shortest(_ texts: [[UInt8]]) -> Int { texts.map(\.count).min() ?? 0 }
-      let inner = parts.map { $0.requiredTexts(preferring: isUseful) }
-      let candidates = (runs + inner).sorted { shortest($0) > shortest($1) }
-      return candidates.first { shortest($0) > 2 && isUseful($0) } ?? candidates.first ?? [[]]
+      // Each run of adjacent literal bytes is a candidate set of one text: `ab.cd` yields ["ab"] and ["cd"].
+      let runs = parts.map(\.literalByte).split(separator: nil).map { run in [run.compactMap(\.self)] }
+      func minLength(_ texts: [[UInt8]]) -> Int { texts.map(\.count).min() ?? 0 }
+      let nestedCandidates = parts.map { $0.requiredTexts(preferring: isUseful) }
+      let candidates = (runs + nestedCandidates).sorted { minLength($0) > minLength($1) }
+      let minUsefulLength = 3
+      return candidates.first { minLength($0) >= minUsefulLength && isUseful($0) } ?? candidates.first ?? [[]]
     }
   }
 
@@ -61,8 +63,8 @@ private struct Parser {
     repeat {
       var parts: [RegexTree] = []
       while let next = rest.first, next != "|", next != ")" {
-        if let option = readCaseOption(before: ")") {
-          ignoresCase = option
+        if let caseOption = readCaseOption(before: ")") {
+          ignoresCase = caseOption
         } else {
           parts.append(try readRepetition(ignoresCase: ignoresCase))
         }
@@ -72,6 +74,7 @@ private struct Parser {
     return .alternatives(branches)
   }
 
+  /// Reads `(?i` or `(?-i` followed by `end`, and returns whether to ignore case. Returns nil if neither is next.
   private mutating func readCaseOption(before end: String) -> Bool? {
     if skip("(?i" + end) { return true }
     return skip("(?-i" + end) ? false : nil
@@ -79,15 +82,15 @@ private struct Parser {
 
   private mutating func readRepetition(ignoresCase: Bool) throws -> RegexTree {
     let body: RegexTree
-    let option = readCaseOption(before: ":")
-    if option != nil || skip("(?:") || skip("(") {
-      body = try readAlternatives(ignoresCase: option ?? ignoresCase)
+    let caseOption = readCaseOption(before: ":")
+    if caseOption != nil || skip("(?:") || skip("(") {
+      body = try readAlternatives(ignoresCase: caseOption ?? ignoresCase)
       guard skip(")") else { throw RegexTree.Unsupported() }
     } else {
       body = try readToken(ignoresCase: ignoresCase)
     }
     guard let (least, most) = try readQuantifier() else { return body }
-    // A lazy quantifier changes where a match ends, but not whether there is one.
+    // Ignore a lazy quantifier's `?`, because it changes where a match ends, but not whether there is one.
     _ = skip("?")
     return .repetition(body, least: least, most: most)
   }
@@ -124,7 +127,8 @@ private struct Parser {
     case "?", "*", "+", #"\x"#: throw RegexTree.Unsupported()
     default:
       guard token.first == "\\", let escaped = token.dropFirst().first else { return atom }
-      if escaped.isPunctuation || escaped.isSymbol || "dDsSwWpPxnrt ".contains(escaped) { return atom }
+      let matchesOneCharacter = escaped.isPunctuation || escaped.isSymbol || "dDsSwWpPxnrt ".contains(escaped)
+      if matchesOneCharacter { return atom }
       throw RegexTree.Unsupported()
     }
   }

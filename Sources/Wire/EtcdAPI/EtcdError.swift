@@ -30,9 +30,9 @@ public struct EtcdError: Error, Sendable, Equatable {
     case protocolMismatch
     /// The server has accepted the connection, but doesn't respond to requests.
     case unresponsive
-    /// An HTTP page began to arrive, but the time ran out.
+    /// A plain HTTP response, such as /metrics, began to arrive, but the time ran out.
     case slowPage
-    /// An HTTP page began to arrive, but was cut short or can't be read.
+    /// A plain HTTP response began to arrive, but was cut short or can't be read.
     case brokenPage
     /// The server at an advertised address has not proved to be a member, or may not receive the client's credentials.
     case unverified
@@ -56,9 +56,7 @@ public struct EtcdError: Error, Sendable, Equatable {
   public var message: String
   /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
   public var plainMessage: String?
-  /// The cause, if known.
   public var cause: String?
-  /// How to resolve it, if known.
   public var remedy: String?
   /// The commands that carry out the remedy.
   public var commands: [SuggestedCommand]

@@ -23,11 +23,11 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
   public static func < (left: EtcdURL, right: EtcdURL) -> Bool { left.text < right.text }
 
   /// - Throws: the messages of etcd (client/pkg/types/urls.go) and of Go's `url.Parse`.
-  public init(_ given: some StringProtocol) throws(EtcdError) {
-    let given = String(given.trimmingWhitespace())
-    let parts = try Self.split(given)
+  public init(_ input: some StringProtocol) throws(EtcdError) {
+    let input = String(input.trimmingWhitespace())
+    let parts = try Self.split(input)
     guard let scheme = Scheme(rawValue: parts.scheme) else {
-      throw Self.invalidURL("URL scheme must be http, https, unix, or unixs: \(given)")
+      throw Self.invalidURL("URL scheme must be http, https, unix, or unixs: \(input)")
     }
     self.scheme = scheme
     address = parts.rest
@@ -38,14 +38,14 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
       return
     }
     let authority = address.prefix { $0 != "/" && $0 != "?" && $0 != "#" }
-    let (host, port) = try Self.hostAndPort(authority, of: given)
-    if authority.count < address.count { throw Self.invalidURL("URL must not contain a path: \(given)") }
+    let (host, port) = try Self.hostAndPort(authority, of: input)
+    if authority.count < address.count { throw Self.invalidURL("URL must not contain a path: \(input)") }
     self.host = host
     if scheme.isSocketFile {
       self.port = nil
       return
     }
-    guard let number = UInt16(port) else { throw Self.invalidURL("URL has no port from 0 to 65535: \(given)") }
+    guard let number = UInt16(port) else { throw Self.invalidURL("URL has no port from 0 to 65535: \(input)") }
     self.port = number
   }
 
@@ -78,8 +78,8 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
 
   /// Splits off the scheme, with the errors of Go's `url.Parse` for a missing one.
   private static func split(_ text: String) throws(EtcdError) -> (scheme: String, rest: String) {
-    let first = text.prefix { $0 != "/" && $0 != "?" && $0 != "#" }
-    guard let colon = first.firstIndex(of: ":") else { return ("", text) }
+    let firstSegment = text.prefix { $0 != "/" && $0 != "?" && $0 != "#" }
+    guard let colon = firstSegment.firstIndex(of: ":") else { return ("", text) }
     let scheme = text[..<colon]
     if scheme.isEmpty { throw parseError(text, "missing protocol scheme") }
     let isValidScheme =
@@ -87,25 +87,26 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
       && scheme.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "+-.".contains($0)) }
     if !isValidScheme { throw parseError(text, "first path segment in URL cannot contain colon") }
     let rest = text[text.index(after: colon)...]
-    return (scheme.lowercased(), String(rest.hasPrefix("//") ? rest.dropFirst(2) : ""))
+    return (scheme.lowercased(), String(rest.hasPrefix("//") ? rest.dropFirst(2) : ""))  // No `//` means no address.
   }
 
   private static func hostAndPort(
     _ authority: Substring, of text: String
   ) throws(EtcdError) -> (host: String, port: Substring) {
     let isBracketed = authority.hasPrefix("[")
-    var end = authority.lastIndex(of: ":") ?? authority.endIndex
+    var hostEnd = authority.lastIndex(of: ":") ?? authority.endIndex
     if isBracketed {
       guard let bracket = authority.lastIndex(of: "]") else { throw parseError(text, "missing ']' in host") }
-      end = authority.index(after: bracket)
+      hostEnd = authority.index(after: bracket)
     }
-    let port = authority[end...]
+    let port = authority[hostEnd...]
     let isNumericPort = port.hasPrefix(":") && port.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
     guard port.isEmpty || isNumericPort else {
       throw parseError(text, "invalid port \(GoValue.quoted(String(port))) after host")
     }
-    let host = authority[..<end]
-    guard !port.isEmpty, isBracketed || !host.contains(":") else { throw missingPort(text) }
+    let host = authority[..<hostEnd]
+    let isUnbracketedIPv6 = !isBracketed && host.contains(":")
+    if port.isEmpty || isUnbracketedIPv6 { throw missingPort(text) }
     return (String(isBracketed ? host.dropFirst().dropLast() : host), port.dropFirst())
   }
 

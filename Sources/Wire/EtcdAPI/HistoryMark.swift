@@ -20,7 +20,7 @@ package struct HistoryMark: Sendable {
 
     package init(of watch: WatchCreateRequest, on etcd: any Etcd) async throws(EtcdError) {
       request = .with {
-        $0.key = watch.key.isEmpty ? Data([0]) : watch.key
+        $0.key = watch.key.isEmpty ? Data([0]) : watch.key  // Unlike a watch, a range rejects an empty key.
         $0.rangeEnd = watch.rangeEnd
         $0.keysOnly = true
         $0.limit = Self.size
@@ -58,6 +58,7 @@ package struct HistoryMark: Sendable {
     if let put = response.events.last(where: { $0.type == .put }) { lastPut = put.kv }
   }
 
+  /// Keeps a sample for later comparisons, unless its revisions are unreliable or it may be from another history.
   package mutating func record(_ sample: Sample) {
     guard sample.response.header.clusterID != 0, !isAhead(of: sample.response.header) else { return }
     record(sample.response.header)
@@ -65,7 +66,7 @@ package struct HistoryMark: Sendable {
     lastPut = lastPut ?? sample.newest
   }
 
-  /// Whether the header has another cluster ID or a lower revision. A lower revision may just mean a lagging member.
+  /// Whether the header suggests lost history: another cluster ID, or a lower revision (or just a lagging member).
   package func isAhead(of header: ResponseHeader) -> Bool {
     guard clusterID != 0, header.clusterID != 0 else { return false }
     return header.clusterID != clusterID || header.revision < revision
@@ -91,11 +92,13 @@ package struct HistoryMark: Sendable {
       guard header.clusterID == clusterID else { return (header, .otherCluster) }
       return (header, .lowerRevision(from: revision, to: header.revision))
     }
-    if header.clusterID == 0 { return (header, nil) }
+    if header.clusterID == 0 { return (header, nil) }  // kine or a proxy, whose revisions are unreliable.
+    // Within one history, a key can't become older than a put that the watch has seen.
     if let lastPut, current.kvs.contains(where: { $0.modRevision < lastPut.modRevision }) {
       return (header, .otherContents(at: lastPut.modRevision))
     }
     guard isThorough else { return (header, nil) }
+    // Reading an old revision again must give the same result, unless it has been compacted.
     if let lastPut, let stored = try await etcd.rangeUnlessCompacted(.reading(lastPut.key, at: lastPut.modRevision)),
       stored.kvs != [lastPut]
     {

@@ -40,27 +40,27 @@ public struct InitialCluster: Sendable {
   ///   - name: the name of this member.
   ///   - advertised: this member's `--initial-advertise-peer-urls`.
   public func check(_ name: String, advertising advertised: [EtcdURL]) throws(EtcdError) {
-    guard let own = initialMembers.first(where: { $0.name == name }) else {
+    guard let localMember = initialMembers.first(where: { $0.name == name }) else {
       throw Self.refusal(
         "couldn't find local name \(GoValue.quoted(name)) in the initial cluster configuration",
         "list every member in --initial-cluster, including this member: --initial-cluster \(name)=URL,…")
     }
     let advertised = advertised.map(\.text)
     let mismatchRemedy = "use the same URLs for \(name) in --initial-cluster and --initial-advertise-peer-urls"
-    let unadvertised = own.peerURLs.filter { !advertised.contains($0) }
+    let unadvertised = localMember.peerURLs.filter { !advertised.contains($0) }
     if !unadvertised.isEmpty {
       throw Self.refusal(
         "--initial-cluster has \(Self.text([InitialMember(name: name, peerURLs: unadvertised)])) "
           + "but missing from --initial-advertise-peer-urls=\(advertised.joined(separator: ","))", mismatchRemedy)
     }
-    let unlisted = advertised.filter { !own.peerURLs.contains($0) }
+    let unlisted = advertised.filter { !localMember.peerURLs.contains($0) }
     if !unlisted.isEmpty {
       throw Self.refusal(
         "--initial-advertise-peer-urls has \(unlisted.joined(separator: ",")) "
-          + "but missing from --initial-cluster=\(Self.text([own]))", mismatchRemedy)
+          + "but missing from --initial-cluster=\(Self.text([localMember]))", mismatchRemedy)
     }
-    let all = initialMembers.flatMap(\.peerURLs)
-    if Set(all).count < all.count {
+    let allURLs = initialMembers.flatMap(\.peerURLs)
+    if Set(allURLs).count < allURLs.count {
       throw Self.refusal(
         "initial cluster \(Self.text(initialMembers)) has duplicate url", "use different peer URLs for each member")
     }

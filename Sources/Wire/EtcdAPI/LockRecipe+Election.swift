@@ -4,40 +4,40 @@ import SwiftProtobuf
 extension LockRecipe {
   /// Waits until the lease becomes leader. Campaigning again with the same lease may change the value.
   public func campaign(_ request: CampaignRequest) async throws(EtcdError) -> CampaignResponse {
-    let place = try await join(request.name, lease: request.lease, value: request.value)
+    let entry = try await join(request.name, lease: request.lease, value: request.value)
     let leader = LeaderKey.with {
-      ($0.name, $0.key, $0.rev, $0.lease) = (request.name, place.key, place.createRevision, place.lease)
+      ($0.name, $0.key, $0.rev, $0.lease) = (request.name, entry.key, entry.createRevision, entry.lease)
     }
     do throws(EtcdError) {
-      if place.value != request.value { _ = try await proclaim(request.value, as: leader) }
-      if !place.isFirst { try await waitForTurn(in: request.name, createdAt: place.createRevision) }
+      if entry.value != request.value { _ = try await proclaim(request.value, as: leader) }
+      if !entry.isFirst { try await waitForTurn(in: request.name, createdAt: entry.createRevision) }
     } catch {
       // Resign in a new task, because calls from this cancelled task would fail.
       if error.code == .cancelled { Task { _ = try? await resign(leader) } }
       throw error
     }
-    return .with { ($0.header, $0.leader) = (place.header, leader) }
+    return .with { ($0.header, $0.leader) = (entry.header, leader) }
   }
 
   public func proclaim(_ request: ProclaimRequest) async throws(EtcdError) -> ProclaimResponse {
     guard request.hasLeader else { throw .missingLeaderKey }
     var leader = request.leader
-    leader.lease = try await lease(leader.lease)
+    leader.lease = try await leaseOrNew(leader.lease)
     let header = try await proclaim(request.value, as: leader)
     return .with { $0.header = header }
   }
 
   public func resign(_ request: ResignRequest) async throws(EtcdError) -> ResignResponse {
     guard request.hasLeader else { throw .missingLeaderKey }
-    _ = try await lease(request.leader.lease)
+    _ = try await leaseOrNew(request.leader.lease)  // Unused, but etcd also grants a lease here if the ID is 0.
     let header = try await resign(request.leader)
     return .with { $0.header = header }
   }
 
   public func leader(_ request: LeaderRequest) async throws(EtcdError) -> LeaderResponse {
-    let found = try await etcd.range(Self.first(in: request.name))
-    guard let leader = found.kvs.first else { throw EtcdError(.unknown, "election: no leader") }
-    return .with { ($0.header, $0.kv) = (found.header, leader) }
+    let response = try await etcd.range(Self.oldestKeyRequest(in: request.name))
+    guard let leader = response.kvs.first else { throw EtcdError(.unknown, "election: no leader") }
+    return .with { ($0.header, $0.kv) = (response.header, leader) }
   }
 
   /// Returns the current leader and every later one, with each value that it proclaims.
@@ -72,7 +72,7 @@ public struct Leaders {
   private let etcd: any Etcd
   private let name: Data
   /// The last range response. Watch events are reported as modified copies of it, as in etcd's client.
-  private var found = RangeResponse()
+  private var lastResponse = RangeResponse()
   /// Watches the current leader's key.
   private var watch: WatchStream?
   private var pending: [RangeResponse] = []
@@ -89,7 +89,7 @@ public struct Leaders {
         lastLeader = response.kvs
         if isNew { return response }
       } catch  where error.is(.compacted, .historyWentBack) {
-        cancel()
+        cancel()  // Start over with a new lookup and a new watch.
       }
     }
   }
@@ -102,35 +102,35 @@ public struct Leaders {
         return .with { ($0.header, $0.kvs) = (header, [leader]) }
       }
       let changes = try await watch.next()
-      found.header = changes.header
+      lastResponse.header = changes.header
       for event in changes.events {
         if event.type == .delete {
-          cancel()
+          cancel()  // The leader is gone, so look up its successor next.
           break
         }
-        found.kvs = [event.kv]
-        pending.append(found)
+        lastResponse.kvs = [event.kv]
+        pending.append(lastResponse)
       }
     }
     return pending.removeFirst()
   }
 
-  /// Call this to stop observing.
+  /// Ends the current watch. Another call of ``next()`` looks up the leader again.
   public mutating func cancel() { watch.take()?.cancel() }
 
   /// Returns the current leader, or waits for the first one.
   private mutating func findLeader() async throws(EtcdError) -> (ResponseHeader, KeyValue) {
-    let request = LockRecipe.first(in: name)
-    found = try await etcd.range(request)
-    if let leader = found.kvs.first { return (found.header, leader) }
-    let revision = found.header.revision
+    let request = LockRecipe.oldestKeyRequest(in: name)
+    lastResponse = try await etcd.range(request)
+    if let leader = lastResponse.kvs.first { return (lastResponse.header, leader) }
+    let revision = lastResponse.header.revision
     let watch = try await etcd.watch(
       .with { ($0.key, $0.rangeEnd, $0.startRevision) = (request.key, request.rangeEnd, revision) })
     defer { watch.cancel() }
     while true {
       var changes = try await watch.next()
       guard let leader = changes.events.first(where: { $0.type == .put })?.kv else { continue }
-      changes.header.revision = leader.modRevision
+      changes.header.revision = leader.modRevision  // Make the next watch start right after this put.
       return (changes.header, leader)
     }
   }

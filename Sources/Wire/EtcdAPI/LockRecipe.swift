@@ -24,19 +24,19 @@ public struct LockRecipe: Sendable {
   public func lock(
     _ request: LockRequest, until deadline: ContinuousClock.Instant?
   ) async throws(EtcdError) -> LockResponse {
-    let place = try await join(request.name, lease: request.lease)
-    var response = LockResponse.with { ($0.key, $0.header) = (place.key, place.header) }
-    if place.isFirst { return response }
+    let entry = try await join(request.name, lease: request.lease)
+    var response = LockResponse.with { ($0.key, $0.header) = (entry.key, entry.header) }
+    if entry.isFirst { return response }
     do throws(EtcdError) {
-      try await waitForTurn(in: request.name, createdAt: place.createRevision, until: deadline)
-      let own = try await etcd.range(.with { $0.key = place.key })
-      if own.kvs.isEmpty { throw .sessionExpired }
-      response.header = own.header
+      try await waitForTurn(in: request.name, createdAt: entry.createRevision, until: deadline)
+      let ownKey = try await etcd.range(.with { $0.key = entry.key })
+      if ownKey.kvs.isEmpty { throw .sessionExpired }  // The lease ended during the wait.
+      response.header = ownKey.header
       return response
     } catch {
       // Delete the key in its own task, which runs even if this one was cancelled. Wait for it before returning,
       // because another attempt with the same lease would use the same key.
-      await Task { [etcd] in _ = try? await etcd.deleteRange(.with { $0.key = place.key }) }.value
+      await Task { [etcd] in _ = try? await etcd.deleteRange(.with { $0.key = entry.key }) }.value
       throw error
     }
   }
@@ -49,7 +49,7 @@ public struct LockRecipe: Sendable {
   // MARK: The queue
 
   /// A client's key and position in the queue for a lock or an election.
-  struct Place {
+  struct QueueEntry {
     var key: Data
     var lease: Int64
     var createRevision: Int64
@@ -60,26 +60,26 @@ public struct LockRecipe: Sendable {
   }
 
   /// Adds the lease to the queue. If it is already there, its place and value stay unchanged.
-  func join(_ name: Data, lease: Int64, value: Data = Data()) async throws(EtcdError) -> Place {
-    let lease = try await self.lease(lease)
+  func join(_ name: Data, lease: Int64, value: Data = Data()) async throws(EtcdError) -> QueueEntry {
+    let lease = try await leaseOrNew(lease)
     let key = name + Data("/\(String(lease, radix: 16))".utf8)
-    let first = RequestOp.with { $0.requestRange = Self.first(in: name) }
+    let readOldest = RequestOp.with { $0.requestRange = Self.oldestKeyRequest(in: name) }
     let response = try await etcd.txn(
       .with {
         $0.compare = [.created(key, at: 0)]
-        $0.success = [.putting(key, value: value, lease: lease), first]
-        $0.failure = [.with { $0.requestRange.key = key }, first]
+        $0.success = [.putting(key, value: value, lease: lease), readOldest]
+        $0.failure = [.with { $0.requestRange.key = key }, readOldest]
       })
-    let own = response.succeeded ? nil : response.responses[0].responseRange.kvs[0]
-    let createRevision = own?.createRevision ?? response.header.revision
+    let existing = response.succeeded ? nil : response.responses[0].responseRange.kvs[0]
+    let createRevision = existing?.createRevision ?? response.header.revision
     let leader = response.responses[1].responseRange.kvs.first
-    return Place(
-      key: key, lease: lease, createRevision: createRevision, value: own?.value ?? value,
+    return QueueEntry(
+      key: key, lease: lease, createRevision: createRevision, value: existing?.value ?? value,
       isFirst: leader == nil || leader?.createRevision == createRevision, header: response.header)
   }
 
-  /// The caller's lease, or a new 60-second one that is never renewed.
-  func lease(_ id: Int64) async throws(EtcdError) -> Int64 {
+  /// Returns `id`, or if it is 0, grants a 60-second lease that is never renewed.
+  func leaseOrNew(_ id: Int64) async throws(EtcdError) -> Int64 {
     id != 0 ? id : try await etcd.leaseGrant(.with { $0.ttl = 60 }).id
   }
 
@@ -87,22 +87,22 @@ public struct LockRecipe: Sendable {
   func waitForTurn(in name: Data, createdAt createRevision: Int64, until deadline: ContinuousClock.Instant? = nil)
     async throws(EtcdError)
   {
-    var last = Self.first(in: name)
-    last.sortOrder = .descend
-    last.maxCreateRevision = createRevision - 1
+    var predecessorRequest = Self.oldestKeyRequest(in: name)
+    predecessorRequest.sortOrder = .descend
+    predecessorRequest.maxCreateRevision = createRevision - 1
     while true {
-      let found = try await etcd.range(last)
-      guard let ahead = found.kvs.first else { return }
+      let response = try await etcd.range(predecessorRequest)
+      guard let predecessor = response.kvs.first else { return }
       if let deadline {
         guard .now < deadline else { throw .lockIsHeld }
-        try await waitForDeletion(of: ahead.key, from: found.header.revision, until: deadline)
+        try await waitForDeletion(of: predecessor.key, from: response.header.revision, until: deadline)
       } else {
-        try await waitForDeletion(of: ahead.key, from: found.header.revision)
+        try await waitForDeletion(of: predecessor.key, from: response.header.revision)
       }
     }
   }
 
-  /// Waits until a key is deleted or the deadline passes. Reread the key even then: a proxy can silently drop a watch.
+  /// Waits until a key is deleted or the deadline passes. Reread the key in both cases: a proxy can drop a watch.
   private func waitForDeletion(
     of key: Data, from revision: Int64, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {
@@ -133,8 +133,7 @@ public struct LockRecipe: Sendable {
     } catch  where error.is(.compacted) {}
   }
 
-  /// The request for the oldest key.
-  static func first(in name: Data) -> RangeRequest {
+  static func oldestKeyRequest(in name: Data) -> RangeRequest {
     .with {
       $0.key = name + Data("/".utf8)
       // `0` is the byte after `/`, so this is the end of the prefix.

@@ -39,9 +39,9 @@ public struct MessageEncoder: ~Copyable {
 
   /// Appends a message as a field of another.
   public mutating func append(_ message: some Message, asField number: Int) {
-    let content = writer.beginNested(number)
+    let contentOffset = writer.beginNested(number)
     append(message)
-    writer.endNested(from: content)
+    writer.endNested(from: contentOffset)
   }
 
   /// Appends fields that are encoded already.
@@ -134,15 +134,16 @@ private struct FieldWriter {
   }
 
   /// Fills in a nested field's length. If the varint needs more than the one reserved byte, the content is moved.
-  mutating func endNested(from content: Int) {
-    let length = count - content
+  mutating func endNested(from contentOffset: Int) {
+    let length = count - contentOffset
     if length >= 0x80 {
-      let extra = (length.bitWidth - length.leadingZeroBitCount - 1) / 7
+      let significantBits = length.bitWidth - length.leadingZeroBitCount
+      let extra = (significantBits - 1) / 7  // A varint holds seven bits per byte.
       reserve(extra)
-      (start + content + extra).copyMemory(from: start + content, byteCount: length)
+      (start + contentOffset + extra).copyMemory(from: start + contentOffset, byteCount: length)
       count += extra
     }
-    _ = store(varint: UInt64(length), at: content - 1)
+    _ = store(varint: UInt64(length), at: contentOffset - 1)
   }
 }
 
@@ -165,9 +166,9 @@ extension FieldWriter: Visitor {
   }
 
   mutating func visitPackedEnumField(value: [some Enum], fieldNumber: Int) {
-    let content = beginNested(fieldNumber)
+    let contentOffset = beginNested(fieldNumber)
     for element in value { write(varint: UInt64(truncatingIfNeeded: element.rawValue)) }
-    endNested(from: content)
+    endNested(from: contentOffset)
   }
 
   mutating func visitSingularBytesField(value: Data, fieldNumber: Int) {
@@ -181,9 +182,9 @@ extension FieldWriter: Visitor {
   }
 
   mutating func visitSingularMessageField(value: some Message, fieldNumber: Int) {
-    let content = beginNested(fieldNumber)
+    let contentOffset = beginNested(fieldNumber)
     write(value)
-    endNested(from: content)
+    endNested(from: contentOffset)
   }
 
   mutating func visitRepeatedMessageField(value: [some Message], fieldNumber: Int) {

@@ -1,19 +1,14 @@
 /// When to repeat a failed call. Equal to etcd's own client (client/v3/retry.go and retry_interceptor.go of 3.5).
 ///
-///     the call failed …                                   repeatable     write once
-///     before any of it was sent, or the server's GOAWAY
-///     showed that it was unprocessed                       again          again
-///     with code `unavailable`, from the server or because
-///     the connection broke with the answer outstanding     again          fails
-///     with "invalid auth token", or "user name is empty"
-///     though a user is given: once, with a new token       again          again
-///     with "revision of auth store is old", because users
-///     or roles were changed meanwhile                      again          again
-///     because the member is a learner, with other
-///     endpoints to ask                                     again          again
-///     in any other way                                     fails          fails
+/// Any call is retried if:
+/// - it was never sent, or the server's GOAWAY showed that it wasn't processed;
+/// - the member is a learner, and there are other endpoints;
+/// - users or roles changed during the call ("revision of auth store is old");
+/// - its token was refused. It is then retried only once, with a new token.
 ///
-/// "Again" means at the next endpoint, up to 100 times and within the call's time limit. Unlike etcd's client, etch
+/// A `repeatable` call is also retried after the code `unavailable`, which includes a broken connection.
+///
+/// A retry goes to the next endpoint, up to 100 times and within the call's time limit. Unlike etcd's client, etch
 /// doesn't repeat a write after REFUSED_STREAM: HAProxy sends that for calls that it has forwarded, too.
 public enum RetryPolicy: Sendable {
   case repeatable

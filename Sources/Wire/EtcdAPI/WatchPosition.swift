@@ -22,7 +22,7 @@ public struct WatchPosition: Sendable {
   public private(set) var isCreated = false
   /// Whether progress was requested only to advance this position. The caller doesn't get those responses.
   private var isInternalRequest = false
-  private var isCallerWaiting = false
+  private var isCallerWaiting = false  // Whether the caller's own progress request is unanswered.
   /// The revision in the last response to an internal progress request; nil if events have arrived since.
   private var progressRevision: Int64?
   /// The unconfirmed `progressRevision` of a lost stream. Events before it may not have arrived (see
@@ -59,8 +59,8 @@ public struct WatchPosition: Sendable {
   /// Call this before each internal progress request, more than 100 ms apart. The response advances the position only
   /// at the next call, because etcd before 3.5.8 may send it ahead of earlier events.
   ///
-  /// - Returns: false if a request of the caller hasn't been answered yet. Don't send another: nothing would tell the two
-  ///   responses apart.
+  /// - Returns: whether to send the request. False while the caller's own progress request is unanswered, because the
+  ///   two responses would be indistinguishable.
   public mutating func willAskInternally() -> Bool {
     if let progressRevision { request.startRevision = max(request.startRevision, progressRevision + 1) }
     progressRevision = nil
@@ -79,10 +79,10 @@ public struct WatchPosition: Sendable {
   public mutating func received(_ response: WatchResponse) -> Outcome {
     if response.canceled {
       if response.created { return .refused(response) }
-      guard let known = previousStreamProgress.take() else { return .last(response) }
-      let canResumeAfterCompaction = (1...known + 1).contains(response.compactRevision)
+      guard let progress = previousStreamProgress.take() else { return .last(response) }
+      let canResumeAfterCompaction = response.compactRevision > 0 && response.compactRevision <= progress + 1
       guard canResumeAfterCompaction else { return .last(response) }
-      request.startRevision = known + 1
+      request.startRevision = progress + 1
       return .reopen
     }
     if response.created {
@@ -95,20 +95,20 @@ public struct WatchPosition: Sendable {
       request.startRevision = last.kv.modRevision + 1
       progressRevision = nil
       previousStreamProgress = nil
-    } else if whole.watchID != Self.everyWatch {
+    } else if whole.watchID != Self.progressReplyWatchID {  // A periodic progress notification.
       request.startRevision = max(request.startRevision, whole.header.revision + 1)
       if !deliversProgress { return .nothing }
     } else if isInternalRequest {
       progressRevision = whole.header.revision
       return .nothing
-    } else {
+    } else {  // The response to the caller's progress request.
       isCallerWaiting = false
     }
     return .deliver(whole)
   }
 
   /// The watch ID in the response to a progress request.
-  private static let everyWatch: Int64 = -1
+  private static let progressReplyWatchID: Int64 = -1
 
   private mutating func assembled(_ response: WatchResponse) -> WatchResponse? {
     var whole = response

@@ -50,7 +50,7 @@ final class Reloading<Value: Sendable>: Sendable {
         state = Current(value: try read(), version: state.version + 1, stamps: stamps)
         logger.info("reloaded TLS files", metadata: metadata)
       } catch {
-        guard hasChanged else { return state }
+        guard hasChanged else { return state }  // A failure of these files has already been logged.
         state = Current(value: state.value, version: state.version + 1, problem: error, stamps: stamps)
         logger.warning(
           "failed to reload TLS files; \(consequence)", metadata: ["error": "\(error.message): \(error.cause ?? "")"])

@@ -16,15 +16,15 @@ public final class ReloadingTLS: Sendable {
   private let authorities: Reloading<TrustedCAs>?
   private let revocations: Reloading<RevocationList?>
   /// The current context for incoming connections; nil until a client connects.
-  private let sessions = Mutex<SessionContext?>(nil)
+  private let sessionContext = Mutex<SessionContext?>(nil)
 
   /// - Throws: an error that names the file that can't be used.
   public init(_ settings: TLSSettings, logger: Logger) throws(EtcdError) {
     self.settings = settings
-    let own = [
+    let ownFiles = [
       settings.certificateFile, settings.keyFile, settings.clientPair?.certificateFile, settings.clientPair?.keyFile,
     ]
-    material = try Reloading("cert-file", own, logger) { () throws(EtcdError) in
+    material = try Reloading("cert-file", ownFiles, logger) { () throws(EtcdError) in
       let material = try TLSMaterial(settings)
       if let warning = material.warning { logger.warning("\(warning)") }
       return material
@@ -69,14 +69,15 @@ public final class ReloadingTLS: Sendable {
     let material = material.current()
     let verification = verifier(for: .clientAuth)
     let versions = [material.version] + (verification?.versions ?? [])
-    let sessions = try sessions.withLock { sessions in
-      if let sessions, sessions.isValid(for: versions) { return sessions }
+    // Reuse the context while it is valid, so that clients can resume their TLS sessions.
+    let current = try sessionContext.withLock { cached in
+      if let cached, cached.isValid(for: versions) { return cached }
       let new = try SessionContext(material.value.configuration, versions: versions)
-      sessions = new
+      cached = new
       return new
     }
-    guard settings.verifiesClients, let verifier = verification?.verifier else { return TLSSide(sessions.context) }
-    return TLSSide(sessions.context) { sessions.recordAccepted(try verifier.verify($0)) }
+    guard settings.verifiesClients, let verifier = verification?.verifier else { return TLSSide(current.context) }
+    return TLSSide(current.context) { chain in current.recordAccepted(try verifier.verify(chain)) }
   }
 
   /// The settings for a connection to another member.
@@ -91,7 +92,7 @@ public final class ReloadingTLS: Sendable {
     return TLSSide(context, verifier: verifier)
   }
 
-  /// - Returns: the verifier, and the versions of its files.
+  /// - Returns: the verifier, and version numbers that change when its files are reloaded; nil if nothing is verified.
   private func verifier(for usage: CertificateUsage) -> (verifier: CertificateVerifier, versions: [Int])? {
     guard let trusted = authorities?.current() else { return nil }
     let revoked = revocations.current()

@@ -48,7 +48,7 @@ struct TLSMaterial: Sendable {
     }
   }
 
-  /// Adds the settings that servers and clients share, and makes a context.
+  /// Adds the settings that servers and clients share, and makes a context, which checks that the key matches.
   private static func complete(
     _ configuration: TLSConfiguration, _ settings: TLSSettings, _ certificateFile: String, _ keyFile: String
   ) throws(EtcdError) -> (configuration: TLSConfiguration, context: NIOSSLContext) {

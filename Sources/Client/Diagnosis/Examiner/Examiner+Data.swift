@@ -8,7 +8,7 @@ extension Examiner {
   /// Larger databases aren't hashed, because a member has to read its whole database for that.
   static let hashedBytesMax: Int64 = 512 << 20
   static let hashTimeout = Duration.seconds(30)
-  /// A compaction can invalidate an attempt to hash or to replay the history.
+  /// Hashing and replaying the history are retried, because a compaction can invalidate an attempt.
   private static let hashAttempts = 6
   private static let replayAttempts = 3
   private static let replayedRevisionsMin: Int64 = 20
@@ -28,7 +28,7 @@ extension Examiner {
 
   private func runDataChecks(_ observation: inout Observation, _ window: inout SamplingWindow) async {
     let voters = observation.serving
-    guard let source = voters.first else {
+    guard let firstVoter = voters.first else {
       window.omissions += [.hashes, .leases].map { Omission($0, "no member is serving reads") }
       return
     }
@@ -41,7 +41,7 @@ extension Examiner {
         return nil
       }
     }
-    let leader = voters.first { $0.isLeader == true } ?? source
+    let leader = voters.first { $0.isLeader == true } ?? firstVoter
     let firstRevision = window.isBrief ? nil : window.initialProbe(for: leader)?.revision
     window.leases = await attempt(.leases) { try await leases(at: leader, since: firstRevision) }
     if voters.count > 1 {
@@ -60,10 +60,10 @@ extension Examiner {
       window.omissions.append(
         Omission(.contents, "this check reads at most \(limit) of data; use `du` to measure all keys"))
     }
-    if hasSpaceProblem || Self.isBusy(source, during: window) {
-      window.churn = await attempt(.churn) { try await churn(at: source) }
+    if hasSpaceProblem || Self.isBusy(firstVoter, during: window) {
+      window.churn = await attempt(.churn) { try await churn(at: firstVoter) }
     }
-    window.keyCounts = await keyCounts(at: source)
+    window.keyCounts = await keyCounts(at: firstVoter)
     window.omissions += failedChecks
   }
 
@@ -80,8 +80,8 @@ extension Examiner {
 
   /// Hashes each voter's data, retrying until the hashes cover the same revisions. A mismatch must be seen twice.
   func hashes(of voters: [Probe], bytesMax: Int64) async throws(EtcdError) -> SamplingWindow.Hashes {
-    // Revision 0 asks each member to hash up to its current revision.
-    var revision = voters.compactMap(\.revision).min() ?? 0
+    let ownLatest: Int64 = 0  // Asks each member to hash up to its own latest revision.
+    var revision = voters.compactMap(\.revision).min() ?? ownLatest
     if let size = voters.compactMap(\.sizeInUse).max(), size > bytesMax {
       throw EtcdError(
         .resourceExhausted,
@@ -99,12 +99,12 @@ extension Examiner {
         }
       } catch {
         guard error.is(.compacted) else { throw error }
-        // Retry at the current revision. If that is the compacted one, etcd rejects it too, so use revision 0.
+        // Retry at the current revision. If that is the compacted one, etcd rejects it too, so use `ownLatest`.
         let current = try await read(at: voters[0].endpoint).get().revision ?? 0
-        revision = current == revision ? 0 : current
+        revision = current == revision ? ownLatest : current
         continue
       }
-      let lastRevisions = responses.map { revision == 0 ? $0.header.revision : revision }
+      let lastRevisions = responses.map { revision == ownLatest ? $0.header.revision : revision }
       let coverSameRevisions = Set(lastRevisions).count == 1 && Set(responses.map(\.compactRevision)).count == 1
       let byMember = Dictionary(responses.map { ($0.header.memberID, $0.hash) }) { first, _ in first }
       if coverSameRevisions, byMember.count == voters.count {
@@ -115,9 +115,10 @@ extension Examiner {
       }
       let revisions = await askAll(voters) { try? await read(at: $0.endpoint).get().revision }
       let current = revisions.compactMap(\.self).min() ?? 0
-      // Asked for the revision of a compaction, a member returns the hash that it cached before compacting, unless it
-      // has restarted since. An idle cluster stays at that revision, so only revision 0 gives comparable hashes.
-      revision = current == lastRevisions[0] ? 0 : current
+      // In an idle cluster, force fresh hashes with `ownLatest`. The current revision may be that of a compaction, for
+      // which members return a cached hash unless they have restarted, so their hashes would not be comparable.
+      let isIdle = current == lastRevisions[0]
+      revision = isIdle ? ownLatest : current
     }
     throw EtcdError(.aborted, "the history was compacted while the members' hashes were being compared")
   }

@@ -4,9 +4,9 @@ import Keyspace
 // Collects evidence about members that this client can't reach, for example because it uses a forwarded port.
 extension Examiner {
   private static let trafficPollInterval = Duration.milliseconds(120)
-  /// The time allowed even after the deadline, because one more reading of the leader shows every running member.
-  private static let listeningTimeMin = Duration.seconds(1)
-  private static let listeningTimeMax = MetricsPage.heartbeatWindow + .seconds(1)
+  /// The time allowed even after the deadline, because the leader's next metrics page shows every running member.
+  private static let pollingTimeMin = Duration.seconds(1)
+  private static let pollingTimeMax = MetricsPage.heartbeatWindow + .seconds(1)
   private static let failedPollsMax = 3
 
   /// Runs `discover`, whose connection attempts may take seconds to time out. Meanwhile, polls the metrics for traffic
@@ -19,24 +19,25 @@ extension Examiner {
     var observation = await discover()
     traffic.cancel()
     silentURLs.cancel()
-    // A request for metrics can't be cancelled, so don't wait for one that isn't needed.
+    // The cancelled tasks return what they have so far. Await them only if needed, since a metrics request runs on.
     if observation.absentMembers.isEmpty { return observation }
     observation.traffic = await traffic.value
     observation.silentURLs = await silentURLs.value
     return observation
   }
 
+  /// Adds the Raft traffic from absent members, as counted by the metrics pages of their peers (the `witnesses`).
   func addPeerTraffic(to observation: inout Observation, after earlier: Observation?) async {
     observation.addOtherMetrics(observation.traffic.latestPages)
     // Reuse the earlier traffic counts only if no member has stopped responding since.
     if let earlier, observation.absentMembers.allSatisfy({ earlier.probe(of: $0) == nil }) {
       observation.traffic = PeerTraffic(continuing: earlier.traffic)
     }
-    var listener = self
+    var examiner = self
     if let timeLimit, observation.witnesses.contains(where: \.isLeader) {
-      listener = limited(to: timeLimit.perRequest, until: max(timeLimit.deadline, .now + Self.listeningTimeMin))
+      examiner = limited(to: timeLimit.perRequest, until: max(timeLimit.deadline, .now + Self.pollingTimeMin))
     }
-    observation = await listener.pollingTraffic(in: observation)
+    observation = await examiner.pollingTraffic(in: observation)
   }
 
   /// Polls the metrics until they show traffic from each absent member, or long enough to conclude that there is none.
@@ -45,7 +46,7 @@ extension Examiner {
     for page in observation.witnesses { observation.traffic.record(page) }
     var urls = Set(observation.witnesses.map(\.url)).sorted()
     if urls.isEmpty { urls = observation.reached.filter { $0.metricsFailure?.isFrozenServer == true }.map(\.endpoint) }
-    let end = ContinuousClock.now + Self.listeningTimeMax
+    let end = ContinuousClock.now + Self.pollingTimeMax
     var failedPolls = 0
     while !urls.isEmpty, observation.needsMoreTraffic, failedPolls < Self.failedPollsMax, .now < end, hasTimeLeft {
       guard (try? await Task.sleep(for: Self.trafficPollInterval)) != nil else { break }

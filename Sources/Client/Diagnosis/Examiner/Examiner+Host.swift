@@ -7,13 +7,15 @@ extension Examiner {
 
   func inspectHost(in observation: inout Observation) async {
     guard let host, let installation = host.installation else { return }
-    if !observation.servers.isEmpty { observation.configuredMembers = host.otherMembers() }
+    let hasSeenOtherCluster = !observation.servers.isEmpty  // Servers are surveyed only in that case.
+    if hasSeenOtherCluster { observation.configuredMembers = host.otherMembers() }
     let probe = observation.localProbe
     let condition = probe.map(observation.condition) ?? .down
     // A check with a sampling window, such as `health`, also looks for the cause of a recent start.
     let uptime = probe.flatMap(observation.uptime) ?? .infinity
     let mayKeepRestarting = observation.window != nil && uptime < Limits.recentStart
-    let mayHaveSplitOff = observation.members.count == 1 || !observation.servers.isEmpty
+    // A lone member may have left its cluster and started a new one.
+    let mayHaveSplitOff = observation.members.count == 1 || hasSeenOtherCluster
     guard condition != .serving || mayHaveSplitOff || mayKeepRestarting else { return }
     let mayBeListening = probe?.mayRespondLater == true || probe?.isInaccessible == true
     let isStopped = !condition.isResponding && condition != .foreign && !mayBeListening

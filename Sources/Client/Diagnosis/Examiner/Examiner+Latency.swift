@@ -57,7 +57,7 @@ extension Examiner {
     let finished = await cancelling(at: end + Self.gracePeriod) {
       async let fullDuration: Void? = try? Task.sleep(until: end)
       let finished = await askAll(workers) { await run($0, from: start, until: end, every: tick) }
-      await fullDuration
+      await fullDuration  // Sampling lasts until `end`, even if the workers finish early.
       return finished
     }
     window.schedulingDelay.add(finished.flatMap(\.schedulingDelays))
@@ -111,7 +111,7 @@ extension Examiner {
         worker.latencies.append(latency)
         worker.slowestResponse = max(latency, slowest)
       case .failure(let error):
-        // An abandoned request gives only a lower bound, which adds nothing if other requests took longer.
+        // An abandoned request gives only a lower bound, so count it only if it waited long, and longer than the rest.
         let wasAbandoned = error.code == .deadlineExceeded || Task.isCancelled
         let waited = ContinuousClock.now - sentAt
         if wasAbandoned, waited > max(.seconds(1), slowest) { worker.latencies.append(waited) }
@@ -134,7 +134,7 @@ extension Examiner {
       case .write: return await write(at: endpoint)
       }
     } catch {
-      if !error.isRefusedAccess { return .failure(error) }
+      if !error.isRefusedAccess { return .failure(error) }  // A refusal still measures the round trip.
     }
     return .success(.now - start)
   }

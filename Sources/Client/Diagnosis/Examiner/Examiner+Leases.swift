@@ -10,6 +10,7 @@ extension Examiner {
   private static let locksChecked = 3
   private static let lockKeysMax: Int64 = 1000
 
+  /// Counts and samples the leases. If `revision` is set, also looks for a lock that has been blocked since then.
   func leases(at probe: Probe, since revision: Int64?) async throws(EtcdError) -> SamplingWindow.Leases {
     let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: probe.endpoint).leases
     var leases = SamplingWindow.Leases(count: all.count)
@@ -22,7 +23,7 @@ extension Examiner {
       request.id = id
       request.keys = mayBeLeaking || looksForLocks
       if let response = try? await etcd.call(RPCs.leaseTimeToLive, request, at: probe.endpoint) { return response }
-      // Listing a lease's keys requires permission to read them, but its TTL doesn't.
+      // Retry for the TTL alone, which needs no read permission. The leak check can't use a response without keys.
       guard looksForLocks, !mayBeLeaking else { return nil }
       request.keys = false
       return try? await etcd.call(RPCs.leaseTimeToLive, request, at: probe.endpoint)
@@ -43,8 +44,8 @@ extension Examiner {
     -> SamplingWindow.BlockedLock?
   {
     let names = leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } }
-    let mostWanted = Dictionary(grouping: names, by: \.self).sorted { $0.value.count > $1.value.count }.map(\.key)
-    let locks = await askAll(Array(mostWanted.prefix(Self.locksChecked))) {
+    let byFrequency = Dictionary(grouping: names, by: \.self).sorted { $0.value.count > $1.value.count }.map(\.key)
+    let locks = await askAll(Array(byFrequency.prefix(Self.locksChecked))) {
       await blockedLock(named: $0, since: revision, at: endpoint)
     }
     return locks.compactMap(\.self).max(of: \.waiters)
@@ -57,9 +58,9 @@ extension Examiner {
     var request = RangeRequest()
     request.range = KeyRange(prefix: name + Data("/".utf8))
     request.limit = Self.lockKeysMax
-    guard let now = try? await etcd.call(RPCs.range, request, at: endpoint) else { return nil }
-    // Candidates in an election and registered services have the same kind of key, but with a value.
-    let queue = now.kvs.filter { $0.createRevision <= revision && $0.value.isEmpty }
+    guard let current = try? await etcd.call(RPCs.range, request, at: endpoint) else { return nil }
+    // Skip keys with a value, which belong to election candidates or registered services rather than to a lock.
+    let queue = current.kvs.filter { $0.createRevision <= revision && $0.value.isEmpty }
     request.revision = revision
     guard queue.count > 1, let earlier = try? await etcd.call(RPCs.range, request, at: endpoint),
       let holder = earlier.kvs.min(by: { $0.createRevision < $1.createRevision }), queue.contains(holder)

@@ -23,7 +23,7 @@ extension Examiner {
       if let id = probe.member?.id ?? probe.header?.memberID {
         // Members of separate clusters can have the same ID, so the endpoint's own page comes first.
         probe.metrics = (attempts.compactMap(\.value) + pages).first { $0.memberID == id }
-      } else {
+      } else {  // The member is unknown, so accept the first page that identifies a member.
         probe.metrics = (attempts + fromMetricsURLs).compactMap(\.value).first { $0.memberID != nil }
       }
       if probe.metrics == nil {

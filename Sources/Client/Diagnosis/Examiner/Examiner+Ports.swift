@@ -30,10 +30,12 @@ extension Examiner {
   /// an expired certificate or a changed address, so only a new one shows what would happen after a restart.
   func checkPorts(of observation: Observation, within timeout: Duration) async -> [MemberPort] {
     guard let remote else { return [] }
-    // An address that leads to a different server says nothing about the member.
+    // Skip client addresses that lead to a different server, because they say nothing about the member.
     let probes = observation.probes.filter { $0.header == nil || observation.isFromExpectedMember($0) }
     var ports: [MemberPort] = []
-    for probe in probes where probe.member?.name != "" && probe.wasContacted && remote.usesTLS(at: probe.endpoint) {
+    for probe in probes {
+      let isUnstarted = probe.member?.name == ""
+      guard !isUnstarted, probe.wasContacted, remote.usesTLS(at: probe.endpoint) else { continue }
       ports.append(MemberPort(url: probe.endpoint, use: .server, member: probe.name))
     }
     let withPeerPorts = probes + observation.probes(.foreign)
@@ -41,6 +43,7 @@ extension Examiner {
       guard let url = mainPeerURL(of: member, in: observation) else { continue }
       ports.append(MemberPort(url: url, use: .peer, member: member.title))
     }
+    // Retry the ports that `silentPorts(of:)` gave up on only if this check waits longer.
     let knownSilentURLs = timeout <= Self.earlyCheckTimeout ? observation.silentURLs : []
     return await check(ports, within: timeout, except: knownSilentURLs)
   }
@@ -97,7 +100,7 @@ extension Examiner {
       guard case .refused = port.state else { return port }
       var retried = port
       retried.state = await remote.state(ofPort: port.url, within: timeout)
-      // A distant host may need longer than this timeout to refuse again.
+      // Keep the refusal after a timeout, because a distant host may need longer to refuse again.
       if case .silent = retried.state { return port }
       return retried
     }
@@ -118,7 +121,7 @@ extension Examiner {
     if let (file, certificate) = host?.expiredCertificate {
       observation.certificates.append(Certificate(certificate, use: .client, file: file))
     }
-    // A bundle may keep CAs that are no longer in use.
+    // A bundle may keep obsolete CAs, so report only those that anchor a chain, or else the one that expires last.
     let anchors = (ports.map(\.chain) + [ownChain]).compactMap { $0?.anchor }
     var used = remote.authorities.filter(anchors.contains)
     if used.isEmpty, let latest = remote.authorities.max(by: { $0.notAfter < $1.notAfter }) { used = [latest] }

@@ -14,7 +14,7 @@ extension Examiner {
     _ endpoint: String, as member: Member?, _ depth: Depth, readsMetrics: Bool, metricsDelay: Duration = .zero
   ) async -> Probe {
     async let page = readsMetrics ? metrics(at: endpoint, after: metricsDelay) : nil
-    // A member whose database is locked can't report its status, but can still list the members.
+    // List the members independently of the status, because only the list works while the database is locked.
     async let list = member == nil ? memberList(at: endpoint) : nil
     var probe = await probe(endpoint, as: member, depth)
     // Don't wait for a learner's member list: it rejects the request with a code that makes the client keep retrying.
@@ -36,13 +36,13 @@ extension Examiner {
       let hasTimedOut = error.code == .unauthenticated && .now - start > .seconds(2 * Limits.longestWait)
       probe.failure = hasTimedOut ? .timeout : error
       if case .otherCluster(let id) = error.connectionProblem { probe.header = .with { $0.clusterID = id } }
-      if error.code != .permissionDenied { return probe }
+      if error.code != .permissionDenied { return probe }  // A user who is denied the status may still read.
     }
     probe.time = .now
     // A learner rejects the remaining requests.
     if probe.isLearner { return probe }
     let shouldRead = depth != .statusOnly && !probe.lacksLeader
-    // A test write advances the Raft index. Embedded nodes have no disk that could hang, so only sampling tests them.
+    // Write to embedded nodes only when sampling: a write advances the Raft index, and they have no disk to hang.
     let isSampling = timeLimit != nil
     let shouldWrite = shouldRead && depth != .readOnly && (remote != nil || isSampling)
     let needsHeader = probe.header == nil && !probe.isGiven
@@ -52,9 +52,9 @@ extension Examiner {
     probe.write = await writeResult
     if let list = await list { probe.record(list) }
     if let read = probe.successfulRead?.latency, let write = probe.write?.value {
-      let status = probe.time - start
+      let statusLatency = probe.time - start  // As the first request, it may include the time to connect.
       let connectionTime = min(read, write) * Self.connectionRoundTrips
-      probe.latencyRange = min(status, read, write)...max(status - connectionTime, read, write)
+      probe.latencyRange = min(statusLatency, read, write)...max(statusLatency - connectionTime, read, write)
     }
     return probe
   }
@@ -97,7 +97,7 @@ extension Examiner {
       // etcd contacts the leader before it checks alarms or permissions, so these errors still prove quorum.
       if error.code == .dataLoss { return .success(Probe.Read(latency: latency, revision: nil)) }
       guard error.code == .permissionDenied || error.is(.userEmpty) else { return .failure(error) }
-      // Any user may send an empty transaction, which returns the revision.
+      // Get the revision from an empty transaction instead, which any user may send.
       let transaction = await withTimeLimit { () async throws(EtcdError) in
         try await etcd.call(RPCs.txn, TxnRequest(), at: endpoint)
       }

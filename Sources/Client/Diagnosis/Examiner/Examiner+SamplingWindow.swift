@@ -1,7 +1,7 @@
 import EtcdAPI
 import Keyspace
 
-// Sampling finishes on time, even if members hang.
+// Samples the cluster over a window of time, for `health`. It keeps to this schedule even if members hang:
 //
 //     0                                       duration                         twice the duration
 //     | first observation | latency sampling  | last observation | data checks |
@@ -44,11 +44,14 @@ extension Examiner {
     let halfway = start + (deadline - start) / 2
     let first = await limited(to: timeout, until: deadline).awaitingSlowPages(until: halfway).observe(.preliminary)
     var observation = first
-    if first.reached.isEmpty, first.probesWithMetrics.isEmpty, !first.probes.contains(where: \.mayRespondLater) {
+    let hasNoResponse = first.reached.isEmpty && first.probesWithMetrics.isEmpty
+    if hasNoResponse, !first.probes.contains(where: \.mayRespondLater) {  // There is nothing to sample.
       add(await checkPorts(of: first, within: timeout), to: &observation)
       await inspectHost(in: &observation)
       return observation
     }
+
+    // Start the checks that run alongside the sampling.
     var window = SamplingWindow(startingWith: first, duration: duration)
     async let ports = retryingSilent(checkPorts(of: first, within: timeout), until: start + duration)
     async let otherPorts = retryingSilent(
@@ -67,9 +70,9 @@ extension Examiner {
       let roundEnd = isLastRound ? end : .now + Self.observationInterval
       window.responsiveEndpoints = []
       await sampleLatencies(of: observation, until: roundEnd, every: tick, into: &window)
-      // A member that is merely slow must not be mistaken for one that hangs.
-      let examiner = limited(to: max(timeout, window.slowestResponse * 2), until: deadline).awaitingSlowPages(
-        until: deadline)
+      // Extend the timeout, so that a member that is merely slow isn't mistaken for one that hangs.
+      let roundTimeout = max(timeout, window.slowestResponse * 2)
+      let examiner = limited(to: roundTimeout, until: deadline).awaitingSlowPages(until: deadline)
       observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
       window.recordLeaders(from: observation.reached.compactMap(\.status))
       window.recordLatencies(of: observation.probes)
@@ -84,6 +87,8 @@ extension Examiner {
       observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
       window.recordLeaders(from: observation.reached.compactMap(\.status))
     }
+
+    // Collect the results of the parallel checks, and run the data checks.
     add(await retryingRefused(await ports, within: Self.portRetryTimeout), to: &observation)
     if !window.isBrief { window.otherPorts = await otherPorts }
     let knownProcesses = await processes

@@ -120,10 +120,10 @@ package struct Examiner: Sendable {
 
   /// Probes every member once.
   ///
-  /// - Parameter earlier: a recent observation. Its unreachable members aren't tried again. Unless the caller is
-  ///   measuring load, its metrics are reused as long as nothing else has changed.
+  /// - Parameter earlier: a recent observation. Its unreachable members aren't tried again. If nothing has changed,
+  ///   its metrics are reused, except at the depth `statusOnly`, which is used to measure load.
   package func observe(_ depth: Depth = .full, after earlier: Observation? = nil) async -> Observation {
-    // All endpoints share one auth token. This request finds a member that can issue it.
+    // Log in first with a request that any member may serve, because all endpoints share one auth token.
     if logsIn, earlier == nil, givenEndpoints.count > 1 {
       _ = await withTimeLimit { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()) }
     }
@@ -131,8 +131,8 @@ package struct Examiner: Sendable {
     let given = await askAll(givenEndpoints) { await probe($0, as: nil, depth, readsMetrics: readsMetrics) }
     let unreachable = earlier?.probes(.unreachable, .unknown) ?? []
     let discover = { await discoverCluster(from: given, depth, reusing: unreachable, readsMetrics: readsMetrics) }
-    let overlaps = remote != nil && earlier == nil && [.full, .preliminary].contains(depth)
-    var observation = await overlaps ? overlappingWaits(after: given, with: discover) : discover()
+    let isFirstRemoteCheck = remote != nil && earlier == nil && [.full, .preliminary].contains(depth)
+    var observation = await isFirstRemoteCheck ? overlappingWaits(after: given, with: discover) : discover()
     if let earlier, !readsMetrics, earlier.probes.map(\.summary) == observation.probes.map(\.summary) {
       for (index, probe) in earlier.probes.enumerated() { observation.probes[index].metrics = probe.metrics }
       observation.otherMetrics = earlier.otherMetrics
@@ -148,7 +148,8 @@ package struct Examiner: Sendable {
 
   /// Probes all members of an earlier observation in parallel.
   ///
-  /// - Parameter responsiveEndpoints: the endpoints that responded after `earlier`. Always silent ones are skipped.
+  /// - Parameter responsiveEndpoints: the endpoints that responded after `earlier`. An endpoint that responded
+  ///   neither then nor in `earlier` isn't probed again.
   func refresh(_ earlier: Observation, responsiveEndpoints: Set<String>) async -> Observation {
     let metricsDelay = earlier.hasSlowDownload ? Self.headStartOnSlowLink : .zero
     let probes = await askAll(earlier.probes) { old in
@@ -186,10 +187,12 @@ package struct Examiner: Sendable {
     let others = observation.members.filter { member in !observation.probes.contains { $0.member?.id == member.id } }
     observation.probes += await askAll(others) { member in
       var urls = member.clientUrls
-      // Without a given endpoint to compare with, another cluster with the same IDs could be mistaken for this one.
+      // Use only trusted URLs, or another cluster with the same IDs could be mistaken for the remembered one.
       if let remembered { urls = urls.filter { remembered.trusts($0) } }
       let old = reusable.first { !$0.isGiven && $0.member == member && urls.contains($0.endpoint) }
-      if let old, remembered == nil || timeLimit != nil { return old }
+      // A remembered cluster can be reached only at these URLs, so probe them again unless time is limited.
+      let mustProbeAgain = remembered != nil && timeLimit == nil
+      if let old, !mustProbeAgain { return old }
       let probes = await askAll(urls) { await probe($0, as: member, depth, readsMetrics: readsMetrics) }
       if let match = probes.first(where: { $0.header?.memberID == member.id }) { return match }
       return probes.first ?? Probe(skipping: member)
@@ -209,6 +212,7 @@ package struct Examiner: Sendable {
     return timeLimit.deadline > .now
   }
 
+  /// Rechecks apparent differences between members, and adds the alarms and the state that this process holds.
   private func completed(_ observation: Observation, _ depth: Depth) async -> Observation {
     var observation = observation
     if depth != .preliminary, hasTimeLeft { await compareRevisions(in: &observation) }
@@ -237,9 +241,9 @@ package struct Examiner: Sendable {
     }
   }
 
-  /// The members were probed at different times, with test writes in between, so lag needs one parallel round.
+  /// Rereads the Raft indexes in parallel if a member seems to lag, since test writes between probes can cause that.
   private func compareIndexes(in observation: inout Observation) async {
-    // A follower learns of the last test write a moment after the leader.
+    // Retry after a pause, because a follower learns of the last test write a moment after the leader.
     for pause in [Duration.zero, .milliseconds(25)] {
       guard observation.probes(.serving).contains(where: { (observation.lag(of: $0) ?? 0) > 0 }) else { return }
       try? await Task.sleep(for: pause)

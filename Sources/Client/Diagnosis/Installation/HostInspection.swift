@@ -43,10 +43,12 @@ extension HostInspection {
       let wal = "\(directory)/member/wal"
       let missing = await Self.missingFiles(among: [wal, "\(directory)/member/snap/db"], run)
       lacksData = missing.contains(wal)
-      problems += missing.count == 2 ? ["\(directory) contains no data"] : missing.map { "\($0) does not exist" }
+      let lacksBoth = missing.count == 2
+      problems += lacksBoth ? ["\(directory) contains no data"] : missing.map { "\($0) does not exist" }
       if let user = installation.user, user != "root", log.fatalEntry != nil {
-        let output = await run(["find", "\(directory)/member", "!", "-user", user, "-print", "-quit"])
-        if output.hasPrefix(directory) { problems.append("\(output.dropLast()) does not belong to the user \(user)") }
+        let foreignFile = await run(["find", "\(directory)/member", "!", "-user", user, "-print", "-quit"])
+        let path = foreignFile.dropLast()  // Without the newline.
+        if foreignFile.hasPrefix(directory) { problems.append("\(path) does not belong to the user \(user)") }
       }
     }
     problems += Self.addressProblems(urls, addresses: await run(["ip", "-o", "address"]))
@@ -72,8 +74,8 @@ extension HostInspection {
 
   private static func diskProblems(at directory: String, _ run: Runner) async -> [String] {
     func available(_ flag: String) async -> Int64? {
-      let fields =
-        await run(["df", flag, directory]).split(whereSeparator: \.isNewline).last?.split(separator: " ") ?? []
+      let output = await run(["df", flag, directory])
+      let fields = output.split(whereSeparator: \.isNewline).last?.split(separator: " ") ?? []
       // The fields start with the name, total, used and available. A file system without a limit has a total of 0.
       return fields.count >= 6 && fields[1] != "0" ? Int64(fields[3]) : nil
     }
@@ -91,7 +93,7 @@ extension HostInspection {
   }
 
   private static func addressProblems(_ urls: [EtcdURL], addresses: String) -> [String] {
-    guard addresses.contains(" inet") else { return [] }
+    guard addresses.contains(" inet") else { return [] }  // `ip` is missing or has failed.
     // Check only IPv4 addresses, which have a single spelling and so can be compared as text.
     let hosts = urls.map(\.host).filter {
       $0.wholeMatch(of: /[0-9.]+/) != nil && $0 != "0.0.0.0" && !$0.hasPrefix("127.")
@@ -109,11 +111,8 @@ extension HostInspection {
         guard fields.count > 3, let port = url.port else { return false }
         return [url.address, "0.0.0.0:\(port)", "*:\(port)"].contains(String(fields[3]))
       }
-      guard isNeeded, let (_, program, id) = line.firstMatch(of: /"(.+?)",pid=(\d+)/)?.output,
-        !programs.contains(program)
-      else {
-        return nil
-      }
+      guard isNeeded, let (_, program, id) = line.firstMatch(of: /"(.+?)",pid=(\d+)/)?.output else { return nil }
+      if programs.contains(program) { return nil }
       return "\(fields[3]) is in use by \(program) (process \(id))"
     }
   }

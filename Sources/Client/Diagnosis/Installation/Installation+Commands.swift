@@ -51,8 +51,8 @@ extension Installation {
       return ["sh", "-c", script, unit]
     }
     if manager == .plain { return nil }
-    let files = #"cd "$0/var/log/pods" 2>/dev/null && ls -tr *_etcd-*/etcd/*.log 2>/dev/null | tail -n 2"#
-    return ["sh", "-c", "\(files) | xargs -r tail -qn \(MemberLog.linesMax)", root]
+    let listNewestLogs = #"cd "$0/var/log/pods" 2>/dev/null && ls -tr *_etcd-*/etcd/*.log 2>/dev/null | tail -n 2"#
+    return ["sh", "-c", "\(listNewestLogs) | xargs -r tail -qn \(MemberLog.linesMax)", root]  // `root` becomes $0.
   }
 
   /// The kubeadm command that renews a certificate; nil if kubeadm doesn't manage that certificate.
@@ -84,9 +84,9 @@ extension Installation {
 
 /// Stops and starts static pods by moving their manifests out of and into the directory that the kubelet watches.
 private struct Manifests {
-  let etcd: SuggestedCommand
-  private let running: String
-  private let stopped: String
+  let etcd: SuggestedCommand  // The file name, such as `etcd.yaml`, as a fragment of a command.
+  private let running: String  // Such as `/etc/kubernetes/manifests`.
+  private let stopped: String  // Such as `/etc/kubernetes/stopped`.
 
   init(ofEtcd path: String) {
     let components = path.split(separator: "/", omittingEmptySubsequences: false)

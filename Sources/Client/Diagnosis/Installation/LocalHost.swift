@@ -48,12 +48,14 @@ extension Observation {
   var localProbe: Probe? {
     guard let host, let installation else { return nil }
     if let probe = probes.first(where: isOfLocalMember) { return probe }
-    // Another server may have the address of a member that has exited.
+    // Fall back on the address. If the member has exited, skip other members' probes: one may have taken its address.
     let mayBeDisplaced =
       hostInspection?.log.fatalEntry != nil && !installation.peerURLs.allSatisfy(ClusterIdentity.isLocal)
     return probes.first { probe in
       if mayBeDisplaced, probe.member != nil { return false }
-      return host.hasEndpoint(probe.endpoint) && (installation.name != nil || ClusterIdentity.isLocal(probe.endpoint))
+      guard host.hasEndpoint(probe.endpoint) else { return false }
+      let isKnownToBeOnHost = installation.name != nil || ClusterIdentity.isLocal(probe.endpoint)
+      return isKnownToBeOnHost
     }
   }
 

@@ -46,6 +46,7 @@ struct MemberLog: Sendable {
     let previous = Self.lastAttempt(in: entries[..<latest.startIndex])
     let hasOutcome = latest.contains { Self.isFailure($0) || Self.isShutdown($0) || $0.message == Self.readyMessage }
     let hasJustFailed = previous.contains { Self.isFailure($0) && ($0.time ?? .distantPast) > now - Self.startupTime }
+    // In a crash loop, the newest attempt may not have failed yet, so use the previous one.
     latestAttempt = hasJustFailed && !hasOutcome ? previous : latest
   }
 
@@ -60,8 +61,8 @@ struct MemberLog: Sendable {
   /// The message about the signal that stopped the member.
   var shutdownMessage: String? { latestAttempt.last(where: Self.isShutdown)?.text }
 
-  /// What systemd has found wrong, such as a program that it can't run, or one that was killed. Its later lines
-  /// only repeat that the unit has failed.
+  /// What systemd has found wrong, such as a program that it can't run, or one that was killed. Lines after the
+  /// first two only repeat that the unit has failed.
   var systemdMessages: [String] {
     latestAttempt.filter { $0.isFromSystemd && $0.level != .info }.prefix(2).map(\.text)
   }
@@ -94,18 +95,17 @@ struct MemberLog: Sendable {
       guard let warning = LoggedWarning(entry) else { return false }
       return warning.time >= end - Limits.recentLog && !warning.isFromPortCheck
     }
-    // Repetitions differ in their ports, IDs and times.
+    // Ignore hex digits when grouping, because repetitions differ in their ports, IDs and times.
     let byPattern = Dictionary(grouping: warnings) { entry in entry.text.filter { !$0.isHexDigit } }
     let groups = byPattern.sorted { $0.key < $1.key }.map(\.value)
     let recurring = groups.filter { group in
       let lastTime = group.last?.time ?? end
       return Double(group.count) >= Limits.repeatedEvents && lastTime >= end - Self.retryInterval
     }
-    // A warning without an error, such as one about a slow request, is usually an effect.
-    guard let most = recurring.preferring({ $0[0].error != nil }).max(of: \.count), let last = most.last else {
-      return nil
-    }
-    return (last.text, most.count)
+    // Prefer warnings with an error. The others, such as those about slow requests, are usually effects.
+    let likelyCauses = recurring.preferring { $0[0].error != nil }
+    guard let largestGroup = likelyCauses.max(of: \.count), let last = largestGroup.last else { return nil }
+    return (last.text, largestGroup.count)
   }
 
   func shutdownCount(since start: Date) -> Int {

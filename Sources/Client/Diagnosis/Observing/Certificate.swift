@@ -41,12 +41,10 @@ extension Certificate {
   static func all(at port: MemberPort, in observation: Observation) -> [Certificate] {
     guard let chain = port.chain else { return [] }
     var issuers = chain.intermediates
-    // A CA from --cacert is normally reported once, not per port. An expired CA is also listed for each peer port, as
-    // it keeps that member from rejoining. But if no member was reached, only this client's copy may have expired.
-    if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < observation.time, !observation.reached.isEmpty,
-      anchor != chain.leaf
-    {
-      issuers.append(anchor)
+    // List an expired root CA for each peer port, because it keeps that member from rejoining.
+    if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < observation.time {
+      // If no member was reached, perhaps only this client's copy of the CA has expired.
+      if !observation.reached.isEmpty, anchor != chain.leaf { issuers.append(anchor) }
     }
     return [Certificate(leafOf: chain, at: port)]
       + issuers.map { Certificate(issuer: $0, use: port.use, member: port.member) }
@@ -57,7 +55,7 @@ extension Certificate {
     self.init(certificate, use: port.use)
     member = port.member
     isTrustedByClient = chain.anchor != nil
-    // With --peer-auto-tls, members sign their own certificates and don't verify each other's.
+    // Skip self-signed certificates, because members that use --peer-auto-tls don't verify each other's.
     guard use == .peer, !certificate.isSelfIssued else { return }
     if let host = try? EtcdURL(port.url).host, !certificate.names(host) { missingHost = host }
     missingUsage = [.serverAuth, .clientAuth].first { !certificate.allows($0) }

@@ -27,9 +27,10 @@ struct DataMismatch {
     let revisions = observation.reached.compactMap { probe in
       probe.successfulRead?.revision.map { Fingerprint(probe: probe, value: $0) }
     }
-    guard revisions.contains(where: { $0.value < $0.probe.revisionSeenBefore }), observation.servingLeaders.count < 2
-    else { return nil }
-    // Members that are ahead only because of later writes still agree with each other.
+    // A linearizable read must return at least the revision that any member returned before it.
+    let hasStaleRead = revisions.contains { $0.value < $0.probe.revisionSeenBefore }
+    guard hasStaleRead, observation.servingLeaders.count < 2 else { return nil }  // Split brain has its own rule.
+    // Cap the revisions, so that members that are ahead only because of later writes get the same fingerprint.
     fingerprints = revisions.map { Fingerprint(probe: $0.probe, value: min($0.value, $0.probe.revisionSeenBefore)) }
     evidence = "the revisions after the same writes are \(Self.text(of: revisions))"
   }

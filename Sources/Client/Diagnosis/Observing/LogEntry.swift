@@ -72,6 +72,7 @@ struct LogEntry: Sendable {
     message = line
     if line.hasPrefix("{"), let fields = try? JSONDecoder().decode(Fields.self, from: Data(line.utf8)) {
       read(fields)
+      // Keep the remaining fields only for a fatal message in etcd's own JSON.
       guard level == .fatal, fields[.message] != nil,
         let all = try? JSONDecoder().decode([String: Detail].self, from: Data(line.utf8))
       else { return }
@@ -98,13 +99,14 @@ struct LogEntry: Sendable {
     } else if let line = fields[.journalLine] {
       self = LogEntry(line)
       attemptID = fields[.describedAttemptID] ?? fields[.ownAttemptID]
-      // A unit that has not run since boot has no attempt ID. Skip systemd's complaints about the unit file's syntax.
-      isFromSystemd = fields[.describedAttemptID] != nil || (fields[.describedUnit] != nil && fields[.unitFile] == nil)
+      // systemd's lines name the attempt that they describe, or only the unit if it has not run since boot.
+      let describesUnit = fields[.describedUnit] != nil && fields[.unitFile] == nil  // Excludes syntax complaints.
+      isFromSystemd = fields[.describedAttemptID] != nil || describesUnit
       // Under systemd, etcd 3.4 leaves the time and the level to the journal.
       guard time == nil, let priority = Int32(fields[.priority] ?? "") else { return }
       time = Double(fields[.microseconds] ?? "").map { Date(timeIntervalSince1970: $0 / 1e6) }
       if priority <= LOG_WARNING { level = priority <= LOG_CRIT ? .fatal : .warning }
-      // systemd reports an exit status, or the OOM killer, as a mere notice.
+      // Treat systemd's notices as warnings, because it reports an exit status or the OOM killer at that priority.
       if isFromSystemd, priority <= LOG_NOTICE { level = .warning }
     } else if let text = fields[.message] {
       time = fields.time
@@ -118,7 +120,7 @@ struct LogEntry: Sendable {
 
   var text: String {
     guard let error, !message.hasSuffix(error) else { return message }
-    // etcd gives this message to every error during startup, whether or not it uses discovery.
+    // Omit "discovery failed", which etcd logs for every error during startup, whether or not it uses discovery.
     return message == "discovery failed" ? error : "\(message): \(error)"
   }
 

@@ -8,7 +8,7 @@ enum LogSource {
 
   private static let bytesMax = 1 << 20
 
-  /// Every possible log of the process. It may also have another program's log open, as k3s has containerd's.
+  /// Every possible log of the process. Some may be another program's: k3s has containerd's log open, for example.
   static func all(of process: ProcessDirectory) -> [LogSource] {
     let files = process.openFiles
     let standardError = files.first { $0.descriptor == STDERR_FILENO }
@@ -16,7 +16,7 @@ enum LogSource {
     let regularFiles = Dictionary(grouping: candidates.filter { size(ofRegularFile: $0.link) != nil }, by: \.path)
     let sources = regularFiles.values.map { LogSource.file($0[0].link) }
     if standardError?.path.hasPrefix("socket:") == true, let id = process.path.split(separator: "/").last {
-      return sources + [.journal(processID: String(id))]
+      return sources + [.journal(processID: String(id))]  // systemd connects stderr to the journal's socket.
     }
     let groups = String(decoding: process.contents(of: "cgroup") ?? [], as: UTF8.self)
     return sources + [container(withControlGroups: groups, logsIn: "/var/log/containers")].compactMap(\.self)
@@ -43,7 +43,7 @@ enum LogSource {
       case .journal(let id): Self.output(of: Self.journalCommand(forProcess: id, since: start), until: deadline)
       }
     let all = MemberLog(String(decoding: bytes, as: UTF8.self)).warnings(since: start)
-    // A time in the future comes from a log in an unknown time zone.
+    // Drop entries with a future time, which come from a log in an unknown time zone.
     let end = Date.now
     return all.filter { $0.time <= end }.sorted { $0.time < $1.time }
   }
@@ -68,8 +68,7 @@ enum LogSource {
     // Without --reverse, journalctl may select the first lines after --since instead of the last.
     [
       "journalctl", "_PID=\(id)", "--since=@\(Int(start.timeIntervalSince1970))", "--reverse",
-      "--lines=\(MemberLog.linesMax)",
-      "--output=json", "--no-pager",
+      "--lines=\(MemberLog.linesMax)", "--output=json", "--no-pager",
     ]
   }
 

@@ -15,7 +15,7 @@ struct LoggedWarning: Sendable, Equatable {
     guard isRejectedConnection else { return false }
     guard let error else { return true }
     if error.contains("tls:") || error.contains("x509:") { return error.contains("didn't provide a certificate") }
-    // Go names the network in each error of a connection, as in `read tcp A->B: i/o timeout`.
+    // Match any network error. Go's network errors name the protocol, as in `read tcp A->B: i/o timeout`.
     return ["EOF", "connection reset", " tcp ", " unix "].contains { error.contains($0) }
   }
 }

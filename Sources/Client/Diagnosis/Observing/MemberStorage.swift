@@ -17,16 +17,17 @@ extension MemberStorage {
     let files = process.openFiles
     let databases = files.filter { $0.path.hasSuffix("/snap/db") }
     let logs = files.filter(\.isWAL)
-    // A member keeps an old file open for a moment after it has replaced that file.
+    // Report a deletion only if all open files of a kind are deleted, because a replaced file stays open for a moment.
     deletedPaths = [databases, logs].filter { $0.allSatisfy(\.isDeleted) }.compactMap(\.first?.path)
-    let candidates = databases + files.filter(\.hasLeftContainer)
-    func hasOpenDatabase(in directory: String) -> Bool {
-      candidates.isEmpty || candidates.contains { isSameFile($0.link, "\(directory)/member/snap/db") }
+    let candidates = databases + files.filter(\.hasLeftContainer)  // A file moved out of a container loses its path.
+    func mayHaveOpenDatabase(in directory: String) -> Bool {
+      if candidates.isEmpty { return true }  // Without evidence, assume that nothing was replaced.
+      return candidates.contains { isSameFile($0.link, "\(directory)/member/snap/db") }
     }
-    if let directory = process.dataDirectory, !hasOpenDatabase(in: directory.link) {
+    if let directory = process.dataDirectory, !mayHaveOpenDatabase(in: directory.link) {
       replacedDirectory = directory.path
     } else if let directory = configuredDirectory, access("\(directory)/member/snap/db", F_OK) == 0,
-      !hasOpenDatabase(in: directory)
+      !mayHaveOpenDatabase(in: directory)
     {
       // If the host's directory was replaced, a container still sees the old one, so the first check misses it.
       replacedDirectory = directory

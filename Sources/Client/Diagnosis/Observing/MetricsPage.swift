@@ -136,15 +136,16 @@ package struct MetricsPage: Sendable {
   var memberID: UInt64? { label("server_id", of: .id).flatMap { UInt64($0, radix: 16) } }
   var isLeader: Bool { self[.isLeader] == 1 }
   var version: String? { label("server_version", of: .version) }
-  var isEtch: Bool { label("server_go_version", of: .goVersion)?.hasPrefix("none") == true }
+  var isEtch: Bool { label("server_go_version", of: .goVersion)?.hasPrefix("none") == true }  // etch isn't Go.
 
   private func label(_ name: String, of metric: Metric) -> String? {
-    series[metric.rawValue]?.first { $0.value == 1 }?.key[name]
+    series[metric.rawValue]?.first { $0.value == 1 }?.key[name]  // An info metric marks its current labels with 1.
   }
 
   /// How much each metric has grown; nil if the counters were reset, or belong to a different member.
   package func growth(since earlier: MetricsPage) -> MetricsPage? {
     let hasSameStartTime = abs(sum(.startTime) - earlier.sum(.startTime)) < Self.startTimeTolerance
+    // Also check that a counter hasn't decreased, because exec resets the counters but keeps the start time.
     guard memberID == earlier.memberID, hasSameStartTime, sum(.ranges) >= earlier.sum(.ranges) else { return nil }
     var page = self
     page.seconds = (time - earlier.time) / .seconds(1)

@@ -31,10 +31,11 @@ extension Observation {
     if isForeign(probe) { return condition(ofForeign: probe) }
     if probe.member?.name == "" { return .unstarted }
     if probe.failure?.isRefusedAccess == true {
+      // A healthy learner refuses most requests, so judge it by its metrics.
       guard probe.isLearner, probe.metrics != nil else { return .refusing }
       return probe.lacksLeader ? .leaderless : .serving
     }
-    // Authentication needs a leader, but fetching metrics doesn't.
+    // A member that returns only metrics is running: logging in needs a leader, but fetching metrics doesn't.
     if probe.header == nil, probe.metrics != nil { return probe.lacksLeader ? .leaderless : .stalled }
     return condition(ofUnresponsive: probe)
   }
@@ -56,8 +57,8 @@ extension Observation {
   private func condition(ofUnresponsive probe: Probe) -> Condition {
     // This client's own downloads may explain the silence, unless the peers' metrics also show the member as silent.
     if mayBeDelayedByMetrics(probe), isHeardByPeers(probe.member) != false { return .unknown }
-    if probe.isGiven || probe.mayRespondLater { return .down }
-    if host?.isBypassed == true, isOfLocalMember(probe) { return .down }
+    if probe.isGiven || probe.mayRespondLater { return .down }  // The user's own endpoint failed, or the server hangs.
+    if host?.isBypassed == true, isOfLocalMember(probe) { return .down }  // It has already failed on its own host.
     if let isHeard = isHeardByPeers(probe.member) {
       if isHeard { return .unreachable }
       // Believe the peers only if they have a leader. Otherwise, they may be the ones that are partitioned.

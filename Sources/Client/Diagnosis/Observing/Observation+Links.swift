@@ -89,6 +89,7 @@ extension MetricsPage {
 
   func isConnected(to peer: UInt64) -> Bool { connectedPeers.contains(peer) }
 
+  /// True if this page, which holds the counters' growth, shows fewer heartbeats than `peers` should have sent.
   fileprivate func missesHeartbeats(ofOneOf peers: [UInt64]) -> Bool {
     let periods = ((seconds - Self.timingMargin) / Self.heartbeatPeriod).rounded(.down)
     let expectedPerPeer = Self.streamsPerPeer * periods

@@ -68,7 +68,8 @@ extension Observation {
     guard let voters, let evidence = unverifiedVotersText else { return nil }
     let others = workingVoters.filter { $0.id != member.id }
     let verified = others.filter { !unverifiedVoters.contains($0) }
-    guard !member.isLearner, verified.count < min(voters.quorum, others.count) else { return nil }
+    let dependsOnUnverified = verified.count < voters.quorum && verified.count < others.count
+    guard !member.isLearner, dependsOnUnverified else { return nil }
     return "the cluster may lose quorum without \(member.title): \(evidence)"
   }
 

@@ -41,7 +41,7 @@ extension Observation {
   }
 
   private func isCompactionOverdue(at probe: Probe) -> Bool {
-    // A member forgets the time of its last compaction when it restarts.
+    // Count from the member's start at the earliest, because a restart resets the time of the last compaction.
     let times = [probe.metrics?[.compactionTime], probe.startTime].compactMap(\.self)
     guard let latest = times.max(), latest > 0 else { return false }
     return time.timeIntervalSince1970 - latest > secondsPerDay
@@ -50,8 +50,7 @@ extension Observation {
   /// Extrapolates the database's growth during the sampling window; nil if it didn't grow, or is already full.
   func secondsToQuota(of probe: Probe) -> Double? {
     guard let window, let initialSize = window.initialProbe(for: probe)?.size, let size = probe.size,
-      let quota = probe.quota,
-      size > initialSize, quota > size
+      let quota = probe.quota, size > initialSize, quota > size
     else { return nil }
     return Double(quota - size) / Double(size - initialSize) * window.seconds
   }

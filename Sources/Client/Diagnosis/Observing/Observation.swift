@@ -5,7 +5,7 @@ import Keyspace
 
 /// The facts that an ``Examiner`` collected about a cluster. ``Diagnosis`` evaluates them.
 package struct Observation: Sendable {
-  /// The given endpoints, and then the other members.
+  /// The probes of the endpoints that the user specified, and then those of the other members.
   package var probes: [Probe]
   /// Empty if no endpoint returned the member list.
   package var members: [Member] = []
@@ -25,9 +25,9 @@ package struct Observation: Sendable {
   var hasReachedAdvertisedURL = false
   /// True at a prompt, where a lost connection may only mean that a port forward ended. For scripts, it is a failure.
   var isAtPrompt = false
-  /// See ``Examiner/knowsOnlyOneMember``.
+  /// True if the endpoint is just one machine's member, so that its failure says nothing about the others.
   var knowsOnlyOneMember = false
-  /// See ``Examiner/addedNames``.
+  /// The names that the user gave to new members, by ID.
   var addedNames: [UInt64: String] = [:]
   var ports: [MemberPort] = []
   /// The URLs whose ports did not respond during discovery, so that the port check need not wait for them again.
@@ -88,7 +88,7 @@ package struct Observation: Sendable {
   /// Whether the member really is the leader; nil if that is unknown.
   package func isLeading(_ probe: Probe) -> Bool? {
     guard probe.isLeader == true, let leader else { return probe.isLeader }
-    // A leader that hangs or is partitioned doesn't learn that it has been replaced.
+    // Require the newest term or a successful read, because a hung or partitioned leader doesn't know it was replaced.
     return leader.id == probe.id || probe.successfulRead != nil
   }
 

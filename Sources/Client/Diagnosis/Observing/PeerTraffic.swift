@@ -27,7 +27,7 @@ struct PeerTraffic: Sendable {
 
   mutating func record(_ page: MetricsPage) {
     if let latest = pages[page.memberID]?.last, latest.time >= page.time { return }
-    if page.isLeader, !knowsLeader { heardIDs = [] }
+    if page.isLeader, !knowsLeader { heardIDs = [] }  // The leader's evidence replaces that of the followers.
     pages[page.memberID, default: []].append(page)
     if knowsLeader, !page.isLeader { return }
     let history = pages[page.memberID, default: []]
@@ -60,9 +60,9 @@ struct PeerTraffic: Sendable {
         received: page.sum(.bytesFromPeers, of: MetricsPage.heartbeatSender)
       )
     }
-    // The size of a heartbeat differs between releases, but a member sends each peer as much as that peer sends back.
-    var sentPerPeriod = Double.infinity
-    var receivedPerPeriod = 0.0
+    // A running peer sends as many heartbeat bytes as it is sent, so the ratio of these rates counts the running peers.
+    var sentPerPeriod = Double.infinity  // An upper bound on the bytes to one peer.
+    var receivedPerPeriod = 0.0  // A lower bound on the bytes from all peers.
     for (index, end) in readings.enumerated() {
       for start in readings[..<index] {
         let periodsMin = ((end.earliest - start.latest - margin) / period).rounded(.down)
@@ -77,7 +77,7 @@ struct PeerTraffic: Sendable {
 }
 
 extension Observation {
-  /// The metrics that tell which members are running. Only a member that the leader hears takes part in writes.
+  /// The metrics that tell which members are running. The leader's are preferred, as they show who still votes.
   var witnesses: [MetricsPage] { (reached.compactMap(\.metrics) + otherMetrics).preferring(\.isLeader) }
 
   /// Whether traffic from this member has reached its peers during the check; nil if their metrics don't tell.

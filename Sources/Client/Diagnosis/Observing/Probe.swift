@@ -110,7 +110,7 @@ package struct Probe: Sendable {
     guard let startTime, let earlierStartTime = earlier.startTime else { return nil }
     // A process that calls exec keeps its start time, but resets its counters.
     if let reads = metrics?[.ranges], let earlierReads = earlier.metrics?[.ranges], reads < earlierReads { return true }
-    // The start time is derived from the boot time, which moves by a whole second when the clock is adjusted.
+    // Ignore a shift of exactly one second: a clock adjustment moves the boot time, and so the start time, by that.
     let shift = abs(startTime - earlierStartTime)
     let roundingError = 0.005
     let isClockAdjustment = abs(shift - 1) <= roundingError
@@ -130,6 +130,7 @@ package struct Probe: Sendable {
   /// True if this endpoint's member list lacks the other server, or has a different one under its ID.
   private func memberListExcludes(_ other: Probe) -> Bool {
     if members.isEmpty { return false }
+    // Single-member clusters with the default peer URL share a member ID, so compare their names and URLs too.
     if id == other.id, members.count == 1, other.members.count == 1 { return members != other.members }
     return !members.contains { $0.id == other.id }
   }

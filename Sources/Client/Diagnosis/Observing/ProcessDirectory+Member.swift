@@ -25,11 +25,12 @@ extension ProcessDirectory {
   }
 
   private func isConfigured(toUse directory: String, named name: String?) -> Bool {
-    guard let own = dataDirectory else { return false }
-    if isSameFile(own.link, directory) { return true }
-    guard own.path == directory, directory.hasPrefix("/") || isSameFile("\(path)/cwd", ".") else { return false }
-    let isNamed = name != nil && setting("name") == name
-    return isNamed || access(own.link, F_OK) != 0
+    guard let configured = dataDirectory else { return false }
+    if isSameFile(configured.link, directory) { return true }
+    // The directory may have been moved or replaced, so compare paths. Relative ones need the same working directory.
+    guard configured.path == directory, directory.hasPrefix("/") || isSameFile("\(path)/cwd", ".") else { return false }
+    if let name, setting("name") == name { return true }
+    return access(configured.link, F_OK) != 0  // The process's directory is gone.
   }
 
   /// The directory in etcd's flags or environment, and a path that leads to it from outside any container.

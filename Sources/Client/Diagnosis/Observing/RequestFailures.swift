@@ -55,9 +55,9 @@ extension Observation {
   /// The failures on a member during the sampling window, without the reads that this client sent.
   func failuresOfOtherClients(at probe: Probe) -> [RequestFailures] {
     guard let growth = window?.growth(of: probe) else { return [] }
-    let own = probes.filter { $0.id == probe.id }.compactMap(latencies(at:))
-    let sampledReads = Double(own.map(\.read.count).reduce(0, +))
-    // The observations before, during and after the window also read, but less often than the sampling does.
+    let ownLatencies = probes.filter { $0.id == probe.id }.compactMap(latencies(at:))
+    let sampledReads = Double(ownLatencies.map(\.read.count).reduce(0, +))
+    // Double the count to allow for this client's probes, which also read, but less often than the sampling does.
     let ownReadsMax = 2 * (sampledReads + 1)
     return RequestFailures.all(in: growth).compactMap { failures in
       guard failures.method == "Range" else { return failures }
@@ -67,7 +67,7 @@ extension Observation {
         if failures.count <= ownReadsMax { return nil }
         failures.count -= sampledReads
       } else if failures.areAbandonedReads {
-        failures.count -= Double(own.map(\.abandonedReads).reduce(0, +))
+        failures.count -= Double(ownLatencies.map(\.abandonedReads).reduce(0, +))
       }
       failures.total = max(failures.count, failures.total - sampledReads)
       return failures.count > 0 ? failures : nil

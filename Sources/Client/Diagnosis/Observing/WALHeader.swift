@@ -3,7 +3,7 @@ import ProtobufWire
 
 /// The member ID and cluster ID of a WAL file. They are in its metadata record, which follows the initial CRC record.
 package struct WALHeader {
-  private static let size = 80
+  private static let size = 80  // Enough bytes for the first two records.
   private static let lengthFieldSize = 8
 
   package let memberID: UInt64
@@ -21,7 +21,7 @@ package struct WALHeader {
     let paddedFirstLength = (Int(bytes[0]) + 7) / 8 * 8
     let second = bytes.dropFirst(Self.lengthFieldSize + paddedFirstLength)
     let record = second.dropFirst(Self.lengthFieldSize).prefix(Int(second.first ?? 0))
-    let dataField = ProtobufFields(record)?[3]
+    let dataField = ProtobufFields(record)?[3]  // `walpb.Record.data`, which holds an `etcdserverpb.Metadata`.
     guard let metadata = dataField?.bytes.flatMap(ProtobufFields.init),
       let member = metadata[1]?.number, let cluster = metadata[2]?.number
     else { return nil }

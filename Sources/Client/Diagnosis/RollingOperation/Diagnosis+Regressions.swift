@@ -6,7 +6,7 @@ extension Diagnosis {
   /// A serious problem that a member didn't have before its restart, or a quota that is still too small.
   package func regression(of member: Member, since earlier: Diagnosis) -> Finding? {
     if let finding = spaceRegression(of: member, since: earlier.observation) { return finding }
-    // A member that was down may already have had any problem that the others had.
+    // If the member was down, count the other members' problems as known too, because it may have shared them.
     let wasWorking = earlier.observation.works(member)
     let known = earlier.findings.filter { !wasWorking || $0.member == nil || $0.concerns(member) }
     let knownCodes = known.filter { $0.severity >= .degraded }.map(\.code)
@@ -19,7 +19,7 @@ extension Diagnosis {
   /// usual quota findings name only the fullest member, and also appear when a database grows.
   private func spaceRegression(of member: Member, since earlier: Observation) -> Finding? {
     guard let probe = observation.probe(of: member), let quota = probe.quota, let size = probe.size else {
-      return earlier.isRaised(.nospace) ? nil : findings.first { $0.code == .noSpaceAlarm }
+      return earlier.isRaised(.nospace) ? nil : findings.first { $0.code == .noSpaceAlarm }  // Only a new alarm counts.
     }
     let oldQuota = earlier.probe(of: member)?.quota ?? earlier.reached.compactMap(\.quota).min()
     let text: String

@@ -55,7 +55,7 @@ extension Observation {
     case .unknown:
       if var votersAfterPromotion = voters {
         votersAfterPromotion.count += 1
-        if votersAfterPromotion.haveWorkingQuorum { return nil }
+        if votersAfterPromotion.haveWorkingQuorum { return nil }  // Safe even if the learner turns out to be down.
       }
       return "the new member cannot be reached from this machine; pass its address with --endpoints"
     case .unstarted, .down, .leaderless, .stalled:

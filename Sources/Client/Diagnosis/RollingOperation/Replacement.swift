@@ -57,6 +57,7 @@ package struct Replacement: Sendable {
     if let urls { try Self.checkArePeerURLs(urls, observation) }
     let memberAtURL = urls.flatMap(observation.member(at:))
     guard let member = try Self.oldMember(nameOrID, memberAtURL: memberAtURL, in: observation) else {
+      // An interrupted run may already have removed the old member, so continue with the learner that it added.
       let learner = try Self.learner(replacing: nameOrID, at: urls, in: observation)
       self.urls = learner.peerUrls
       new = learner
@@ -70,7 +71,7 @@ package struct Replacement: Sendable {
     }
     name = newName ?? member.title
     self.urls = urls ?? member.peerUrls
-    promotes = !member.isLearner || observation.lacksVoter
+    promotes = !member.isLearner || observation.lacksVoter  // A standby learner is replaced by another learner.
     if urls == nil || memberAtURL == member {
       try planInPlace(of: member, isURLGiven: urls != nil, observation)
     } else {
@@ -88,7 +89,7 @@ package struct Replacement: Sendable {
   {
     var matches = observation.members.filter { $0.id == UInt64(nameOrID, radix: 16) }
     if matches.isEmpty, !nameOrID.isEmpty { matches = observation.members.filter { $0.name == nameOrID } }
-    // During a move, the old and the new member have the same name.
+    // Exclude the member at the new URL, because the old and the new member have the same name during a move.
     if matches.count > 1 { matches.removeAll { $0 == memberAtURL } }
     guard matches.count <= 1 else {
       let ids = matches.map { memberText($0.id) }
@@ -117,7 +118,8 @@ package struct Replacement: Sendable {
     let isIntact = !observation.corruptMembers.contains(member) && condition != .foreign
     // While a learner receives its snapshot, it responds only to its peers.
     let isRunning = condition.isResponding || observation.isHeardByPeers(member) == true
-    if member.isLearner, promotes, isIntact, isRunning || member.name.isEmpty {
+    let canCatchUp = isIntact && (isRunning || member.name.isEmpty)  // A member has no name until its first start.
+    if member.isLearner, promotes, canCatchUp {
       new = member
       warnings = [
         """
@@ -139,7 +141,7 @@ package struct Replacement: Sendable {
     removesFirst = true
   }
 
-  /// Rejects a removal that would lose quorum, or after which etcd would refuse to add the new member.
+  /// Rejects a removal that would lose quorum or make etcd refuse the new member, and warns about lesser risks.
   private mutating func checkRemoval(of old: Member, _ observation: Observation) throws(EtcdError) {
     let message = "\(old.title) can't be replaced now"
     let others = observation.members.filter { $0.id != old.id && $0.id != new?.id }

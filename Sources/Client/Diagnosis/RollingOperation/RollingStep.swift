@@ -82,12 +82,12 @@ extension Diagnosis {
 
   /// True if the finding describes work in progress that should finish before the member stops.
   private func isDisrupted(_ finding: Finding, byStopping member: Member) -> Bool {
-    let isOwn = finding.concerns(member)
+    let isSameMember = finding.concerns(member)
     switch finding.code {
-    case .backupRunning: return isOwn
-    case .defragmenting: return isOwn || observation.works(member)
-    case .receivingSnapshot: return isOwn || observation.leads(member)
-    case .memberBehind: return !isOwn && observation.works(member)
+    case .backupRunning: return isSameMember
+    case .defragmenting: return isSameMember || observation.works(member)  // Two members would be unavailable at once.
+    case .receivingSnapshot: return isSameMember || observation.leads(member)  // The leader sends the snapshot.
+    case .memberBehind: return !isSameMember && observation.works(member)  // Quorum could depend on the lagging member.
     default: return false
     }
   }

@@ -17,13 +17,13 @@ package enum Limits {
   static let recentStart = 600.0
   /// A restore is no longer mentioned once a member has been up for this many seconds.
   static let recentRestore = 3600.0
-  /// Members that start within this many seconds of each other were probably started together.
+  /// The seconds over which the first starts of a new cluster's members may be spread.
   static let startSpread = 20.0
   /// Above this size, a file with more free space than data is worth defragmenting.
   static let fragmentedSize: Int64 = 100 << 20
   /// Above this size, history that is never compacted matters.
   static let historySize: Int64 = 64 << 20
-  static let revisionsPerKey: Int64 = 10
+  static let revisionsPerKey: Int64 = 10  // A history with more revisions per key needs compacting.
   /// etcd allocates its WAL in files of 64 MB. This leaves room for two more.
   static let freeDiskSpace: Int64 = 128_000_000
 
@@ -68,7 +68,7 @@ package enum Limits {
   static let recurrencePeriod = 15.0 * 60
   /// Counters don't say when their events happened, so the limit for them depends on the member's uptime.
   static func recurrences(in uptime: Double) -> Double { recurrences * max(1, uptime / recurrencePeriod) }
-  /// Members that start within this many seconds of each other are considered to have started together.
+  /// A member that starts more than this many seconds after another may have been restarted.
   static let simultaneousStart = 1.5
   /// The seconds by which the members' clocks may differ. etcd logs a warning about a larger difference.
   static let clockDifference = 1.0

@@ -41,9 +41,10 @@ extension Observation {
 
   private var isSoleMember: Bool { host?.storesOneMember == true && members.count <= 1 }
 
+  /// Sets the finding's remedy and commands for the most specific cause that the inspection shows.
   private func advise(on probe: Probe, after inspection: HostInspection, in finding: inout Finding) {
     let log = inspection.log
-    // A member that is new, or was left out of a restore, already has the remedy that fits it.
+    // Most branches keep the existing remedy of a joining member: one that is new, or was left out of a restore.
     let isUnstarted = probe.member?.name == ""
     let isJoining = isUnstarted || probe.member?.isAbsentInitialMember == true
     let hasUnusableData = log.showsDamagedData || inspection.showsMissingData
@@ -69,7 +70,7 @@ extension Observation {
       }
       if !inspection.lacksData { installation?.appendStart(to: &finding) }
     } else if inspection.lacksData, !isJoining {
-      // A snapshot must not be restored on one member of a running cluster.
+      // Mention a restore only without quorum, because one member of a running cluster must not be restored.
       let restore = serving.isEmpty ? ", unless you are restoring the whole cluster" : ""
       finding.remedy = """
         unless the member is new, don't start it without data, because it may form a separate, empty cluster. First \
@@ -77,7 +78,7 @@ extension Observation {
         \(recoveryAction(for: probe))
         """
       setReplacementCommands(for: probe, in: &finding)
-    } else if probe.mayRespondLater, !inspection.hasExited {
+    } else if probe.mayRespondLater, !inspection.hasExited {  // The process runs, but doesn't respond.
       if log.showsClusterIDMismatch, isHeardByPeers(probe.member) != true {
         if !isJoining { adviseOnClusterIDMismatch(of: probe, in: &finding) }
       } else {

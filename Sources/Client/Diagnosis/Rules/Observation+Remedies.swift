@@ -43,9 +43,9 @@ extension Observation {
   /// Directs a finding's commands to healthy endpoints, if those differ from the given ones.
   func addingEndpoints(to finding: Finding, among findings: [Finding]) -> Finding {
     // A prompt fails over by itself, and `health` has to check the unhealthy endpoints too.
-    guard !isLab, !isAtPrompt, finding.commands.contains(where: { !$0.needsSystemShell }),
-      finding.commands != healthCommands, finding.code != .longWaits
-    else { return finding }
+    guard !isLab, !isAtPrompt, finding.commands.contains(where: { !$0.needsSystemShell }) else { return finding }
+    let suggestsHealthCheck = finding.commands == healthCommands || finding.code == .longWaits
+    if suggestsHealthCheck { return finding }
     let endpoints = endpointsForRemedies(findings)
     guard endpoints != probes.filter(\.isGiven).map(\.endpoint) else { return finding }
     // Advertised URLs come from the servers, so don't suggest unusual ones. Brackets are normal in IPv6 addresses.

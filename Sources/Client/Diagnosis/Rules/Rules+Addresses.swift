@@ -15,7 +15,7 @@ extension Rules {
       observation.canReachAdvertisedURLs || window.otherPorts.contains { $0.use == .server && $0.isOpen }
     var findings: [Finding] = []
     var failingURLs: [String] = []
-    for member in observation.membersWithAddresses {
+    for member in observation.stableMembers {
       if let finding = localClientURL(of: member, observation) {
         findings.append(finding)
         continue
@@ -31,7 +31,7 @@ extension Rules {
           "\(member.title) is running, but its advertised client URL \(url) does not work from here: \(reason)",
           remedy: clientURLRemedy))
     }
-    // The report already names the members that are out of reach.
+    // Omit the note if some members are out of reach, because the report already names them.
     if failingURLs.isEmpty || !observation.probes(.unreachable).isEmpty { return findings }
     return findings + [
       Finding(
@@ -42,11 +42,12 @@ extension Rules {
 
   private static func localClientURL(of member: Member, _ observation: Observation) -> Finding? {
     guard let url = member.clientUrls.first, member.clientUrls.allSatisfy(ClusterIdentity.isLocal) else { return nil }
-    guard !member.hasOnlyLocalPeerURLs || observation.isAdvertisedBySeveral(url) else { return nil }
+    let isOneMachineSetup = member.hasOnlyLocalPeerURLs && !observation.isAdvertisedBySeveral(url)
+    if isOneMachineSetup { return nil }
     // Members that all respond at their own loopback addresses are on one machine, whatever their peer URLs say.
     let advertisedCount = observation.reached.count { $0.isAdvertised && ClusterIdentity.isLocal($0.endpoint) }
     if advertisedCount > 1, advertisedCount == observation.reached.count { return nil }
-    // The clients of a single member have no reason to discover other addresses.
+    // For a single member this is only a note, because its clients have no reason to discover other addresses.
     return Finding(
       .advertisedURL, observation.members.count > 1 ? .warning : .note, of: member,
       "\(member.title) advertises the client URL \(url), which clients on other machines cannot use",
@@ -57,7 +58,7 @@ extension Rules {
     -> (url: String, reason: String)?
   {
     for probe in observation.probes(.unreachable) where probe.member == member && probe.wasContacted {
-      if [.tunnel, .unverified].contains(probe.failure?.connectionProblem) { continue }
+      if [.tunnel, .unverified].contains(probe.failure?.connectionProblem) { continue }  // The URL is not to blame.
       let isLoadBalancer = probe.header != nil && observation.members.allSatisfy { $0.hasAddress(probe.endpoint) }
       if !isLoadBalancer { return (probe.endpoint, failureReason(probe, observation)) }
     }
@@ -70,7 +71,7 @@ extension Rules {
   static func peerURLs(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let ports = (observation.ports + window.otherPorts).filter { $0.use == .peer }
     let isSingle = observation.members.count == 1
-    return observation.membersWithAddresses.compactMap { member in
+    return observation.stableMembers.compactMap { member in
       let command = "member update \(observation.commandArgument(for: member)) --peer-urls URL"
       let timing = isSingle ? " before you add a member" : ""
       let remedy = "if the URL is wrong, correct it with `\(command)`\(timing)"
@@ -78,9 +79,9 @@ extension Rules {
         // A single member doesn't use its peer URL.
         Finding(.advertisedURL, isSingle ? .note : .warning, of: member, text, remedy: remedy)
       }
-      let isOnNetwork = isSingle && !member.clientUrls.allSatisfy(ClusterIdentity.isLocal)
+      let isAloneOnNetwork = isSingle && !member.clientUrls.allSatisfy(ClusterIdentity.isLocal)
       let hasRemotePeers = observation.members.contains { !$0.hasOnlyLocalPeerURLs }
-      if member.hasOnlyLocalPeerURLs, isOnNetwork || hasRemotePeers {
+      if member.hasOnlyLocalPeerURLs, isAloneOnNetwork || hasRemotePeers {
         return finding(
           "\(member.title) has the peer URL \(list(member.peerUrls)), which members on other machines cannot reach")
       }
@@ -99,9 +100,8 @@ extension Rules {
         return nil
       }
       // Either URL may be the wrong one. An address that serves metrics is a client port, as peer ports have none.
-      let clientAddresses = observation.reached.filter { $0.metrics != nil }.map {
-        ClusterIdentity.address($0.endpoint)
-      }
+      let servingMetrics = observation.reached.filter { $0.metrics != nil }
+      let clientAddresses = servingMetrics.map { ClusterIdentity.address($0.endpoint) }
       let hasNoPeerPort = member.peerUrls.allSatisfy { clientAddresses.contains(ClusterIdentity.address($0)) }
       return Finding(
         .peerPortClosed, hasNoPeerPort ? .degraded : .warning, of: member, warning.text,
@@ -140,7 +140,7 @@ extension Rules {
 
 extension Observation {
   /// The members that worked throughout the window, so that a failing URL is not just the effect of a failing member.
-  fileprivate var membersWithAddresses: [Member] {
+  fileprivate var stableMembers: [Member] {
     if isLab || isBehindProxy { return [] }
     let restarted = reached.filter { window?.hasRestarted($0) == true }.map(\.id)
     return members.filter { works($0) && !restarted.contains($0.id) }

@@ -81,7 +81,7 @@ extension Certificate.Use {
 extension Certificate {
   /// How many days before its expiry a warning is due.
   fileprivate var warningDays: Double {
-    // Short-lived certificates are renewed automatically, but a CA bundle isn't.
+    // Warn later about short-lived certificates, which are renewed automatically. A CA bundle gets the full notice.
     if use == .authority { return Limits.certificateDays }
     let lifetimeDays = notAfter.timeIntervalSince(notBefore) / secondsPerDay
     return min(Limits.certificateDays, lifetimeDays * Limits.certificateShare)

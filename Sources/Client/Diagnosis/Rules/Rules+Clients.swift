@@ -12,7 +12,7 @@ extension Rules {
   private static func slowRequests(at probe: Probe, _ window: SamplingWindow) -> Finding? {
     guard let growth = window.growth(of: probe) else { return nil }
     let slow = growth.sum(.slowApplies)
-    // A member also applies the writes that were sent to other members.
+    // The total is at least the number of new revisions, because a member also applies writes sent to other members.
     let firstRevision = window.initialProbe(for: probe)?.revision ?? 0
     let lastRevision = probe.revision ?? 0
     let unaryRequests = growth.sum(.requests) { $0["grpc_type"] == "unary" }
@@ -34,7 +34,7 @@ extension Rules {
         return nil
       }
       let isSendingSnapshot = growth.sum(.messagesSent) { $0["grpc_method"] == "Snapshot" } != 0
-      if isSendingSnapshot { return nil }
+      if isSendingSnapshot { return nil }  // A backup's bytes would be mistaken for large reads.
       var responses = growth.sum(.messagesSent) { readMethods.contains($0["grpc_method"]) }
       if let ownReads = observation.latencies(at: probe)?.read.count { responses -= Double(ownReads) }
       let rate = bytes / growth.seconds
@@ -57,8 +57,7 @@ extension Rules {
   static func logins(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.compactMap { probe in
       guard let growth = window.growth(of: probe), let logins = growth.requests["Authenticate"],
-        logins >= Limits.eventsMin,
-        logins > Limits.loginsPerSecond * growth.seconds
+        logins >= Limits.eventsMin, logins > Limits.loginsPerSecond * growth.seconds
       else { return nil }
       let nonzeroSeconds = max(growth.seconds, 0.001)
       let rate = logins / nonzeroSeconds
@@ -81,7 +80,7 @@ extension Rules {
       guard let atStart = window.initialProbe(for: probe)?.metrics?[.slowWatchers],
         let atEnd = probe.metrics?[.slowWatchers]
       else { return nil }
-      // A watcher that starts at an old revision also counts as slow, but only briefly.
+      // Take the lower count, because a watcher that starts at an old revision briefly counts as slow too.
       let count = min(atStart, atEnd)
       guard count > 0 else { return nil }
       let watchers = count == 1 ? "1 watcher" : "\(whole(count)) watchers"

@@ -48,8 +48,8 @@ extension Rules {
           .init(Double(free), limit: Double(needed), "bytes"),
           remedy: "enlarge the disk, or delete other files on it. Never delete files in etcd's data directory")
       }
-      if let free = [storage.freeForLog, storage.freeForDatabase].compactMap(\.self).min(), free < Limits.freeDiskSpace
-      {
+      let leastFree = [storage.freeForLog, storage.freeForDatabase].compactMap(\.self).min()
+      if let free = leastFree, free < Limits.freeDiskSpace {
         return finding(.warning, free: free, needed: Limits.freeDiskSpace, "etcd exits when its disk is full")
       }
       guard let free = storage.freeForDatabase, let needed = probe.sizeInUse, free < needed else { return nil }

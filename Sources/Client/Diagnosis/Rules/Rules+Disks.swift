@@ -5,7 +5,7 @@ extension Rules {
   static func storageFailures(_ observation: Observation) -> [Finding] {
     observation.storageFailures.map { failure in
       let name = observation.probes.first { $0.endpoint == failure.endpoint }?.name ?? failure.endpoint
-      // The other nodes of a cluster carry on without a node that has stopped.
+      // An embedded (lab) cluster is only degraded, because its other nodes carry on without one that has stopped.
       let severity: Finding.Severity = observation.isLab && failure.needsRestart ? .degraded : .unhealthy
       return Finding(
         .storageFailed, severity, of: name, observation.isLab ? "\(name): \(failure.text)" : failure.text,
@@ -40,7 +40,7 @@ extension Rules {
     else { return false }
     let hasStoppedSyncing = probe.metrics?.histogram(.fsync) != nil && growth.histogram(.fsync) == nil
     guard hasStoppedSyncing else { return false }
-    // A leader syncs a write to its own WAL without waiting for any other member.
+    // A leader syncs a write without waiting for other members, so only its disk explains a write that isn't synced.
     let wasLeaderThroughout = probe.isLeader == true && window.initialProbe(for: probe)?.isLeader == true
     if wasLeaderThroughout, probe.isWriteUnanswered { return true }
     // A member that is waiting for its disk receives messages, but doesn't respond. With a broken link, it would either

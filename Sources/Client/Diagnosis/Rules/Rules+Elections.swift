@@ -23,7 +23,7 @@ extension Rules {
         \(probe.name) has seen \(whole(measure.figure)) leader elections since it started \(durationText(uptime)) \
         ago\(suffix)
         """
-      // A leadership transfer shows up only in the metrics of the member that made it.
+      // Warn only if all voters have metrics, because a planned transfer shows up only on the member that made it.
       guard observation.members.allSatisfy({ $0.isLearner || observation.metrics(of: $0.id) != nil }) else {
         let caveat = "; some may have been planned leadership transfers (not all members' metrics could be read)"
         return [Finding(.elections, .note, of: mostAffected, text + caveat, measure)]

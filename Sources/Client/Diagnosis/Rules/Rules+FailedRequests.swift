@@ -21,16 +21,16 @@ extension Rules {
   {
     let notable = observation.failuresOfOtherClients(at: probe).filter(\.areNotable)
     let severity: Finding.Severity = notable.contains(where: \.areFrequent) ? .warning : .note
-    return finding(
-      for: notable.preferring(\.areFrequent), severity, at: probe, period: "in the last \(durationText(window.seconds))"
-    )
+    let period = "in the last \(durationText(window.seconds))"
+    return finding(for: notable.preferring(\.areFrequent), severity, at: probe, period: period)
   }
 
   /// Finds clients that retry too rarely to fail during the window. The problem may be over, so this is only a note.
   private static func earlierFailures(at probe: Probe, _ observation: Observation) -> Finding? {
     guard let metrics = probe.metrics, let uptime = observation.uptime(of: probe) else { return nil }
     let failures = RequestFailures.all(in: metrics).filter {
-      $0.areMaintenance || ($0.areFrequent && !$0.areDeniedReads && !$0.areAbandonedReads)
+      let mayBeHealthChecks = $0.areDeniedReads || $0.areAbandonedReads
+      return $0.areMaintenance || ($0.areFrequent && !mayBeHealthChecks)
     }
     return finding(for: failures, .note, at: probe, period: "since it started \(durationText(uptime)) ago")
   }
@@ -88,12 +88,12 @@ extension Rules {
 extension RequestFailures {
   fileprivate var areFrequent: Bool {
     if count >= Limits.eventsMin { return share > Limits.failedRequestShare }
-    // A client that retries once a second fails only a few times in a window.
+    // A few failures suffice if most requests fail, as with a client that retries only once a second.
     return count >= Limits.repeatedEvents && share > Limits.mostRequests && !areDeniedReads
   }
 
   fileprivate var areNotable: Bool {
-    if areDeniedReads { return count >= Limits.repeatedEvents }
+    if areDeniedReads { return count >= Limits.repeatedEvents }  // A few may be unprivileged health checks.
     return count >= Limits.repeatedEvents || share > Limits.mostRequests
   }
 

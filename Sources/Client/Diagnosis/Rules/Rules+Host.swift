@@ -13,10 +13,10 @@ extension Rules {
     let start = observation.time - peerRetrySeconds
     let log = observation.localProbe == nil ? nil : observation.hostInspection?.log
     let warnings = log?.warnings(since: start) ?? []
-    let calls = (warnings + observation.loggedWarnings(of: probe)).filter { warning in
+    let contacts = (warnings + observation.loggedWarnings(of: probe)).filter { warning in
       warning.time >= start && unknownPeerMessages.contains { warning.message.contains($0) }
     }
-    return Double(calls.count) >= Limits.repeatedEvents
+    return Double(contacts.count) >= Limits.repeatedEvents
   }
 
   /// Reports a member that has formed its own cluster, as after a start without data or other initial members.
@@ -43,11 +43,11 @@ extension Rules {
     else { return [] }
     let names = proseList(installation.initialMembers.map(\.name))
     let text = "the configuration lists \(names), but \(member.title) at \(list(member.peerUrls)) is the only member"
-    // A cluster may also have been shrunk on purpose, but then it has one of the configured addresses.
+    // An unconfigured loopback URL shows such an early start. A cluster that was shrunk on purpose keeps its URL.
     if member.hasOnlyLocalPeerURLs, !installation.initialMembers.contains(where: { $0.peerURLs == member.peerUrls }) {
       return [Finding(.splitOff, .degraded, of: member, text, remedy: remedyForLoneMembers)]
     }
-    guard observation.servers.isEmpty else { return [] }
+    guard observation.servers.isEmpty else { return [] }  // Other rules report servers that are in another cluster.
     let remedy =
       "run `etch --local status` on the other machines. If they were removed, use `member add NAME URL --wait`"
     return [Finding(.configuration, .note, of: member, text, remedy: remedy)]
@@ -101,10 +101,10 @@ extension Rules {
     let start = observation.time - Limits.recentStart
     let failures = log.earlierFailures(since: start)
     let count = log.shutdownCount(since: start) + failures.count
-    // The kubelet keeps the log of only one earlier run.
     let isPod = observation.installation?.isKeptRunning == true
-    // A single stop may be due to a restore or a change of settings, so only `health` reports it.
-    let isNotable = Double(count) >= Limits.repeatedEvents || (isPod && count > 0 && observation.window != nil)
+    let isHealthCommand = observation.window != nil
+    // A pod's log shows at most one earlier run. As that one stop may have been planned, only `health` reports it.
+    let isNotable = Double(count) >= Limits.repeatedEvents || (isPod && count > 0 && isHealthCommand)
     guard isNotable, observation.condition(of: probe).isResponding else { return [] }
     let times = count == 1 ? "once" : "\(count) times"
     let frequency = "at least \(times) in the last \(durationText(Limits.recentStart))"
@@ -123,7 +123,7 @@ extension Rules {
 
   static func emptyKubernetesCluster(_ observation: Observation) -> [Finding] {
     guard observation.installation?.servesKubernetes == true,
-      observation.serving.compactMap(\.revision).max() == 1
+      observation.serving.compactMap(\.revision).max() == 1  // The revision of a new store.
     else { return [] }
     return [
       Finding(
@@ -141,8 +141,8 @@ extension Rules {
       Finding(
         .restored, .note, "the Kubernetes control plane on this node is still stopped",
         remedy: """
-          finish the restore: each member in its steps must be restored and started, and the last step starts the control plane. \
-          To see the steps again, repeat `snapshot restore` with --dry-run
+          finish the restore: each member in its steps must be restored and started, and the last step starts the \
+          control plane. To see the steps again, repeat `snapshot restore` with --dry-run
           """)
     ]
   }

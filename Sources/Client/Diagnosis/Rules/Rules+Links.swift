@@ -9,7 +9,7 @@ extension Rules {
     var findings: [Finding] = []
     var links = observation.closedLinks
     func linkCount(_ member: Member) -> Int { links.count { $0.contains(member.id) } }
-    // A member with several broken links is more likely to be the cause than its peers.
+    // Repeatedly blame the member with the most broken links, because it is the most likely cause.
     while !links.isEmpty, let member = observation.members.max(of: linkCount) {
       let peers = observation.members.filter { $0.id != member.id && links.contains([$0.id, member.id]) }
       links.removeAll { $0.contains(member.id) }
@@ -64,7 +64,7 @@ extension Rules {
         observation.condition(of: member).isRunning
       else { return nil }
       if let window = observation.window, let probe = observation.probe(of: member), window.hasRestarted(probe) {
-        return nil
+        return nil  // The port may have been checked while the member was down.
       }
       return Finding(
         .peerPortClosed, .degraded, of: port.member,
@@ -86,7 +86,7 @@ extension Rules {
       let received = growth.sum(.bytesFromPeers, of: leaderID)
       let isSending = sent > max(Limits.activeLinkBytes, received / Limits.respondingPeerRatio)
       let isSyncing = growth.histogram(.fsync) != nil
-      guard isSending || isSyncing else { return nil }
+      guard isSending || isSyncing else { return nil }  // Otherwise, a hung disk may explain the silence.
       return Finding(
         .oneWayLink, .degraded, of: probe,
         """

@@ -40,10 +40,10 @@ extension Rules {
     let transactions = observation.reached.compactMap(window.growth).map { growth in
       growth.sum(.requests) { $0["grpc_method"] == "Txn" && $0["grpc_code"] == "OK" }
     }.reduce(0, +)
-    // Read-only transactions create no revision either, but they don't go through Raft.
     let ownEntries = Double(window.latencies.values.map(\.write.count).reduce(0, +))
     let entries = Double(last.raftIndex) - Double(first.raftIndex) - ownEntries
     let revisions = Double(last.header.revision) - Double(first.header.revision)
+    // Cap the count at the Raft entries to exclude read-only transactions, which create no revision either.
     let ineffective = min(transactions, entries) - revisions
     guard ineffective > Limits.transactionConflictsPerSecond * window.seconds,
       ineffective > transactions * Limits.mostRequests
@@ -93,7 +93,7 @@ extension Rules {
 
   static func memory(_ observation: Observation, _: SamplingWindow) -> [Finding] {
     observation.reached.compactMap { probe in
-      // etch keeps its data in memory, and an embedded node shares its process with the shell.
+      // Skip etch, because it keeps its data in memory, and an embedded node shares its process with the shell.
       guard !probe.isEtch, let used = probe.metrics?[.memory], let size = probe.size else { return nil }
       let limit = Limits.baseMemory + Limits.memoryPerDatabaseByte * Double(size)
       guard used > limit else { return nil }
@@ -123,7 +123,7 @@ extension MetricsPage {
   /// The watch requests that led to neither a new watcher nor an event. etcd has no metric for rejected watches.
   private var unproductiveWatchRequests: Double {
     let requests = sum(.messagesReceived) { $0["grpc_method"] == "Watch" }
-    // A client that waits for one event sends two requests: one to create the watch, and one to cancel it.
+    // Each watcher that was added or removed explains one request. An event may explain two: a create and a cancel.
     return requests - abs(sum(.watchers)) - 2 * sum(.watchEvents)
   }
 
@@ -133,6 +133,7 @@ extension MetricsPage {
     return min(opened, requests["Watch"] ?? 0)
   }
 
+  /// Estimates other clients' watch retries, with an allowance for Kubernetes's progress requests; 0 if there are few.
   fileprivate func repeatedWatchRequests(apartFrom ownWatches: Int) -> Double {
     let all = max(unproductiveWatchRequests - Limits.progressRequestsPerSecond * seconds, reopenedWatchStreams)
     let count = all - Double(ownWatches)
@@ -158,8 +159,7 @@ private struct LoadSignal: Sendable {
     LoadSignal(
       amount: { $0.repeatedWatchRequests(apartFrom: $1) }, limit: 0.7, unit: "requests",
       phrase: { "receives \($0) watch \($0 == 1 ? "request" : "requests")" },
-      advice: "look for a client that keeps opening and cancelling watches, and check its log"
-    ),
+      advice: "look for a client that keeps opening and cancelling watches, and check its log"),
     LoadSignal(
       amount: { growth, _ in growth.sum(.watchEvents) }, limit: 10_000, unit: "events",
       phrase: { "sends \($0) watch events" },

@@ -6,7 +6,7 @@ extension Rules {
   private static let longerWindow = 30
 
   static func longWaits(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
-    if observation.hasAbandonedDownload { return [] }
+    if observation.hasAbandonedDownload { return [] }  // etch's own metrics download may have caused the waits.
     guard let window = observation.window, !window.isBrief, !causes.explainDelaysAtLeader(observation),
       !causes.contains(where: { [.slowAnswers, .elections].contains($0.code) && $0.severity >= .degraded })
     else { return [] }
@@ -74,7 +74,7 @@ extension Rules {
       guard let count = probe.metrics?.diskWrites(longerThan: Limits.longestWait),
         let uptime = observation.uptime(of: probe), count > Limits.recurrences * uptime / Limits.recurrencePeriod
       else { return nil }
-      let limit = Limits.recurrences(in: uptime)
+      let limit = Limits.recurrences(in: uptime)  // Unlike the rate above, this has a minimum for short uptimes.
       let writes = count == 1 ? "1 disk write" : "\(whole(count)) disk writes"
       return Finding(
         .longWaits, count >= limit ? .warning : .note, of: probe,
@@ -102,7 +102,7 @@ private struct Waits {
       let longest = observation.longestWait(at: probe),
       let typical = [latencies.read.typical, latencies.write.typical].compactMap(\.self).max()
     else { return nil }
-    // A pause of this machine delays every outstanding request.
+    // Allow for this machine's own pauses, which delay every outstanding request.
     let ownPause = window.schedulingDelay.maximum ?? 0
     let isLong = longest - typical - ownPause >= Limits.longestWait
     let threshold = typical + Limits.noticeableWait + SamplingWindow.wakeupsPerRequest * ownPause

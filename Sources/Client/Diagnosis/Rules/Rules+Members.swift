@@ -98,7 +98,7 @@ extension Rules {
     if observation.isLab { return finding(remedy: "bring the node back up", run: probe.failure?.commands ?? []) }
     if probe.mayRespondLater {
       let remedy = "check the member's log, or run `etch --local status` on its machine"
-      return finding(remedy: observation.isOfLocalMember(probe) ? nil : remedy)
+      return finding(remedy: observation.isOfLocalMember(probe) ? nil : remedy)  // The host's inspection adds its own.
     }
     if observation.isHeardByPeers(probe.member) == true {
       reason += "; its peers are connected to it"

@@ -28,7 +28,7 @@ extension Rules {
       if let growth = observation.window?.growth(of: leader) {
         return growth.sum(.snapshotFailures, of: member.id) >= Limits.snapshotFailuresWhileSampling
       }
-      // The failures may be old. A member that did receive a snapshot, or that is stopped, has a different problem.
+      // The total may count old failures, so ignore it if the member is stopped or did receive a snapshot.
       let isStopped = observation.probes.contains { $0.member == member && $0.failure?.connectionProblem == .refused }
       guard !isStopped, metrics.sum(.snapshotsSent, of: member.id) == 0 else { return false }
       return metrics.sum(.snapshotFailures, of: member.id) >= Limits.snapshotFailures
@@ -149,7 +149,8 @@ extension Observation {
     }
     let startedSeparately = reached.contains { other in
       guard let otherSeconds = uptime(of: other), let metrics = other.metrics else { return false }
-      // A lost connection shows that this was not the member's first start.
+      // A lost connection shows a restart, so a small gap suffices. Otherwise, the other member must have been up for
+      // twice as long, because the members of a new cluster also start at different times.
       let wasDisconnected = metrics.sum(.disconnections, of: id) > 0
       let minimumGap = wasDisconnected ? Limits.simultaneousStart : max(seconds, Limits.startSpread)
       return otherSeconds - seconds > minimumGap

@@ -23,13 +23,14 @@ extension Rules {
     // The revision is read before the index, so that concurrent writes can't put it ahead.
     guard let leader = observation.leader, let revision = window.initialProbe(for: leader)?.revision,
       let index = leader.status?.raftIndex, index > 0, let compacted = leader.number(.compactedRevision),
-      let uptime = observation.reached.compactMap(observation.uptime).max(), uptime < Limits.recentRestore,
-      observation.reached.contains(where: { ($0.number(.watchers) ?? 0) > 0 })
+      let uptime = observation.reached.compactMap(observation.uptime).max(), uptime < Limits.recentRestore
     else { return [] }
-    // An embedded node that was loaded from a snapshot had no clients before.
-    if leader.isEtch, observation.members.count == 1 || observation.isLab { return [] }
-    // A restore with --mark-compacted leaves no history from before it.
-    let restoredRevisionMin = revision - Int64(clamping: index)
+    let hasWatchers = observation.reached.contains { ($0.number(.watchers) ?? 0) > 0 }
+    guard hasWatchers else { return [] }
+    let mayBeEmbedded = leader.isEtch && (observation.members.count == 1 || observation.isLab)
+    if mayBeEmbedded { return [] }  // An embedded node had no clients before it loaded the snapshot.
+    let restoredRevisionMin = revision - Int64(clamping: index)  // Each entry since then added at most one revision.
+    // If that revision is compacted, as by --mark-compacted, old watches get an error instead of missing events.
     guard restoredRevisionMin > max(1, compacted) else { return [] }
     return [
       Finding(

@@ -26,7 +26,7 @@ extension Rules {
           remedy: "if an endpoint is simply wrong, correct it in all clients. Otherwise, \(remedyForSplit)")
       }
       var remedy = remedyForSplit
-      // A member that had started with another cluster's data would still listen on its peer port.
+      // A closed peer port suggests an unrelated server: the member would listen there even with the wrong data.
       if observation.ports.contains(where: { $0.use == .peer && $0.member == member.title && $0.isRefused }) {
         remedy = """
           nothing listens at the peer URL of \(probe.name), so find out which server has its client address. Keep that \
@@ -44,7 +44,8 @@ extension Rules {
       !observation.probes.contains { $0.endpoint == server.endpoint }
     }
     func listsOwnMember(_ server: ServerSummary) -> Bool {
-      guard server.members.isEmpty else { return server.members.flatMap(\.peerUrls).contains(where: ownURLs.contains) }
+      if !server.members.isEmpty { return server.members.flatMap(\.peerUrls).contains(where: ownURLs.contains) }
+      // The server's member list is unavailable, so look for its connection attempts in the local member's log.
       guard let localProbe = observation.localProbe else { return false }
       return isContactedByUnknownPeers(localProbe, observation)
     }
@@ -71,7 +72,7 @@ extension Rules {
 }
 
 extension Observation {
-  /// Adds a description of each separate cluster to the findings. It is the same whichever cluster was examined.
+  /// Adds a description of each separate cluster to the findings. After a real split, also removes one-sided advice.
   func showingSeparateClusters(in findings: [Finding]) -> [Finding] {
     let sides = servers.groupedByCluster
     let lines = sides.count > 1 ? sides.flatMap(\.lines) : []
@@ -79,14 +80,15 @@ extension Observation {
     if findings.contains(where: { [.foreignCluster, .twoLeaders].contains($0.code) }) {
       let isSplit = findings.contains { [.twoLeaders, .splitOff].contains($0.code) } || !hasOnlyStrayEndpoints
       for index in findings.indices {
-        if ![.foreignCluster, .twoLeaders, .splitOff].contains(findings[index].code) {
-          guard isSplit else { continue }
+        let isAboutSplit = [.foreignCluster, .twoLeaders, .splitOff].contains(findings[index].code)
+        if isAboutSplit {
+          guard !lines.isEmpty else { continue }
+          findings[index].sharedText = "the machines belong to separate clusters"
+          findings[index].evidence = lines
+        } else if isSplit {
           // Drop the other findings' advice, which assumes that the examined cluster is the one to keep.
           findings[index].remedy = nil
           findings[index].commands = []
-        } else if !lines.isEmpty {
-          findings[index].sharedText = "the machines belong to separate clusters"
-          findings[index].evidence = lines
         }
       }
     } else if let index = findings.firstIndex(where: { [.splitOff, .staleEndpoint].contains($0.code) }) {

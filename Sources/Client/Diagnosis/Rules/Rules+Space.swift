@@ -98,7 +98,7 @@ extension Rules {
       finding.commands = [SpaceRepair.command]
     }
     if finding.code == .noSpaceAlarm, let advice = observation.compactionAdvice { remedy += ". Then \(advice)" }
-    // The finding about a defragmenting member warns against defragmenting a second one at the same time.
+    // Tell the user to wait, because two members must not be defragmented at the same time.
     let busy = observation.defragmentingProbes.map(\.name)
     if !busy.isEmpty { remedy = "first wait for \(proseList(busy)) to finish defragmenting. Next step: \(remedy)" }
     let senders = observation.probesSendingBackups.map(\.name)

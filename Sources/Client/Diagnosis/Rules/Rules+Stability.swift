@@ -8,7 +8,7 @@ extension Rules {
     let counts = observation.members.filter(observation.works).map { member in
       (member: member, reports: observation.serving.compactMap { Disconnections(from: member, at: $0, observation) })
     }
-    // Both ends count a lost connection. The member that more of its peers have lost is the likelier cause.
+    // Both ends count a lost connection. Report it once, for the member that more of its peers have lost.
     return counts.sorted { $0.reports.count > $1.reports.count }.compactMap { member, reports in
       let unreported = reports.filter { !reportedLinks.contains($0.link) }
       reportedLinks.formUnion(unreported.map(\.link))
@@ -21,7 +21,7 @@ extension Rules {
     }
   }
 
-  /// A learner rejects the test requests, so only its applied index shows whether it works.
+  /// Reports learners whose applied index has stopped, since they reject test requests. `lag` reports larger gaps.
   static func stuckLearners(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     guard window.seconds > Limits.trafficSecondsMin else { return [] }
     return observation.reached.filter { $0.isLearner && !$0.lacksLeader }.compactMap { probe in
@@ -95,10 +95,10 @@ private struct Disconnections {
     var count = window.growth(of: probe)?.sum(.disconnections, of: member.id) ?? 0
     var limit = Limits.repeatedEvents
     var period = "in the last \(durationText(window.seconds))"
-    if count < limit {
+    if count < limit {  // Too few during the window, so consider the whole uptime.
       count = metrics.sum(.disconnections, of: member.id)
       limit = Limits.recurrences(in: uptime)
-      // etcd may count a planned restart twice, once for each of its streams.
+      // Warn only at twice the limit, because etcd may count a planned restart once for each of its two streams.
       if count < 2 * limit { severity = .note }
       period = "in the last \(durationText(uptime))"
     }

@@ -2,6 +2,7 @@ import EtcdAPI
 
 // Rules about what clients experience. If no other rule has found the cause, they say what has been ruled out.
 extension Rules {
+  /// Reports an outage in which members respond but none serves, unless a failure in `causes` already describes it.
   static func quorum(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
     if let quorum = observation.labQuorum, !quorum.isReached {
       let text = "there is no quorum, so nothing can be written: \(quorum)"
@@ -24,7 +25,7 @@ extension Rules {
     if !areAllVotersBlocked { text += " through \(proseList(blocked.map(\.name)))" }
     var finding = Finding(.noLeader, .unhealthy, text, run: observation.labHealCommands)
     if observation.isAtPrompt, mayOthersHaveQuorum { finding.severity = .unknown }
-    if blocked.contains(where: causes.explainDelays) { return [finding] }
+    if blocked.contains(where: causes.explainDelays) { return [finding] }  // The cause's finding has the remedy.
     if lacksLeader {
       finding.remedy = "check that the members are running and can reach each other at their peer URLs"
       // Without quorum, a client can't log in, so it can neither list the members nor save a snapshot.
@@ -68,14 +69,14 @@ extension Rules {
   }
 
   static func slowResponses(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
-    if observation.hasAbandonedDownload { return [] }
+    if observation.hasAbandonedDownload { return [] }  // etch's own metrics download may have delayed the responses.
     guard let window = observation.window else { return slowWrites(observation) }
     if window.isBrief { return [] }
-    // Requests wait during an election.
+    // Reported elections already explain the latency, because requests wait for a leader.
     if window.hasLeaderChange, causes.contains(where: { $0.code == .elections && $0.severity >= .degraded }) {
       return []
     }
-    // Every member waits for the leader, and the leader waits for a quorum of members.
+    // A known cause at the leader explains every member's latency, and one at any member may explain the leader's.
     if causes.explainDelaysAtLeader(observation) { return [] }
     let slow = observation.serving.filter { observation.excessLatency(at: $0) > Limits.excessLatency }
     let isLeaderSlow = slow.contains { $0.id == observation.leader?.id }

@@ -20,7 +20,7 @@ enum Rules {
         omissions.append(Omission(.status, of: probe.name, failure.shortReason))
       }
       if let failure = probe.metricsFailure {
-        // Without the endpoint in it, the same reason can be reported once for several members.
+        // Remove the endpoint, so that the same reason can be reported once for several members.
         let cause = failure.reason.replacing(probe.endpoint, with: "the client URL")
         var reason = "no metrics (\(cause))"
         if probe.mayServeMetricsElsewhere {

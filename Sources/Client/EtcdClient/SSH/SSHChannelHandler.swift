@@ -88,7 +88,8 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   }
 
   private var openingFields: [SSHPacket.Field] {
-    let channel: [SSHPacket.Field] = [.number(0), .number(Self.receiveWindow), .number(Self.packetLimit)]
+    let localID = 0
+    let channel: [SSHPacket.Field] = [.number(localID), .number(Self.receiveWindow), .number(Self.packetLimit)]
     let origin: [SSHPacket.Field] = [.text("127.0.0.1"), .number(0)]
     switch purpose {
     case .connection(.host(let host, let port)):
@@ -102,8 +103,9 @@ final class SSHChannelHandler: ChannelDuplexHandler {
     }
   }
 
-  private func confirmed(_ context: ChannelHandlerContext) {
+  private func handleOpenConfirmation(_ context: ChannelHandlerContext) {
     timer?.cancel()
+    // If the caller has already timed out, the channel is no longer needed.
     guard let opened = opened.take() else { return close(context: context, mode: .all, promise: nil) }
     if case .command(let line) = purpose {
       send(.request, [.text("exec"), .flag(true), .text(line)], context)
@@ -141,7 +143,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   }
 
   private func end(_ context: ChannelHandlerContext) {
-    // TLS holds back what it has decrypted until a read is complete.
+    // Complete the read first, because the TLS handler holds back decrypted data until then.
     if closeSent == nil { context.fireChannelReadComplete() }
     close(context: context, mode: .all, promise: nil)
   }
@@ -169,7 +171,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
       sendWindow = try packet.readNumber()
       sendPacketLimit = min(try packet.readNumber(), Self.packetLimit)
       guard sendPacketLimit > 0 else { throw SSHFailure.unsupported }
-      confirmed(context)
+      handleOpenConfirmation(context)
     case .openFailure:
       isReusable = true
       throw try openingError(code: packet.readNumber(), reason: SSHFailure.text(packet.readBytes().readableBytesView))
@@ -177,21 +179,21 @@ final class SSHChannelHandler: ChannelDuplexHandler {
       sendWindow += try packet.readNumber()
       flush(context: context)
     case .data:
-      context.fireChannelRead(wrapInboundOut(acknowledged(try packet.readBytes(), context)))
+      context.fireChannelRead(wrapInboundOut(acknowledge(try packet.readBytes(), context)))
     case .extendedData:
-      _ = try packet.readNumber()
-      context.fireUserInboundEventTriggered(CommandEvent.errorOutput(acknowledged(try packet.readBytes(), context)))
+      _ = try packet.readNumber()  // Skip the data type: only standard error is defined.
+      context.fireUserInboundEventTriggered(CommandEvent.errorOutput(acknowledge(try packet.readBytes(), context)))
     case .request:
       let name = String(buffer: try packet.readBytes())
       // The server's keep-alive requests need a reply, and any will do.
       if try packet.readFlag() { send(.failure, [], context) }
       if name == "exit-status" { exitStatus = try packet.readNumber() }
     case .endOfFile:
-      // A command's exit status may still follow.
+      // Keep a command's channel open, because its exit status may still follow.
       if case .connection = purpose { end(context) }
     case .failure: end(context)
     case .close:
-      // The status can arrive before the last output, so it counts only now.
+      // Report the status only now, because it can arrive before the last output.
       if let exitStatus { context.fireUserInboundEventTriggered(CommandEvent.exited(status: exitStatus)) }
       end(context)
       closeSent?.assumeIsolated().whenSuccess {
@@ -216,7 +218,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   }
 
   /// Counts the bytes as consumed, extends the server's window when enough have accumulated, and returns them.
-  private func acknowledged(_ bytes: ByteBuffer, _ context: ChannelHandlerContext) -> ByteBuffer {
+  private func acknowledge(_ bytes: ByteBuffer, _ context: ChannelHandlerContext) -> ByteBuffer {
     unacknowledgedBytes += bytes.readableBytes
     if unacknowledgedBytes >= Self.receiveWindow / 8 {
       send(.windowAdjust, [.number(exchange(&unacknowledgedBytes, with: 0))], context)

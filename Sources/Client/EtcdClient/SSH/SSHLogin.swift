@@ -28,13 +28,14 @@ struct SSHLogin {
     guard isInteractive else { return }
     let descriptor = open("/dev/tty", O_RDWR | O_CLOEXEC | O_NONBLOCK)
     guard descriptor >= 0 else { return }
-    if tcgetpgrp(descriptor) == getpgrp() { terminal = descriptor } else { close(descriptor) }
+    let isInForeground = tcgetpgrp(descriptor) == getpgrp()
+    if isInForeground { terminal = descriptor } else { close(descriptor) }
   }
 
   mutating func wait(isStopped: () -> Bool) throws(SSHFailure) {
     defer { releaseTerminal() }
     let start = ContinuousClock.now
-    while access(session.socketPath, F_OK) != 0 {
+    while access(session.socketPath, F_OK) != 0 {  // ssh creates its control socket once it has logged in.
       if isStopped() { throw .cancelled }
       if terminal == nil, .now - start > Self.timeout { throw .loginTimedOut }
       let output = session.read(waitingMilliseconds: Self.pollMilliseconds)
@@ -62,7 +63,7 @@ struct SSHLogin {
 
   private mutating func ask(_ question: [UInt8]) throws(SSHFailure) {
     guard let terminal else {
-      // The question may arrive in parts, and ssh sends a carriage return ahead of it.
+      // Nobody can answer, so collect the whole question for the error. It may arrive in parts.
       var whole = question
       while whole.count < Self.messageLimit {
         let part = session.read(waitingMilliseconds: 50).questions
@@ -70,7 +71,7 @@ struct SSHLogin {
         whole += part
       }
       let text = SSHFailure.text(whole)
-      if text.isEmpty { return }
+      if text.isEmpty { return }  // Only the carriage return that precedes a question has arrived.
       throw .needsAnswer(question: text)
     }
     var settings = termios()
@@ -89,7 +90,7 @@ struct SSHLogin {
   private mutating func relayKeys() throws(SSHFailure) {
     guard let terminal, let savedSettings else { return }
     guard let keys = SystemCalls.read(from: terminal) else { return }
-    if keys.isEmpty { throw .cancelled }
+    if keys.isEmpty { throw .cancelled }  // The terminal was closed.
     let interruptKey = withUnsafeBytes(of: savedSettings.c_cc) { $0[Int(VINTR)] }
     guard keys.contains(interruptKey) else { return session.type(keys) }
     // Raw mode disables Ctrl-C, so restore the terminal and then send the signal that it would have sent.

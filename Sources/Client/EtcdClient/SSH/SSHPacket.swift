@@ -25,7 +25,7 @@ struct SSHPacket {
   let kind: Kind
   private var fields: ByteBuffer
 
-  /// Reads a message up to and including the number of its channel.
+  /// Reads a message's header: the padding length, the kind and the channel number.
   init(_ frame: ByteBuffer) throws(SSHFailure) {
     var frame = frame
     guard let (_, code, _) = frame.readMultipleIntegers(as: (UInt8, UInt8, UInt32).self),
@@ -53,7 +53,7 @@ struct SSHPacket {
   static func encoded(_ kind: Kind, _ fields: [Field]) -> ByteBuffer {
     var packet = ByteBuffer()
     let paddingLength: UInt8 = 0
-    packet.writeMultipleIntegers(UInt32(0), paddingLength, kind.rawValue)
+    packet.writeMultipleIntegers(UInt32(0), paddingLength, kind.rawValue)  // The length is filled in below.
     for field in fields {
       switch field {
       case .number(let number): packet.writeInteger(UInt32(number))

@@ -35,8 +35,9 @@ struct SSHSession {
 
   /// The session leader's script. It opens the controlling terminal, runs ssh, and prints ssh's exit status.
   ///
-  /// ssh can crash if etch ends during a transfer (see ``SSHControlConnections``), and must leave no core file then.
-  /// It must also stay in the foreground, but releases before 8.7 reject the option for that.
+  /// Its arguments are the private directory, the terminal, the terminal for errors, and ssh's command line.
+  /// It disables core files, because ssh can crash if etch ends during a transfer (see ``SSHControlConnections``).
+  /// It tests the option that keeps ssh in the foreground with `-V` first, because releases before 8.7 reject it.
   private static let script = """
     directory=$1
     finish() { trap '' HUP TERM PIPE; kill 0; kill -CONT 0; command -p rm -rf "$directory"; wait; exit; }
@@ -124,7 +125,7 @@ struct SSHSession {
     var spawner = ProcessSpawner()
     spawner.startsSession = true
     spawner.redirections = [(STDOUT_FILENO, .descriptor(ends[1]))]
-    // A shell can't trap a signal that it has inherited as ignored, as under nohup.
+    // Reset the signals, because the script can't trap one that it inherits as ignored, as under nohup.
     spawner.restoredSignals += [SIGHUP, SIGTERM]
     do {
       return (try spawner.spawn(words), ends[0])

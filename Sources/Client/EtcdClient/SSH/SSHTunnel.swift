@@ -92,13 +92,14 @@ package final class SSHTunnel: Tunnel, Equatable {
       do {
         connection = try connections.take()
       } catch {
-        // ssh is of no use without its socket, which a cleaner of temporary files may have removed.
+        // If a cleanup of temporary files has removed the socket, stop ssh, so that a later connection restarts it.
         if (error as? IOError)?.errnoCode == ENOENT { process.stop() }
         return loop.makeFailedFuture(SSHFailure.lost)
       }
-      // NIO closes the descriptor that it is given.
+      // Give NIO a duplicate to close, so that the connection can be reused.
       let copy = dup(connection.descriptor)
       guard copy >= 0 else {
+        // Don't pool a new connection, because it hasn't been switched to proxy mode yet.
         defer { connections.release(connection, isReusable: !connection.isNew) }
         return loop.makeFailedFuture(IOError(errnoCode: errno, reason: "dup"))
       }
@@ -133,12 +134,13 @@ package final class SSHTunnel: Tunnel, Equatable {
         switch process.phase {
         case .connected: return process
         case .loggingIn:
-          if process.isInteractive || !isInteractive { return process }
+          let mustRestartToPrompt = isInteractive && !process.isInteractive
+          guard mustRestartToPrompt else { return process }
           process.stop()
         case .failed(let failure, let time):
-          var isDue = .now >= time + state.retryDelay
-          if case .needsAnswer = failure { isDue = false }
-          guard isDue || isInteractive else { return process }
+          var isRetryDue = .now >= time + state.retryDelay
+          if case .needsAnswer = failure { isRetryDue = false }  // Only an interactive login can get past the prompt.
+          guard isRetryDue || isInteractive else { return process }
           state.retryDelay = min(state.retryDelay * 1.5 + .milliseconds(500), Self.longestRetryDelay)
         case .disconnected: state.retryDelay = .zero
         }

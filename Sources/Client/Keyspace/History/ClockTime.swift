@@ -21,11 +21,11 @@ package struct ClockTime: Sendable, Comparable {
     parts.tm_hour = Int32(hour)
     parts.tm_min = Int32(minute)
     parts.tm_sec = Int32(second)
-    parts.tm_isdst = -1
+    parts.tm_isdst = -1  // Let mktime determine whether daylight saving time applies.
     let today = ClockTime(seconds: mktime(&parts))
     if today <= now { return today }
     parts.tm_mday = now.parts.tm_mday - 1
-    parts.tm_hour = Int32(hour)
+    parts.tm_hour = Int32(hour)  // mktime may have shifted the hour for daylight saving time.
     parts.tm_isdst = -1
     return ClockTime(seconds: mktime(&parts))
   }

@@ -8,14 +8,14 @@ extension Etcd {
     in range: KeyRange, _ filter: KeyFilter, from first: Int64, through last: Int64
   ) async throws -> (revision: Int64, isPartial: Bool) {
     var start = first
-    var found = Int64(0)
+    var lastMatch = Int64(0)
     while start <= last {
       let end = try await Replay(range: range, etcd: self, known: 0, last: last).run(from: start) {
-        if filter.contains($0.kv.key) { found = $0.revision }
+        if filter.contains($0.kv.key) { lastMatch = $0.revision }
       }
       guard case .compacted(let revision) = end else { break }
       start = max(revision, start + 1)
     }
-    return (found, start != first)
+    return (lastMatch, start != first)
   }
 }

@@ -30,9 +30,7 @@ package struct KeyChanges {
   private var new: Side
   private var batch = ValueBatch()
 
-  /// - Parameters:
-  ///   - oldRevision: 0 for the newest.
-  ///   - newRevision: 0 for the newest.
+  /// Either revision may be 0 for the newest.
   package init(
     _ range: KeyRange, _ filter: KeyFilter, on etcd: any Etcd, from oldRevision: Int64, to newRevision: Int64
   ) {
@@ -76,8 +74,9 @@ package struct KeyChanges {
       try await etcd.pairs(of: side.keys, at: side.revision)
     }
     batch.learn(from: values.flatMap(\.values))
-    return changes.compactMap { change in
-      let change = KeyChange(key: change.key, old: values[0][change.key], new: values[1][change.key])
+    let (oldPairs, newPairs) = (values[0], values[1])
+    return changes.compactMap { candidate in
+      let change = KeyChange(key: candidate.key, old: oldPairs[candidate.key], new: newPairs[candidate.key])
       return change.isNone ? nil : change
     }
   }

@@ -39,13 +39,13 @@ package struct KeyHistory {
 
   /// - Parameter show: called with each change, the oldest first.
   package func read(_ show: (Entry) async throws -> Void) async throws -> Extent {
-    let now = try await etcd.range(
+    let probe = try await etcd.range(
       RangeRequest(range, at: last) {
         $0.limit = 1
         $0.keysOnly = true
       })
-    var extent = Extent(last: last == 0 ? now.header.revision : last)
-    let knownChange = now.kvs.first?.modRevision ?? 0
+    var extent = Extent(last: last == 0 ? probe.header.revision : last)
+    let knownChange = probe.kvs.first?.modRevision ?? 0
     // An existing key has no events after its last modification.
     let lastToReplay = range.isSingleKey && knownChange > 0 ? knownChange : extent.last
     let replay = Replay(range: range, etcd: etcd, known: knownChange, last: lastToReplay)
@@ -53,6 +53,7 @@ package struct KeyHistory {
     if case .compacted(let revision) = end {
       if revision > extent.last { throw EtcdError.compacted }
       extent.compacted = revision
+      // The older events are gone, so report the state at the compaction, and replay from there.
       var scan = KeyScan(range, on: etcd, at: revision)
       while let page = try await scan.next() {
         for kv in page { try await show(Entry(kv: kv, revision: revision)) }

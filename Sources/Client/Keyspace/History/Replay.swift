@@ -45,9 +45,9 @@ package struct Replay: Sendable {
     let isFull: Bool
     let size: Int
 
-    init?(_ events: [Event], after seen: Int64) {
+    init?(_ events: [Event], after lastSeen: Int64) {
       guard let newest = events.last?.kv.modRevision else { return nil }
-      revisions = min(seen + 1, newest)...newest
+      revisions = min(lastSeen + 1, newest)...newest
       isFull = Set(events.lazy.map(\.kv.modRevision)).count >= batchSize
       size = events.reduce(0) { $0 + $1.kv.key.count + $1.kv.value.count + eventOverhead }
     }
@@ -77,6 +77,7 @@ package struct Replay: Sendable {
   package func run(from first: Int64, _ show: (KeyHistory.Entry) async throws -> Void) async throws -> End {
     // A store begins empty at revision 1.
     if last <= 1 { return .complete }
+    // Skip the version check if the last revision has an event, because that event marks the end.
     let server = known == last ? Server() : try await Server(of: etcd)
     var start = first
     var previous: Batch?
@@ -127,48 +128,49 @@ package struct Replay: Sendable {
     return .ended(.complete)
   }
 
-  /// Reads with one watch.
+  /// Reads with one watch, until the history ends or `shouldPause` asks to continue in slices.
   private func follow(
     from first: Int64, through last: Int64, on server: Server, until shouldPause: (Batch) -> Bool,
     _ show: (KeyHistory.Entry) async throws -> Void
   ) async throws -> Progress {
     let stream = try await etcd.watch(WatchCreateRequest(range, from: first) { $0.watchID = Self.watchID })
-    var waiting: Task<Void, any Error>?
+    var progressPoller: Task<Void, any Error>?
     defer {
-      waiting?.cancel()
+      progressPoller?.cancel()
       stream.cancel()
     }
     return try await withTaskCancellationHandler {
-      var seen = first - 1
+      var lastSeen = first - 1
       var isProxied = false
       while let response = try await stream.responses.next() {
-        waiting?.cancel()
+        progressPoller?.cancel()
         if response.startsNewHistory { throw EtcdError.historyWentBack }
         if response.canceled {
           guard response.compactRevision > 0 else { throw EtcdError(.cancelled, response.cancelReason) }
           return .ended(.compacted(response.compactRevision))
         }
-        let batch = Batch(response.events, after: seen)
-        seen = batch?.revisions.upperBound ?? seen
+        let batch = Batch(response.events, after: lastSeen)
+        lastSeen = batch?.revisions.upperBound ?? lastSeen
         if response.created { isProxied = response.watchID != Self.watchID }
         let canConfirmEnd = server.reportsProgress && !isProxied
         // A slice without events can end only by a progress answer or by a later event.
         let canSlice = canConfirmEnd || known >= last
-        let isPaused = canSlice && seen < last && (batch.map(shouldPause) ?? false)
+        let isPaused = canSlice && lastSeen < last && (batch.map(shouldPause) ?? false)
         // Cancel now, before etcd makes another pass for this watch.
         if isPaused { stream.cancel() }
         for event in response.events where event.kv.modRevision <= last {
           try await show(KeyHistory.Entry(type: event.type, kv: event.kv, revision: event.kv.modRevision))
         }
         if isPaused, let batch { return .paused(after: batch) }
-        if seen >= last { return .ended(.complete) }
-        if !response.created, seen >= known, response.header.revision >= last {
+        if lastSeen >= last { return .ended(.complete) }
+        let mayBeFinalResponse = !response.created && lastSeen >= known && response.header.revision >= last
+        if mayBeFinalResponse {
           guard let batch else { return .ended(canConfirmEnd ? .complete : .unconfirmed) }
           if !batch.isFull, server.sendsFullBatches, !canConfirmEnd { return .ended(.complete) }
         }
-        waiting = Task { [seen, isProxied] in
+        progressPoller = Task { [lastSeen, isProxied] in
           do {
-            try await wait(on: stream, mayEnd: seen >= known, canConfirmEnd: canConfirmEnd, isProxied: isProxied)
+            try await wait(on: stream, mayEnd: lastSeen >= known, canConfirmEnd: canConfirmEnd, isProxied: isProxied)
           } catch  where !Task.isCancelled {
             stream.cancel()
             throw error
@@ -176,8 +178,8 @@ package struct Replay: Sendable {
         }
       }
       try Task.checkCancellation()
-      waiting?.cancel()
-      if case .failure(let error as EtcdError)? = await waiting?.result { throw error }
+      progressPoller?.cancel()
+      if case .failure(let error as EtcdError)? = await progressPoller?.result { throw error }
       return .ended(.unconfirmed)
     } onCancel: {
       stream.cancel()
@@ -187,11 +189,11 @@ package struct Replay: Sendable {
   /// Requests progress notifications between two responses. Throws if the cluster is down, which a watch won't report.
   private func wait(on stream: WatchStream, mayEnd: Bool, canConfirmEnd: Bool, isProxied: Bool) async throws {
     for ticks in 1... {
-      // etcd drops the request of a watch that is still behind.
+      // Repeat the request at each tick, because etcd drops it while the watch is still behind.
       if mayEnd, canConfirmEnd { try await stream.requestProgress() }
       try await Task.sleep(for: Self.tick)
       if mayEnd, !canConfirmEnd, ticks.isMultiple(of: Self.ticksPerProbe) {
-        // etcd opens no watch while it reads history. The progress answer then queues behind what it has read.
+        // Open a watch as a barrier: etcd creates none while it reads history, so progress can't overtake the events.
         try await etcd.watch(.with { $0.key = range.key }).cancel()
         try await Task.sleep(for: Self.tick)
         if !isProxied {

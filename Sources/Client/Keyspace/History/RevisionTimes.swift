@@ -28,7 +28,7 @@ package struct RevisionTimes: Sendable {
   /// - Parameter revision: the newest revision of any member at `time`.
   package mutating func record(_ revision: Int64, at time: ClockTime) {
     if let latest = samples.last {
-      // A member that is behind has answered, or the clock was set back.
+      // Ignore a sample from a member that is behind, or from a clock that was set back.
       if revision < latest.revision || time < latest.last { return }
       if revision == latest.revision {
         samples[samples.count - 1].last = time
@@ -40,7 +40,7 @@ package struct RevisionTimes: Sendable {
   }
 
   /// True if the time of some revision is known.
-  package var hasTimes: Bool { samples.count > 1 }
+  package var hasTimes: Bool { samples.count > 1 }  // Dating a revision takes an earlier sample too.
 
   /// The newest revision that has been recorded.
   package var newest: Int64? { samples.last?.revision }
@@ -53,8 +53,8 @@ package struct RevisionTimes: Sendable {
   /// - Returns: nil if `time` is before ``start``. `lastSeen` is set if no sample was taken around `time`.
   package func revision(at time: ClockTime) -> (revision: Int64, lastSeen: ClockTime?)? {
     guard let index = samples.lastIndex(where: { $0.first <= time }) else { return nil }
-    let found = samples[index]
-    return (found.revision, time - found.last > Self.gapMax ? found.last : nil)
+    let sample = samples[index]
+    return (sample.revision, time - sample.last > Self.gapMax ? sample.last : nil)
   }
 
   /// The time of a revision in words: `about 15:24:07`. Nil if it isn't known.

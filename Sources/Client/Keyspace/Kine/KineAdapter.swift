@@ -14,7 +14,7 @@ package final class KineAdapter: EtcdWrapper {
   package let base: any Etcd
   private let watchWithoutID: OpenWatch
   /// Whether the server is kine; nil until a response has shown it.
-  private let verdict = Mutex<Bool?>(nil)
+  private let serverIsKine = Mutex<Bool?>(nil)
 
   /// - Parameter watchWithoutID: opens a watch at `base`, and lets the server choose its ID.
   package init(_ base: any Etcd, watchWithoutID: @escaping OpenWatch) {
@@ -22,13 +22,13 @@ package final class KineAdapter: EtcdWrapper {
     self.watchWithoutID = watchWithoutID
   }
 
-  var hasFoundKine: Bool { verdict.withLock { $0 == true } }
+  var hasFoundKine: Bool { serverIsKine.withLock { $0 == true } }
   package var changesReads: Bool { hasFoundKine }
 
   package func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response {
-    guard endpoint == nil, verdict.withLock({ $0 != false }) else {
+    guard endpoint == nil, serverIsKine.withLock({ $0 != false }) else {
       return try await base.call(rpc, request, at: endpoint)
     }
     if Request.self == RangeRequest.self { return try await read(request as! RangeRequest) as! Response }
@@ -59,9 +59,9 @@ package final class KineAdapter: EtcdWrapper {
       case .success(let response):
         guard try await detectKine(after: response.header) else { return response }
       case .failure(let error):
-        // The advice for a compacted revision depends on the server.
+        // Identify the server now, because the advice that is shown for a compacted revision depends on it.
         if error.is(.compacted) { _ = try? await detectKine() }
-        // The errors of kine's database have no code.
+        // Suspect kine after an `unknown` error too, because the errors of its database have no code.
         guard Kine.mayHaveSent(error) || error.code == .unknown, try await detectKine() else { throw error }
       }
     }
@@ -81,12 +81,12 @@ package final class KineAdapter: EtcdWrapper {
 
   /// Returns whether the server is kine. A header with a cluster ID rules that out without another request.
   private func detectKine(after header: ResponseHeader) async throws(EtcdError) -> Bool {
-    if header.clusterID != 0 { verdict.withLock { $0 = false } }
+    if header.clusterID != 0 { serverIsKine.withLock { $0 = false } }
     return try await detectKine()
   }
 
   private func detectKine() async throws(EtcdError) -> Bool {
-    if let known = verdict.withLock({ $0 }) { return known }
+    if let known = serverIsKine.withLock({ $0 }) { return known }
     var isListed = false
     do throws(EtcdError) {
       isListed = Kine.isListed(in: try await base.memberList(MemberListRequest()).members)
@@ -94,7 +94,7 @@ package final class KineAdapter: EtcdWrapper {
       // kine never refuses to list itself, so only a missing response leaves the question open.
       if error.isUnavailableOrTimeout || error.code == .cancelled { throw error }
     }
-    verdict.withLock { $0 = isListed }
+    serverIsKine.withLock { $0 = isListed }
     return isListed
   }
 }
@@ -108,6 +108,7 @@ extension TxnRequest {
     case .requestDeleteRange(let deletion): written = deletion.range
     default: return false
     }
+    // The two shapes are a read followed by a write, and one write that is guarded by a revision.
     if compare.isEmpty, success.count == 2, case .requestRange = success[0].request { return !written.isSingleKey }
     let comparesOneRevision = compare.count == 1 && compare[0].target == .mod && compare[0].result == .equal
     return comparesOneRevision && success.count == 1 && written != KeyRange(key: compare[0].key)

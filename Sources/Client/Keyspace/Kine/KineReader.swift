@@ -42,13 +42,13 @@ struct KineReader {
     let revision = try await currentRevision()
     var request = wanted
     if !wanted.range.isSingleKey { request.range = try await directory(around: wanted.range) }
-    // Without a revision, kine replays its whole history. From revision 1, it conceals a compaction.
+    // Start at revision 2 or later: from 0, kine replays its whole history, and from 1, it conceals a compaction.
     request.startRevision = wanted.startRevision == 0 ? revision + 1 : max(wanted.startRevision, 2)
     let stream = try await open(request)
     return stream.replacingResponses { () async throws(EtcdError) -> WatchResponse? in
       while var response = try await stream.responses.next() {
         if response.created { response.header.revision = revision }
-        // kine can't watch from the compacted revision itself.
+        // Report the next revision, because kine can't watch from the compacted revision itself.
         if response.compactRevision > 0 { response.compactRevision += 1 }
         if response.events.isEmpty { return response }
         response.events = response.events.compactMap { Self.event($0, for: wanted) }
@@ -75,7 +75,7 @@ struct KineReader {
     do throws(EtcdError) {
       return try await kine.range(request)
     } catch {
-      // kine 0.13 always sends the values.
+      // Retry with the values, because kine 0.13 doesn't implement `keysOnly`.
       guard request.keysOnly, error.code == .unimplemented else { throw error }
       var withValues = request
       withValues.keysOnly = false
@@ -98,17 +98,17 @@ struct KineReader {
     }
     var request = wanted
     request.range = KeyRange(key: range.key, end: directory.end)
-    // The revision in kine's response can be later than the one that it has read.
+    // Read at an explicit revision, because kine's response can state a later one than it has read.
     let revision = try await wanted.revision > 0 ? wanted.revision : currentRevision()
     request.revision = revision
     var response = RangeResponse()
     if range.end == directory.end, !needsOnlyCount {
-      response = try await rest(of: directory, request)
+      response = try await readRest(of: directory, request)
     } else {
       var count = try await self.count(request, from: range.key, in: directory)
       if range.end != directory.end { count -= try await self.count(request, from: range.end, in: directory) }
       request.limit = wanted.limit > 0 ? min(wanted.limit, count) : count
-      if count > 0, !needsOnlyCount { response = try await rest(of: directory, request) }
+      if count > 0, !needsOnlyCount { response = try await readRest(of: directory, request) }
       response.count = count
       response.more = request.limit < count
     }
@@ -117,18 +117,19 @@ struct KineReader {
   }
 
   /// Counts the keys from `key` on. With `countOnly`, kine 0.14 would count the whole directory if none is left.
-  private func count(_ model: RangeRequest, from key: Data, in directory: KeyRange) async throws(EtcdError) -> Int64 {
-    var request = model
+  private func count(_ base: RangeRequest, from key: Data, in directory: KeyRange) async throws(EtcdError) -> Int64 {
+    var request = base
     request.key = key
     request.limit = 1
-    return try await rest(of: directory, request).count
+    return try await readRest(of: directory, request).count
   }
 
-  private func rest(of directory: KeyRange, _ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+  private func readRest(of directory: KeyRange, _ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
     var response = try await send(request)
     try Self.check(response, isWithin: directory)
     // kine 0.13 omits the start key of a range, so that key is read separately.
-    guard request.key != directory.key, request.key.last != 0, response.kvs.first?.key != request.key,
+    let mayStartAtStoredKey = request.key != directory.key && request.key.last != 0  // `KEY\0` means "after KEY".
+    guard mayStartAtStoredKey, response.kvs.first?.key != request.key,
       let first = try await kine.range(RangeRequest(KeyRange(key: request.key), at: request.revision)).kvs.first,
       first.key == request.key
     else { return response }
@@ -154,7 +155,7 @@ struct KineReader {
   /// True if `range` has keys that don't begin with a slash. Only kine 0.16.3 and later list such keys.
   private func hasKeysOutsideRoot(in range: KeyRange) async throws(EtcdError) -> Bool {
     for part in range.parts(within: Self.outsideRoot) {
-      let found = try await kine.range(RangeRequest(part) { $0.limit = 3 }).kvs
+      let found = try await kine.range(RangeRequest(part) { $0.limit = 3 }).kvs  // Two may be internal keys.
       if found.contains(where: { part.contains($0.key) && $0.key != Self.internalKey }) { return true }
     }
     return false
@@ -162,7 +163,7 @@ struct KineReader {
 }
 
 extension KeyValue {
-  /// kine leaves the version at 0, which in etcd means that the key is deleted and has no value.
+  /// Sets version 1 for a new key and 2 for a modified one. kine leaves it at 0, which in etcd means "deleted".
   fileprivate mutating func estimateVersion() {
     if version == 0 { version = createRevision == modRevision ? 1 : 2 }
   }

@@ -63,8 +63,8 @@ package struct DirectoryLister {
   private let isSerializable: Bool
   /// Reads the newest keys each time, not all at the revision of the first read.
   private let isLive: Bool
-  /// The largest number of keys to request at once.
-  private var limitMax = Self.limitMax
+  /// The largest number of keys to request at once. It shrinks after a timeout.
+  private var currentLimitMax = Self.limitMax
   /// In key order; entries before `position` have been returned.
   private var parts: [Part]
   private var position = 0
@@ -124,38 +124,38 @@ package struct DirectoryLister {
   }
 
   private mutating func readFirstGaps(keyLimit: Int64 = .max) async throws(EtcdError) {
-    // An embedded node answers without suspending, so it wouldn't notice the cancellation.
+    // Check for cancellation here, because an embedded node answers without suspending and wouldn't notice it.
     if Task.isCancelled { throw .cancelled }
     var gaps: [Gap] = []
-    var keysLeft = min(keyLimit, limitMax)
+    var keysLeft = min(keyLimit, currentLimitMax)
     for case .gap(var gap) in parts[position...] where gaps.count < Self.gapsMax {
       guard gaps.isEmpty || gap.limit <= keysLeft else { break }
       gap.limit = min(gap.limit, keysLeft)
       keysLeft -= gap.limit
       gaps.append(gap)
     }
-    var found = try await read(gaps)[...]
+    var responses = try await read(gaps)[...]
     if keyCount == 0 {
-      totalCount = Int(found[0].count)
+      totalCount = Int(responses[0].count)
       splitsLeft += totalCount / Self.keysPerSplit
     }
-    var known: [Part] = []
+    var updatedParts: [Part] = []
     for part in parts[position...] {
-      if case .gap(let gap) = part, let response = found.popFirst() {
+      if case .gap(let gap) = part, let response = responses.popFirst() {
         keyCount += Int64(response.kvs.count)
-        known += try contents(of: gap, response)
+        updatedParts += try contents(of: gap, response)
       } else {
-        known.append(part)
+        updatedParts.append(part)
       }
     }
-    parts = known
+    parts = updatedParts
     position = 0
   }
 
   private mutating func read(_ gaps: [Gap]) async throws(EtcdError) -> [RangeResponse] {
     let requests = gaps.map { gap in
       RangeRequest(gap.ranges.next, at: isLive ? 0 : revision) {
-        $0.limit = min(gap.limit, limitMax)
+        $0.limit = min(gap.limit, currentLimitMax)
         $0.keysOnly = true
         $0.serializable = isSerializable
       }
@@ -166,7 +166,7 @@ package struct DirectoryLister {
     } catch {
       let largest = requests.map(\.limit).max() ?? 0
       guard largest > 2, await etcd.suggestsSmallerRead(after: error) else { throw error }
-      limitMax = max(2, largest / 16)
+      currentLimitMax = max(2, largest / 16)
       return try await read(gaps)
     }
     if revision == 0 || isLive { revision = responses[0].header.revision }
@@ -185,12 +185,13 @@ package struct DirectoryLister {
       if !isLive { try EtcdError.checkComplete(gap.receivedCount, of: count) }
     } else {
       var following = gap
-      following.limit = min(max(gap.limit * 10, Self.firstLimit), limitMax)
+      following.limit = min(max(gap.limit * 10, Self.firstLimit), currentLimitMax)
       following.previous = entries.last?.name ?? gap.previous
       rest = [following]
       if let last = entries.last, last.isDirectory {
-        entries[entries.count - 1].keyCount = nil
-        if response.more, last.keyCount! > response.kvs.count / 2 {
+        entries[entries.count - 1].keyCount = nil  // The directory may continue on the next page.
+        let fillsMostOfPage = response.more && last.keyCount! > response.kvs.count / 2
+        if fillsMostOfPage {
           rest = skip(last.name, after: entries.dropLast().last?.name ?? gap.previous, in: following)
         }
       }
@@ -217,7 +218,7 @@ package struct DirectoryLister {
     return entries
   }
 
-  /// The gaps that are left after a directory.
+  /// Returns what is left of `gap` after a large directory, split at its likely neighbours if that is affordable.
   private mutating func skip(_ directory: Data, after previous: Data?, in gap: Gap) -> [Gap] {
     let rest = KeyRange(key: KeyRange.end(ofPrefix: directory), end: gap.ranges.rest.end)
     guard gap.ranges.rest.contains(rest.key) else { return [] }

@@ -7,15 +7,15 @@ extension Etcd {
   /// A transaction would take fewer calls, but etcd 3.5.0 to 3.5.4 crash if a client disconnects during a read-only
   /// transaction (etcd#14149), and releases up to 3.5.6 refuse such a transaction when the database is full.
   package func ranges(_ requests: [RangeRequest]) async throws(EtcdError) -> [RangeResponse] {
-    let newest = requests.indices.filter { requests[$0].revision == 0 }
-    guard newest.count > 1 else { return try await separateRanges(requests) }
-    let first = try await range(requests[newest[0]])
+    let unpinnedIndices = requests.indices.filter { requests[$0].revision == 0 }
+    guard unpinnedIndices.count > 1 else { return try await separateRanges(requests) }
+    let first = try await range(requests[unpinnedIndices[0]])
     var rest = requests
-    for index in newest { rest[index].revision = first.header.revision }
-    rest.remove(at: newest[0])
+    for index in unpinnedIndices { rest[index].revision = first.header.revision }
+    rest.remove(at: unpinnedIndices[0])
     var responses = try await separateRanges(rest)
-    responses.insert(first, at: newest[0])
-    for index in newest { responses[index].header = first.header }
+    responses.insert(first, at: unpinnedIndices[0])
+    for index in unpinnedIndices { responses[index].header = first.header }
     return responses
   }
 
@@ -39,8 +39,8 @@ extension Etcd {
       if mayHaveOthers, ranges.count > KeyLookup.groupMin {
         // The wanted keys are interleaved with others. Scanning all may cost less than a request for each range.
         try await lookup.expect(keys)
-        let unread = lookup.lastKnown + [0]
-        ranges.removeAll { $0.key.lexicographicallyPrecedes(unread) && !$0.contains(unread) }
+        let firstUnreadKey = lookup.lastKnown + [0]  // Keep only the ranges that the scan hasn't covered.
+        ranges.removeAll { $0.key.lexicographicallyPrecedes(firstUnreadKey) && !$0.contains(firstUnreadKey) }
       }
       let responses = try await separateRanges(ranges.map { RangeRequest($0, at: revision) })
       var found = lookup.found
@@ -48,14 +48,18 @@ extension Etcd {
       var wanted = keys[...]
       for response in responses {
         for kv in response.kvs {
-          while mayHaveOthers, let next = wanted.first, next.lexicographicallyPrecedes(kv.key) { wanted.removeFirst() }
-          if !mayHaveOthers || wanted.first == kv.key { found[kv.key] = kv }
+          if mayHaveOthers {  // Both lists are sorted in this case, so one pass filters out the unwanted keys.
+            while let next = wanted.first, next.lexicographicallyPrecedes(kv.key) { wanted.removeFirst() }
+            guard wanted.first == kv.key else { continue }
+          }
+          found[kv.key] = kv
         }
       }
       return found
     } catch {
       guard keys.count > 1, await suggestsSmallerRead(after: error) else { throw error }
     }
+    // The read timed out, so retry it in smaller batches.
     var found: KeyMap<KeyValue> = [:]
     for batch in keys.chunks(of: max(1, keys.count / 16)) {
       found.merge(try await pairs(of: batch, at: revision)) { first, _ in first }
@@ -81,7 +85,7 @@ extension Etcd {
     of keys: [Data], at revision: Int64, splitsLeft: Int = 4
   ) async throws(EtcdError) -> (ranges: [KeyRange], mayHaveOthers: Bool) {
     var singles: [KeyRange] { keys.map { KeyRange(key: $0) } }
-    // etcd counts all keys in a range. For keys in no order, that would be most of the store each time.
+    // Read unsorted keys one by one, because a range around them would make etcd count most of the store each time.
     guard keys.count > 2, zip(keys, keys.dropFirst()).allSatisfy({ $0.lexicographicallyPrecedes($1) }) else {
       return (singles, false)
     }
@@ -98,7 +102,7 @@ extension Etcd {
       request.limit = Int64(2 * keys.count)
       span = try await range(request)
     } catch {
-      // A user may be allowed to read these keys, but not those between them.
+      // Split the keys and retry, because the user may be allowed to read them, but not the keys between them.
       guard error.code == .permissionDenied else { throw error }
       guard splitsLeft > 0, keys.count > 16 else { return (singles, false) }
       let boundary = Self.likelyPermissionBoundary(in: keys)

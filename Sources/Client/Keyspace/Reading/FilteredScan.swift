@@ -9,7 +9,7 @@ package struct FilteredScan {
   private let filter: KeyFilter
   private let etcd: any Etcd
   private let readsValuesLater: Bool
-  private var names: ArraySlice<KeyValue> = []
+  private var pendingMatches: ArraySlice<KeyValue> = []
   private var batch = ValueBatch()
   /// The number of keys that have been returned.
   package private(set) var count = 0
@@ -31,18 +31,18 @@ package struct FilteredScan {
 
   /// Returns the next keys, at least one; nil after the last.
   package mutating func next(valueBytes: Int = .max) async throws(EtcdError) -> [KeyValue]? {
-    while names.isEmpty {
+    while pendingMatches.isEmpty {
       guard let page = try await scan.next(valueBytes: valueBytes) else { return nil }
-      names = filter.keys(in: page)[...]
+      pendingMatches = filter.keys(in: page)[...]
     }
-    var page = Array(names.prefix(readsValuesLater ? batch.count : .max))
-    names = page.count == names.count ? [] : names.dropFirst(page.count)
+    var page = Array(pendingMatches.prefix(readsValuesLater ? batch.count : .max))
+    pendingMatches = page.count == pendingMatches.count ? [] : pendingMatches.dropFirst(page.count)
     if readsValuesLater {
-      scan.reportProgress(held: page.count + names.count)
-      let found = try await etcd.pairs(of: page.map(\.key), at: revision)
-      batch.learn(from: found.values)
-      try EtcdError.checkComplete(found.count, of: page.count)
-      page = page.compactMap { found[$0.key] }
+      scan.reportProgress(held: page.count + pendingMatches.count)
+      let pairs = try await etcd.pairs(of: page.map(\.key), at: revision)
+      batch.learn(from: pairs.values)
+      try EtcdError.checkComplete(pairs.count, of: page.count)
+      page = page.compactMap { pairs[$0.key] }
     }
     count += page.count
     return page

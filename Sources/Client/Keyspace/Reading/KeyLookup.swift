@@ -39,12 +39,12 @@ package struct KeyLookup {
   package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
     found = [:]
     lastKnown = Data()
-    guard etcd.remoteReader != nil || etcd.isKine else { return }
+    guard etcd.remoteReader != nil || etcd.isKine else { return }  // Only a remote server has round trips to save.
     do throws(EtcdError) {
       var rest = keys
       while rest.count > Self.groupMin { rest = try await scan(for: rest) }
     } catch {
-      // A user may be allowed to read these keys, but not those between them.
+      // Leave the rest to `pairs(of:)` if the scan's revision is gone, or the user may not read the keys in between.
       guard error.code == .permissionDenied || error.is(.compacted) else { throw error }
       wasScanDenied = error.code == .permissionDenied
       scannedRevision = revision
@@ -53,10 +53,10 @@ package struct KeyLookup {
 
   /// Returns the pairs that exist among some keys of the group.
   package func pairs(of keys: [Data]) async throws(EtcdError) -> KeyMap<KeyValue> {
-    var unknown = keys.filter { lastKnown.lexicographicallyPrecedes($0) }
-    // Only ascending keys are read as ranges.
-    if wasScanDenied { unknown = KeySet(keys: unknown).sortedKeys }
-    var pairs = try await etcd.pairs(of: unknown, at: revision)
+    var unscanned = keys.filter { lastKnown.lexicographicallyPrecedes($0) }
+    // Sort the keys, so that they can be read as ranges within the user's permissions.
+    if wasScanDenied { unscanned = KeySet(keys: unscanned).sortedKeys }
+    var pairs = try await etcd.pairs(of: unscanned, at: revision)
     if found.isEmpty { return pairs }
     for key in keys { if let kv = found[key] { pairs[key] = kv } }
     return pairs
@@ -72,7 +72,7 @@ package struct KeyLookup {
     var wanted = KeySet()
     var count = 0
     var bytes = 0
-    var gap = (start: lowest, bytesBefore: 0)
+    var gap = (start: lowest, bytesBefore: 0)  // The current run of unrelated keys.
     while let page = try await scan.next() {
       if wanted.isEmpty { wanted = KeySet(keys: keys) }
       for kv in page {

@@ -16,7 +16,7 @@ package struct KeyOutline {
 
   private let prefix: Data
   /// The full names of the directories that contain the last key, outermost first.
-  private var open: [Data] = []
+  private var openDirectories: [Data] = []
 
   package init(below prefix: Data) { self.prefix = prefix }
 
@@ -29,10 +29,10 @@ package struct KeyOutline {
     var depth = 0
     while path.count < key.count {
       let (entry, isDirectory) = DirectoryPath.entry(of: key, below: path)
-      if depth == open.count || open[depth] != entry {
-        open.removeSubrange(depth...)
+      if depth == openDirectories.count || openDirectories[depth] != entry {
+        openDirectories.removeSubrange(depth...)
         lines.append(Line(depth: depth, name: entry.dropFirst(path.count)))
-        if isDirectory { open.append(entry) }
+        if isDirectory { openDirectories.append(entry) }
       }
       path = entry
       depth += 1

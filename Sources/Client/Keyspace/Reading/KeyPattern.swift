@@ -37,7 +37,7 @@ package struct KeyPattern: Sendable {
   /// False if no key in a directory can match.
   package func canMatch(below directory: Data) -> Bool {
     if segments != nil || head.starts(with: directory) { return true }
-    return head.count < parts.count && directory.starts(with: head)
+    return hasWildcards && directory.starts(with: head)
   }
 
   package init(_ text: [UInt8]) {
@@ -76,13 +76,11 @@ package struct KeyPattern: Sendable {
     var body = rest
     let isNegated = body.first == UInt8(ascii: "!") || body.first == UInt8(ascii: "^")
     if isNegated { body.removeFirst() }
-    var isFirst = true
     while let byte = body.popFirst() {
-      if byte == UInt8(ascii: "]"), !isFirst {
+      if byte == UInt8(ascii: "]"), !ranges.isEmpty {  // A `]` that comes first is a member of the set.
         rest = body
         return .set(ranges, isNegated: isNegated)
       }
-      isFirst = false
       if body.first == UInt8(ascii: "-"), let last = body.dropFirst().first, last != UInt8(ascii: "]"), last >= byte {
         body.removeFirst(2)
         ranges.append(byte...last)
@@ -111,7 +109,7 @@ package struct KeyPattern: Sendable {
 
   /// The outermost directory of a key that matches, with its slash, or else the key if it matches.
   package func match(in key: Data) -> Data? {
-    // The star of `/tmp/*` stands for the entries of the directory, and not for the directory itself.
+    // Omit a directory's slash unless the pattern ends in one. Otherwise `/tmp/*` would match `/tmp/` itself.
     let end = key.withUnsafeBytes { [endsInSlash] bytes in
       bytes.indices.first { bytes[$0] == DirectoryPath.separator && matches(endsInSlash ? bytes[...$0] : bytes[..<$0]) }
     }

@@ -116,7 +116,7 @@ package struct KeyScan {
       return room >= 0
     }
     let keys = Array(pending.prefix(max(1, fitting.count)))
-    // An empty slice would keep its page alive.
+    // Use `[]` at the end, because an empty slice would keep its page alive.
     pending = keys.count == pending.count ? [] : pending.dropFirst(keys.count)
     return keys
   }
@@ -130,7 +130,7 @@ package struct KeyScan {
 
   private mutating func receive() async throws(EtcdError) -> [KeyValue]? {
     while !isAtEnd {
-      // Embedded nodes and prefetched pages answer without suspending, so they wouldn't notice the cancellation.
+      // Check for cancellation here, because embedded nodes and prefetched pages answer without suspending.
       if Task.isCancelled { throw .cancelled }
       await endTrialIfFast()
       let keys =
@@ -151,13 +151,14 @@ package struct KeyScan {
 
   // MARK: One page
 
+  /// Reads a page, and sizes the next one. Returns no keys if the scan has switched to another way of reading.
   private mutating func nextPage() async throws(EtcdError) -> [KeyValue] {
     request.range = ranges.next
-    let early = takeEarlyPage()
-    if early == nil, let keysInBulkPage, await openLargePage(limit: keysInBulkPage, window: limits.bytesAtOnce) {
+    let prefetched = takeEarlyPage()
+    if prefetched == nil, let keysInBulkPage, await openLargePage(limit: keysInBulkPage, window: limits.bytesAtOnce) {
       return []
     }
-    let page = if let early { await answer(of: early) } else { try await read() }
+    let page = if let prefetched { await answer(of: prefetched) } else { try await read() }
     guard let (response, time) = page else { return [] }
     let size = Self.size(of: response)
     if header == nil {
@@ -174,7 +175,8 @@ package struct KeyScan {
     if !response.kvs.isEmpty { bytesPerKey = size / response.kvs.count }
     if response.more || size > pace.bytes {
       pace.learn(that: size, took: time)
-      let grown = returnedCount + response.kvs.count < growthResumesAt ? Int(request.limit) : response.kvs.count * 8
+      let isGrowthPaused = returnedCount + response.kvs.count < growthResumesAt
+      let grown = isGrowthPaused ? Int(request.limit) : response.kvs.count * 8
       request.limit = Int64(max(1, min(pace.bytes / bytesPerKey, grown, limits.keysInPage)))
     }
     ranges.move(past: response, reach: reach)
@@ -190,7 +192,7 @@ package struct KeyScan {
   }
 
   private static func size(of response: RangeResponse) -> Int {
-    response.kvs.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }
+    response.kvs.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }  // 32 for the other fields; never 0 in total.
   }
 
   /// The largest response to accept. Nil for a single key, since no smaller request is possible.
@@ -223,7 +225,7 @@ package struct KeyScan {
           request.revision = later
         } else if request.limit > 1, error.isTooLarge {
           if await openLargePage() { return nil }
-          // Only the first page can't be taken in parts, so the pages after it may grow at once.
+          // Pause the growth, except after a remote scan's first page: its later pages can be taken in parts.
           if header != nil || etcd.remoteReader == nil { growthResumesAt = returnedCount + Int(request.limit) }
           request.limit = max(1, request.limit / 16)
         } else if canReadMoreSlowly, await etcd.suggestsSmallerRead(after: error) {
@@ -239,12 +241,12 @@ package struct KeyScan {
   /// The newest revision, if no unread key has been written or deleted since the scan began.
   private func revisionWithSameRest() async -> Int64? {
     // etcd counts keys before it filters them, so `kvs` reveals writes and `count` reveals deletions.
-    let question = RangeRequest(ranges.rest) {
+    let probe = RangeRequest(ranges.rest) {
       $0.minModRevision = revision + 1
       $0.keysOnly = true
       $0.limit = 1
     }
-    guard header != nil, etcd.remoteReader != nil, let written = try? await etcd.range(question),
+    guard header != nil, etcd.remoteReader != nil, let written = try? await etcd.range(probe),
       written.kvs.isEmpty, written.count == count - returnedCount, written.header.revision > request.revision
     else { return nil }
     return written.header.revision
@@ -259,7 +261,7 @@ package struct KeyScan {
 
   private mutating func openLargePage(limit: Int, window: Int) async -> Bool {
     if case .singlePages = mode { return false }
-    // The count and the revision must be known with the first keys, but come with the last part.
+    // Never stream the first page: callers need the count and the revision at once, but they come in the last part.
     guard header != nil, request.revision != 0, let reader = etcd.remoteReader else { return false }
     var request = request
     request.limit = Int64(limit)
@@ -277,7 +279,7 @@ package struct KeyScan {
     page.keyCount += part.kvs.count
     page.size += Self.size(of: part)
     if !part.kvs.isEmpty || !part.more { ranges.move(past: part, reach: reach) }
-    if !part.hasHeader {
+    if !part.hasHeader {  // Only the last part has a header.
       largePage = page
     } else if let firstKey = page.firstKey {
       bytesPerKey = page.size / page.keyCount

@@ -20,15 +20,15 @@ package struct KeyTally: Sendable {
   package private(set) var count = 0
   /// The number of keys in the entries that were dropped from the middle.
   package private(set) var betweenCount = 0
-  private var first: [Data] = []
-  private var directory = Data()
+  private var firstKeys: [Data] = []  // Up to `linesMax` keys, in the order of their addition.
+  private var directory = Data()  // The deepest directory that contains all keys.
   private var grouped: [Entry] = []
 
   package init() {}
 
   /// The entries in key order. If there are only a few keys, each is an entry of its own.
   package var entries: [Entry] {
-    count > Self.linesMax ? grouped : first.sorted { $0.lexicographicallyPrecedes($1) }.map { Entry(name: $0, key: $0) }
+    isComplete ? firstKeys.sorted { $0.lexicographicallyPrecedes($1) }.map { Entry(name: $0, key: $0) } : grouped
   }
 
   /// True if the entries name every key.
@@ -36,7 +36,7 @@ package struct KeyTally: Sendable {
 
   package mutating func add(_ key: Data) {
     if count == 0 || !key.starts(with: directory) { widen(to: key) }
-    if count < Self.linesMax { first.append(key) }
+    if count < Self.linesMax { firstKeys.append(key) }
     count += 1
     let name = DirectoryPath.entry(of: key, below: directory).name
     let position = grouped.firstIndex { !$0.name.lexicographicallyPrecedes(name) } ?? grouped.count
@@ -46,19 +46,19 @@ package struct KeyTally: Sendable {
     }
     grouped.insert(Entry(name: name, key: key), at: position)
     // Once entries have been dropped, their count takes one of the lines.
-    while grouped.count > Self.linesMax - (betweenCount == 0 ? 0 : 1) {
+    while grouped.count > (betweenCount == 0 ? Self.linesMax : Self.linesMax - 1) {
       betweenCount += grouped.remove(at: Self.keptAtEachEnd).count
     }
   }
 
   /// Moves up to the directory that also contains this key. All earlier keys are in one of its entries.
   private mutating func widen(to key: Data) {
-    let narrower = directory
+    let previousDirectory = directory
     let shared = count == 0 ? key : key.prefix(zip(key, directory).prefix { $0 == $1 }.count)
     directory = shared.lastIndex(of: DirectoryPath.separator).map { Data(shared[...$0]) } ?? Data()
     // Keys are grouped in the same way below `/` and at the top level, so that move needs no regrouping.
-    guard let earlier = first.first, narrower != Data([DirectoryPath.separator]) else { return }
-    grouped = [Entry(name: DirectoryPath.entry(of: earlier, below: directory).name, count: count, key: earlier)]
+    guard let firstKey = firstKeys.first, previousDirectory != Data([DirectoryPath.separator]) else { return }
+    grouped = [Entry(name: DirectoryPath.entry(of: firstKey, below: directory).name, count: count, key: firstKey)]
     betweenCount = 0
   }
 }

@@ -1,6 +1,6 @@
 import Essentials
 
-/// Guesses how the names after a directory begin, so that ``DirectoryLister`` can look for many of them at once. A wrong
+/// Guesses how the names after a directory begin, so that ``DirectoryLister`` can look for many at once. A wrong
 /// guess only costs a request.
 ///
 ///     previous entry   directory    beginnings
@@ -23,9 +23,8 @@ struct LikelyNeighbours {
   /// - Parameter sharedLength: the length of the prefix shared with the previous entry; nil if there is no such entry.
   init(of directory: Data, prefixLength: Int, sharedLength: Int?) {
     let name = [UInt8](directory)
-    let finalDigits = name.indices.dropFirst(prefixLength).dropLast().reversed().prefix {
-      Self.digits.contains(name[$0])
-    }
+    let positionsBeforeSlash = name.indices.dropFirst(prefixLength).dropLast()
+    let finalDigits = positionsBeforeSlash.reversed().prefix { Self.digits.contains(name[$0]) }
     let numberStart = name.count - 1 - finalDigits.count
     let isNumbered = if let sharedLength { sharedLength >= numberStart } else { true }
     self.name = name
@@ -38,7 +37,8 @@ struct LikelyNeighbours {
     var beginnings: [Data] = []
     for position in Set(digitPositions + [firstDifference]).sorted(by: >) where position < name.count {
       guard let alphabet = Self.alphabets.first(where: { $0.contains(name[position]) }) else { continue }
-      let addsLastDigit = position == digitPositions.dropFirst().first && keyCount > Self.manyKeys
+      let isTensDigit = position == digitPositions.dropFirst().first
+      let addsLastDigit = isTensDigit && keyCount > Self.manyKeys
       for character in alphabet where character > name[position] {
         let beginning = Data(name[..<position] + [character])
         beginnings.append(beginning)

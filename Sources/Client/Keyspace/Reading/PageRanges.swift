@@ -31,7 +31,7 @@ struct PageRanges {
   private var start: Data
   private var guess: Guess?
   /// The ranges after ``next`` that ``upcoming(_:)`` has returned, in order. The first need not adjoin ``next``.
-  private var later: [(start: Data, guess: Guess)] = []
+  private var prefetched: [(start: Data, guess: Guess)] = []
   /// The newest guess, if the one before it has found keys.
   private var trend: Guess?
   private var lastKey: [UInt8] = []
@@ -53,13 +53,13 @@ struct PageRanges {
 
   /// Returns up to `count` ranges for prefetching, starting with ``next``. Each will become ``next`` in turn.
   mutating func upcoming(_ count: Int) -> [KeyRange] {
-    while later.count < count - 1, let trend, let from = later.last?.guess.end ?? guess?.end,
+    while prefetched.count < count - 1, let trend, let from = prefetched.last?.guess.end ?? guess?.end,
       from.count == trend.position + 1, let following = makeGuess(from: from, step: trend.step),
       from.lexicographicallyPrecedes(following.end)
     {
-      later.append((from, following))
+      prefetched.append((from, following))
     }
-    return isAtEnd ? [] : [next] + later.map { KeyRange(key: $0.start, end: $0.guess.end) }
+    return isAtEnd ? [] : [next] + prefetched.map { KeyRange(key: $0.start, end: $0.guess.end) }
   }
 
   /// - Parameter reach: the number of keys that a range should have. Counting them must cost more than a call.
@@ -78,22 +78,24 @@ struct PageRanges {
     narrow(afterPageFrom: first, keyCount: response.kvs.count, of: Int(response.count), reach: reach)
   }
 
-  /// Guesses a closer end if the range has far more keys than `reach`. For a page that arrives in parts, call this after
+  /// Guesses a closer end if the range has far more keys than `reach`. If a page arrives in parts, call this after
   /// the last part, which has the range's `total`.
   mutating func narrow(afterPageFrom first: [UInt8], keyCount: Int, of total: Int, reach: Int) {
     guard first.lexicographicallyPrecedes(lastKey), total - keyCount > 2 * reach else { return }
     trend = nil
     let fork = Self.sharedLength(first, lastKey)
-    let span = alphabets[fork].count { $0 <= lastKey[fork] && (fork == first.count || $0 > first[fork]) }
-    let closer = makeGuess(afterLastKeyAt: fork, step: span * reach / keyCount)
+    let stepsInPage = alphabets[fork].count { $0 <= lastKey[fork] && (fork == first.count || $0 > first[fork]) }
+    let closer = makeGuess(afterLastKeyAt: fork, step: stepsInPage * reach / keyCount)
     if let closer, next.contains(closer.end) { guess = closer }
   }
 
+  /// Moves past the exhausted range, and guesses the next end. A range that was prefetched takes precedence.
   private mutating func passEnd(reach: Int) {
     guard let passed = guess else { return isAtEnd = true }
     start = passed.end
     trend = nil
-    if start.count == passed.position + 1 {
+    let endsAtSteppedByte = start.count == passed.position + 1
+    if endsAtSteppedByte {
       if passed.keyCount == 0 {
         guess = makeGuess(toEndOf: start.dropLast())
       } else {
@@ -101,19 +103,20 @@ struct PageRanges {
         trend = guess
       }
     }
-    while let present = guess, !start.lexicographicallyPrecedes(present.end) {
-      if let fork = forks.filter({ $0 < min(present.position, lastKey.count) }).max() {
+    // While the guessed range is empty, step a byte further to the left.
+    while let current = guess, !start.lexicographicallyPrecedes(current.end) {
+      if let fork = forks.filter({ $0 < min(current.position, lastKey.count) }).max() {
         guess = makeGuess(afterLastKeyAt: fork, step: 1)
       } else {
-        guess = makeGuess(toEndOf: Data(lastKey.prefix(max(0, present.position - backtrackLength))))
+        guess = makeGuess(toEndOf: Data(lastKey.prefix(max(0, current.position - backtrackLength))))
         backtrackLength *= 2
       }
     }
-    guard let named = later.first else { return }
-    if named.start == start {
-      guess = later.removeFirst().guess
-    } else if next.contains(named.start) {
-      guess = Guess(end: named.start, position: guess?.position ?? 0, step: guess?.step ?? 1)
+    guard let firstPrefetched = prefetched.first else { return }
+    if firstPrefetched.start == start {
+      guess = prefetched.removeFirst().guess
+    } else if next.contains(firstPrefetched.start) {
+      guess = Guess(end: firstPrefetched.start, position: guess?.position ?? 0, step: guess?.step ?? 1)
     }
   }
 

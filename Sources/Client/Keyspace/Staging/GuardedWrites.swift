@@ -23,7 +23,7 @@ package struct GuardedWrites: Sendable {
 
   private let operations: [RequestOp]
   private var conditions: [Compare] = []
-  private let start: Int64
+  private let start: Int64  // The revision at which everything was read.
   private let mayNest: Bool
 
   /// The number of keys that are written.
@@ -32,7 +32,7 @@ package struct GuardedWrites: Sendable {
 
   init(of overlay: inout Overlay, rights: Rights) async throws(EtcdError) {
     start = overlay.start
-    mayNest = !rights.isUnknown
+    mayNest = !rights.isUnknown  // Older releases skip permission checks when nested, so the client must do them.
     // Skip keys that were created and deleted again. Deleting a key loads it, so `old` is reliable here.
     operations = overlay.changes.filter { $0.old != nil || $0.new != nil }.map(\.operation)
     let ranges = Self.merged(overlay.reads)
@@ -75,8 +75,7 @@ package struct GuardedWrites: Sendable {
         ranges.append(range)
         continue
       }
-      let isLonger = range.end == KeyRange.all.end || last.end.lexicographicallyPrecedes(range.end)
-      if last.end != KeyRange.all.end, isLonger { ranges[ranges.count - 1].end = range.end }
+      if last.endsBefore(range) { ranges[ranges.count - 1].end = range.end }
     }
     return ranges
   }
@@ -92,7 +91,7 @@ package struct GuardedWrites: Sendable {
       switch result {
       case .success(let response) where response.succeeded: return response.header.revision
       case .success: throw .conflict(await changedKey(on: etcd))
-      case .failure(let error) where error.is(.futureRevision):
+      case .failure(let error) where error.is(.futureRevision):  // A nested transaction aborts with this error.
         throw .conflict(await changedKey(on: etcd))
       case .failure(let error) where error.is(.tooManyOps):
         // The server doesn't report its limit, so retry with narrower nested transactions.

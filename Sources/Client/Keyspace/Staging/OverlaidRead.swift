@@ -16,14 +16,14 @@ struct OverlaidRead: Sendable {
   func run() async throws(EtcdError) -> RangeResponse {
     var read = request
     read.revision = baseRevision
-    // A serializable read could reach a member that doesn't have this revision yet.
+    // Read linearizably, because a serializable read could reach a member that doesn't have this revision yet.
     read.serializable = false
     let isOverlaid = !own.isEmpty || !hidden.isEmpty
     if isOverlaid {
       read.limit = request.limit > 0 ? request.limit + Int64(hidden.count) : 0
       if request.sortTarget == .value { read.keysOnly = false }
     }
-    // The values of many hidden keys could make even a read of one key too large.
+    // If hidden keys could fill the response, read only the names first, because their values could make it too large.
     let fetchesValuesLater =
       request.limit > 0 && hidden.count >= request.limit && !read.keysOnly && request.sortTarget != .value
     if fetchesValuesLater { read.keysOnly = true }

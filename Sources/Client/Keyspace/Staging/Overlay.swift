@@ -61,21 +61,21 @@ struct Overlay: Sendable {
     return kv
   }
 
-  /// The present keys of a range, in order.
+  /// Returns the current pairs of a range in order, caches their stored state, and records the read.
   mutating func pairs(in range: KeyRange) async throws(EtcdError) -> [KeyValue] {
-    var all = [range.key]
+    var candidates = [range.key]
     if range.isSingleKey {
-      try await load(all)
+      try await load(candidates)
     } else {
-      let own = keys[range]
-      all = own
+      let writtenKeys = keys[range]
+      candidates = writtenKeys
       var found: KeyMap<KeyValue> = [:]
       var scan = KeyScan(range, on: base, at: start)
       while let page = try await scan.next() {
         for kv in page {
           memorySize += Self.memorySize(of: kv.key.count + kv.value.count)
           if writes[kv.key] == nil {
-            all.append(kv.key)
+            candidates.append(kv.key)
             stored[kv.key] = kv
           } else {
             found[kv.key] = kv
@@ -83,10 +83,10 @@ struct Overlay: Sendable {
         }
         try checkMemory()
       }
-      for key in own { stored[key] = .some(found[key]) }
+      for key in writtenKeys { stored[key] = .some(found[key]) }
     }
     recordRead(range)
-    return all.sorted { $0.lexicographicallyPrecedes($1) }.compactMap { pair(of: $0) }
+    return candidates.sorted { $0.lexicographicallyPrecedes($1) }.compactMap { pair(of: $0) }
   }
 
   /// Copies what a read needs from the overlay, so that the read can run without exclusive access to it.
@@ -103,7 +103,7 @@ struct Overlay: Sendable {
   }
 
   /// The last state of each key that was written, in order. The old side is known only for keys that were loaded.
-  var changes: [KeyChange] { keys.all.map { KeyChange(key: $0, old: stored[$0] ?? nil, new: pair(of: $0)) } }
+  var changes: [KeyChange] { keys.all.map { KeyChange(key: $0, old: storedPair(of: $0), new: pair(of: $0)) } }
 
   /// A key at the start, if it has been loaded.
   func storedPair(of key: Data) -> KeyValue? { stored[key] ?? nil }
@@ -122,7 +122,8 @@ struct Overlay: Sendable {
       if !holds { response.succeeded = false }
     }
     let operations = response.succeeded ? request.success : request.failure
-    try await load(operations.map(\.requestDeleteRange).filter { !$0.key.isEmpty && $0.rangeEnd.isEmpty }.map(\.key))
+    let singleKeyDeletions = operations.map(\.requestDeleteRange).filter { !$0.key.isEmpty && $0.rangeEnd.isEmpty }
+    try await load(singleKeyDeletions.map(\.key))  // Prefetch them together, to save round trips.
     var written: [Data] = []
     do throws(EtcdError) {
       for operation in operations { response.responses.append(try await run(operation, &written)) }
@@ -180,7 +181,7 @@ struct Overlay: Sendable {
     write.kv?.version = (last?.kv?.version ?? 0) + 1
     writes[HashedKey(key), default: []].append(write)
     let size = key.count + (kv?.value.count ?? 0)
-    writtenSize += size + 256
+    writtenSize += size + 256  // etcd's `kvOverhead`
     memorySize += Self.memorySize(of: size)
   }
 

@@ -82,6 +82,7 @@ package final class OverlayEtcd: EtcdWrapper {
     return stream.replacingResponses { () async throws(EtcdError) -> WatchResponse? in
       guard var response = try await stream.responses.next() else { return nil }
       response.events.removeAll { $0.kv.modRevision > start }
+      // The overlay's revisions have no events for these keys, so a watch that reaches `start` is up to date.
       if response.header.revision >= start { response.header.revision = revision }
       return response
     }
@@ -116,7 +117,7 @@ package final class OverlayEtcd: EtcdWrapper {
     if request.mayWrite { try await rights().check(operations: request.success + request.failure) }
     return try await withOverlay { overlay async throws(EtcdError) in
       let response = try await overlay.run(request)
-      // The server doesn't report its request limit, but `SizeLimit.standard` is far above any limit in use.
+      // Fail early once the writes exceed `SizeLimit.standard`, which is far above any server's request limit.
       guard isAtomic, overlay.writtenSize > SizeLimit.standard.bytes else { return response }
       throw .requestTooLarge.explained(
         cause: "the writes do not fit into one transaction", remedy: "split the script, or run it without --atomic")
@@ -154,7 +155,7 @@ package final class OverlayEtcd: EtcdWrapper {
   /// Builds a transaction that applies all writes if nothing that was read has changed. Nil if there are no writes.
   package func transaction() async throws(EtcdError) -> GuardedWrites? {
     guard await hasWritten else { return nil }
-    // The roles may have changed while the script ran.
+    // Read the rights again, because the roles may have changed while the script ran.
     let rights = try await Rights(of: user, on: base)
     let writes = try await finish { overlay async throws(EtcdError) in
       try await GuardedWrites(of: &overlay, rights: rights)

@@ -24,7 +24,7 @@ enum Rights: Sendable {
         return
       }
       let granted = try await etcd.permissions(of: user)
-      self = .ranges(user: user, readable: granted.ranges(without: .write), writable: granted.ranges(without: .read))
+      self = .ranges(user: user, readable: granted.readableRanges, writable: granted.writableRanges)
     }
   }
 
@@ -55,15 +55,15 @@ enum Rights: Sendable {
         if keys.allSatisfy({ writable.cover(KeyRange(key: $0)) }) { continue }
       } catch {
         guard error.code == .permissionDenied else { throw error }
-        // The lease has a key that the user may not read. Only the server can tell whether it may be written.
+        // The lease has an unreadable key. If the user has write-only ranges, it may be in one: let the server decide.
         guard writable.allSatisfy(readable.cover) else { continue }
       }
       throw Self.refusal(of: user, "writing every key that is attached to lease \(String(lease, radix: 16))")
     }
   }
 
-  private static func refusal(of user: String, _ what: String) -> EtcdError {
-    .permissionDenied.explained(cause: "the roles of user \(user) do not permit \(what)")
+  private static func refusal(of user: String, _ action: String) -> EtcdError {
+    .permissionDenied.explained(cause: "the roles of user \(user) do not permit \(action)")
   }
 }
 
@@ -71,11 +71,11 @@ extension [KeyRange] {
   /// True if these ranges, which must be sorted, together contain all of `range`.
   package func cover(_ range: KeyRange) -> Bool {
     if range.isSingleKey { return contains { $0.contains(range.key) } }
-    var next = range.key
-    for part in self where part.contains(next) {
+    var firstUncovered = range.key
+    for part in self where part.contains(firstUncovered) {
       if part.end == KeyRange.all.end { return true }
-      next = part.isSingleKey ? part.key + [0] : part.end
+      firstUncovered = part.isSingleKey ? part.key + [0] : part.end
     }
-    return next != range.key && !range.contains(next)
+    return firstUncovered != range.key && !range.contains(firstUncovered)
   }
 }

@@ -28,7 +28,7 @@ package struct CheckedEtcd: EtcdWrapper {
   }
 
   private static func check(_ response: RangeResponse, to request: RangeRequest) throws(EtcdError) {
-    // etcd counts the keys before it filters them.
+    // Skip a filtered read, because etcd counts the keys before it filters them.
     let isFiltered =
       request.minModRevision != 0 || request.maxModRevision != 0 || request.minCreateRevision != 0
       || request.maxCreateRevision != 0

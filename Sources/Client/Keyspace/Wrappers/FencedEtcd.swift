@@ -78,13 +78,13 @@ package struct FencedEtcd: EtcdWrapper {
     var request = request
     request.compare += fences.map(\.condition)
     let response = try await base.txn(request)
-    if !response.succeeded { try await check() }
+    if !response.succeeded { try await check() }  // Find out whether a lock or the caller's own condition failed.
     return response
   }
 }
 
 extension TxnResponse {
-  /// The responses to puts and deletions, also nested ones, each with the header that it would have had on its own.
+  /// All responses, with nested transactions flattened. Puts and deletions get the header they would have had alone.
   var ownResponses: [ResponseOp] {
     responses.flatMap { operation in
       var operation = operation

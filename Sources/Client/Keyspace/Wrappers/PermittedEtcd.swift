@@ -27,19 +27,19 @@ package final class PermittedEtcd: EtcdWrapper {
     guard let read = request as? RangeRequest, !read.rangeEnd.isEmpty else {
       return try await base.call(rpc, request, at: endpoint)
     }
-    let asked = read.range
+    let requested = read.range
     if let known = readable.withLock({ $0 }) {
-      return try await self.read(asked.parts(within: known), as: read) as! Response
+      return try await self.read(requested.parts(within: known), as: read) as! Response
     }
     do throws(EtcdError) {
       return try await base.call(rpc, request, at: endpoint)
     } catch {
-      guard error.code == .permissionDenied, let found = try? await base.readableRanges(of: user),
-        !asked.parts(within: found).isEmpty
+      guard error.code == .permissionDenied, let granted = try? await base.readableRanges(of: user),
+        !requested.parts(within: granted).isEmpty
       else { throw error }
-      let isFirst = readable.withLock { exchange(&$0, with: found) == nil }
-      if isFirst { didNarrow(found) }
-      return try await self.read(asked.parts(within: found), as: read) as! Response
+      let isFirst = readable.withLock { exchange(&$0, with: granted) == nil }
+      if isFirst { didNarrow(granted) }
+      return try await self.read(requested.parts(within: granted), as: read) as! Response
     }
   }
 
@@ -66,12 +66,12 @@ package final class PermittedEtcd: EtcdWrapper {
 extension Etcd {
   /// The keys that a user may read, in order and without overlaps. etcd lets all users see their own roles.
   package func readableRanges(of user: String) async throws(EtcdError) -> [KeyRange] {
-    try await permissions(of: user).ranges(without: .write)
+    try await permissions(of: user).readableRanges
   }
 
   /// The keys that a user may write, in order and without overlaps.
   package func writableRanges(of user: String) async throws(EtcdError) -> [KeyRange] {
-    try await permissions(of: user).ranges(without: .read)
+    try await permissions(of: user).writableRanges
   }
 
   func permissions(of user: String) async throws(EtcdError) -> [AuthPermission] {
@@ -87,9 +87,11 @@ extension Etcd {
 }
 
 extension [AuthPermission] {
-  /// The granted ranges, sorted and merged, ignoring permissions of the type `excluded`.
-  func ranges(without excluded: AuthPermission.TypeEnum) -> [KeyRange] {
-    let granted = filter { $0.permType != excluded }.map { permission in
+  var readableRanges: [KeyRange] { filter { $0.permType != .write }.mergedRanges }  // `.write` means write-only.
+  var writableRanges: [KeyRange] { filter { $0.permType != .read }.mergedRanges }
+
+  private var mergedRanges: [KeyRange] {
+    let granted = map { permission in
       KeyRange(key: permission.key.isEmpty ? KeyRange.all.key : permission.key, end: permission.rangeEnd)
     }
     var ranges: [KeyRange] = []

@@ -4,12 +4,12 @@ import EtcdAPI
 // Previews of range deletions and lease revocations. They are only displayed: the real change is a single request.
 extension ChangeSet {
   static func deleting(_ ranges: [KeyRange], on etcd: any Etcd, at revision: Int64) -> ChangeSet {
-    ChangeSet { take in
+    ChangeSet { emit in
       for (index, range) in ranges.enumerated() {
         var scan = KeyScan(range, on: etcd, at: revision, keysOnly: true)
         while let page = try await scan.next() {
           for kv in page where !ranges[..<index].contains(where: { $0.contains(kv.key) }) {
-            try await take(Step(changes: [KeyChange(key: kv.key, old: kv)]))
+            try await emit(Step(changes: [KeyChange(key: kv.key, old: kv)]))
           }
         }
       }
@@ -17,7 +17,7 @@ extension ChangeSet {
   }
 
   package static func revoking(_ lease: Int64, on etcd: any Etcd) -> ChangeSet {
-    ChangeSet { take in
+    ChangeSet { emit in
       let found = try await etcd.leaseTimeToLive(
         .with {
           $0.id = lease
@@ -27,7 +27,7 @@ extension ChangeSet {
       let keys = found.keys.sorted { $0.lexicographicallyPrecedes($1) }
       for batch in keys.chunks(of: 1000) {
         let pairs = try await etcd.pairs(of: Array(batch))
-        for kv in batch.compactMap({ pairs[$0] }) { try await take(Step(changes: [KeyChange(key: kv.key, old: kv)])) }
+        for kv in batch.compactMap({ pairs[$0] }) { try await emit(Step(changes: [KeyChange(key: kv.key, old: kv)])) }
       }
     }
   }

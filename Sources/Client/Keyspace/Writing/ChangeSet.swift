@@ -92,19 +92,20 @@ package struct ChangeSet: Sendable {
   }
 
   /// ``surveyed(_:)`` caches steps up to this many bytes. The steps of a larger set are computed again.
-  private static let keptMax = 16 << 20
+  private static let cachedBytesMax = 16 << 20
 
   package let isRepeatable: Bool
-  private let produce: @Sendable (_ take: (Step) async throws -> Void) async throws -> Void
+  private let produce: @Sendable (_ emit: (Step) async throws -> Void) async throws -> Void
 
   /// - Parameter isRepeatable: false if a second run could give other steps, as with a pipe.
   package init(
-    isRepeatable: Bool = true, _ produce: @escaping @Sendable (_ take: (Step) async throws -> Void) async throws -> Void
+    isRepeatable: Bool = true, _ produce: @escaping @Sendable (_ emit: (Step) async throws -> Void) async throws -> Void
   ) {
     self.isRepeatable = isRepeatable
     self.produce = produce
   }
 
+  /// Computes the steps, passes each to `visit`, and returns their summary.
   @discardableResult
   package func walk(_ visit: (Step) async throws -> Void) async throws -> Summary {
     var summary = Summary()
@@ -120,15 +121,15 @@ package struct ChangeSet: Sendable {
   ///
   /// - Returns: their summary, and a set with the same steps.
   package func surveyed(_ visit: (Step) -> Void) async throws -> (summary: Summary, changes: ChangeSet) {
-    var kept: [Step]? = []
+    var cached: [Step]? = []  // nil once the cache has overflowed
     var size = 0
     let summary = try await walk { step in
       visit(step)
       size += step.changes.reduce(step.size) { $0 + ($1.old?.value.count ?? 0) + MemoryLayout<KeyChange>.size }
-      if isRepeatable, size > Self.keptMax { kept = nil } else { kept?.append(step) }
+      if isRepeatable, size > Self.cachedBytesMax { cached = nil } else { cached?.append(step) }
     }
-    guard let kept else { return (summary, self) }
-    return (summary, ChangeSet { take in for step in kept { try await take(step) } })
+    guard let cached else { return (summary, self) }
+    return (summary, ChangeSet { emit in for step in cached { try await emit(step) } })
   }
 }
 

@@ -53,7 +53,7 @@ package struct ChangeWriter: Sendable {
       steps.isEmpty || (size + step.size <= bytes && operationCount + step.operationCount <= operations)
     }
 
-    /// kine accepts only the transactions with which Kubernetes creates or updates a single key.
+    /// The request in the shape with which Kubernetes creates or updates a single key. kine accepts no other.
     var requestForKine: TxnRequest {
       var request = request
       guard operationCount == 1, let change = steps.first?.changes.first, change.new != nil else { return request }
@@ -85,7 +85,7 @@ package struct ChangeWriter: Sendable {
   package mutating func add(_ step: ChangeSet.Step) async throws {
     if let lease = step.lease { _ = try await etcd.leaseGrant(lease) }
     if step.changes.isEmpty { return }
-    // Batches may overtake each other, and none may name a key twice.
+    // Flush before a repeated key, because batches may overtake each other, and none may name a key twice.
     let isRepeated = step.changes.contains { pendingKeys.contains($0.key) }
     // The first flush comes earlier, so that the first keys from a pipe are written soon.
     let operations = limits.operations * (writtenCount == 0 ? Self.transactionsMax / 2 : Self.transactionsMax)
@@ -108,8 +108,8 @@ package struct ChangeWriter: Sendable {
       rest = try await send([whole])[...]
     }
     while !rest.isEmpty {
-      let refused = try await send(batches(from: &rest))
-      rest.insert(contentsOf: refused, at: rest.startIndex)
+      let stepsToRetry = try await send(batches(from: &rest))
+      rest.insert(contentsOf: stepsToRetry, at: rest.startIndex)
     }
   }
 
@@ -146,16 +146,17 @@ package struct ChangeWriter: Sendable {
       guard isUpload else { return await uncancelledOutcome(of: write) }
       return await CommandTimeout.$excludesUpload.withValue(true) { await outcome(of: write) }
     }
-    var refused: [ChangeSet.Step] = []
+    var stepsToRetry: [ChangeSet.Step] = []
     var failure: (any Error)?
     for (batch, answer) in zip(batches, answers) {
       switch answer {
       case .success(let response) where response.succeeded: record(batch, writtenAt: response.header.revision)
       case .success: failure = failure ?? Conflict(conditions: batch.steps.flatMap(\.conditions))
-      case .failure(let error)
-      where batch.steps.count > 1 && limits.shrink(after: error, operations: batch.operationCount, bytes: batch.size):
-        refused += batch.steps
       case .failure(let error):
+        if batch.steps.count > 1, limits.shrink(after: error, operations: batch.operationCount, bytes: batch.size) {
+          stepsToRetry += batch.steps
+          continue
+        }
         if !error.isRefusal { unknownCount += batch.steps.count }
         failure = error
       }
@@ -164,8 +165,8 @@ package struct ChangeWriter: Sendable {
       if (failure as? EtcdError)?.code == .deadlineExceeded { pace.learn(thatTimedOut: size) }
       throw failure
     }
-    if refused.isEmpty { pace.learn(that: size, took: .now - start) }
-    return refused
+    if stepsToRetry.isEmpty { pace.learn(that: size, took: .now - start) }
+    return stepsToRetry
   }
 
   private mutating func record(_ batch: Batch, writtenAt revision: Int64) {

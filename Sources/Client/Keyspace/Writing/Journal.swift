@@ -87,7 +87,7 @@ package final class Journal: Sendable {
   package func savePreviousValues(from etcd: any Etcd) async throws -> Saving {
     let writes = state.withLock { state in
       let attempted = exchange(&state.attemptedSerial, with: state.lastSerial)
-      let writes = Array(state.writes.reversed().prefix { $0.serial > attempted })
+      let writes = Array(state.writes.reversed().prefix { $0.serial > attempted })  // newest first
       // Drop the commits' own copies of the values. They move to `saved`, where they count toward the limit.
       for index in state.writes.indices.suffix(writes.count) {
         for commit in state.writes[index].commits.indices { state.writes[index].commits[commit].replaced = nil }
@@ -115,10 +115,10 @@ package final class Journal: Sendable {
     state.withLock { state in
       let startsNewLine = write.line == nil || write.line != state.writes.last?.line
       if state.writes.count >= 2 * Self.depth, startsNewLine {
-        // Keep all of a line's writes, so that `undo` never reverts only some of them.
-        let line = state.writes[state.writes.count - Self.depth].line
-        let start = line.flatMap { line in state.writes.firstIndex { $0.line == line } }
-        state.writes.removeFirst(start ?? state.writes.count - Self.depth)
+        // Forget the oldest writes. Cut at the start of a line, so that `undo` never reverts only a part of one.
+        let cutoff = state.writes.count - Self.depth
+        let startOfLine = state.writes[cutoff].line.flatMap { line in state.writes.firstIndex { $0.line == line } }
+        state.writes.removeFirst(startOfLine ?? cutoff)
         state.releaseUnusedValues()
       }
       for commit in write.commits { state.oldestRevision = min(state.oldestRevision, commit.revision) }

@@ -42,7 +42,7 @@ package struct PreviousValues: Sendable {
     async throws
   {
     var scan = KeyScan(range, on: etcd, at: revision - 1)
-    var page = try await scan.next()
+    var page = try await scan.next()  // `scan.count` is known only after the first page.
     try reserve(scan.count * Self.keyOverhead, within: limit)
     while let pairs = page {
       try add(pairs, before: revision, within: limit)

@@ -25,12 +25,12 @@ struct QuotaRoom: Sendable {
     throw .noSpace.explained(cause: cause, remedy: "write fewer keys at a time, or raise --quota-backend-bytes")
   }
 
-  /// The number of operations to send together; at least one.
+  /// Returns how many of the first operations fit into the allowance, at least one, and deducts their cost.
   mutating func take(from operations: ArraySlice<RequestOp>, on etcd: any Etcd) async -> Int {
     let costs = operations.map(\.quotaCost)
     // Always check a batch with deletions (cost 0): during NOSPACE they succeed only if they are sent without puts.
     let initialAllowance = costs.contains(0) ? 0 : Self.smallCost
-    if costs.count > 1, costs.reduce(0, +) > allowance ?? initialAllowance {
+    if costs.count > 1, costs.reduce(0, +) > (allowance ?? initialAllowance) {
       // Use only half of the space, because the size that etcd reports lags behind its writes.
       allowance = await remainingBytes(on: etcd).map { $0 / 2 } ?? .max
     }
@@ -49,7 +49,7 @@ struct QuotaRoom: Sendable {
     if let status, status.errors.contains(where: { $0.contains("NOSPACE") }) { return 0 }
     if let status, status.dbSizeQuota != 0 { quota = status.dbSizeQuota }
     var size = status?.dbSize
-    // Before 3.6, only the metrics have the quota. Some releases also tell their status only to root.
+    // Fall back to the metrics: the status has no quota before 3.6, and some releases show it only to root.
     if quota == nil || size == nil, let source = etcd.unwrapped as? any MetricsSource,
       let endpoint = etcd.endpoints.first, let page = try? await source.metrics(at: endpoint)
     {

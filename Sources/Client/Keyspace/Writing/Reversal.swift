@@ -17,7 +17,7 @@ package struct Reversal: Sendable {
   }
 
   /// A key that the command wrote at a revision.
-  private struct Written {
+  private struct WrittenKey {
     var key: Data
     var revision: Int64
     var isPut: Bool
@@ -63,20 +63,20 @@ package struct Reversal: Sendable {
       do throws(EtcdError) {
         isSame = try await etcd.pairs(of: [old.key], at: commit.revision - 1)[old.key] == old
       } catch  where error.is(.compacted, .futureRevision) {
-        isSame = error.is(.compacted)
+        isSame = error.is(.compacted)  // A compaction is normal, but a future revision means that history went back.
       }
     }
     return isSame ? nil : .otherContents(at: commit.revision)
   }
 
   package var changes: ChangeSet {
-    ChangeSet { take in
+    ChangeSet { emit in
       var leases = LeaseCache(etcd: etcd)
       var seen: KeySet = []
       let mayRepeatKeys = mayRepeatKeys
       try await eachKey { written in
         if mayRepeatKeys, !seen.insert(HashedKey(written.key)).inserted { return }
-        try await take(try await step(for: written, &leases))
+        try await emit(try await step(for: written, &leases))
       }
     }
   }
@@ -88,9 +88,9 @@ package struct Reversal: Sendable {
 
   /// Visits the newest writes first. Within a revision, deleted keys come first, so that a partly undone move loses no
   /// key.
-  private func eachKey(_ visit: (Written) async throws -> Void) async throws {
+  private func eachKey(_ visit: (WrittenKey) async throws -> Void) async throws {
     for batch in commits.chunks(of: RecordedWrite.concurrentReads) {
-      let keysByCommit = try await askAll(orFail: batch) { commit async throws(EtcdError) -> [Written] in
+      let keysByCommit = try await askAll(orFail: batch) { commit async throws(EtcdError) -> [WrittenKey] in
         let deleted = try await read(commit.deletions.all, at: commit.revision, isPut: false)
         return deleted + (try await read(commit.puts.all, at: commit.revision, isPut: true))
       }
@@ -100,7 +100,7 @@ package struct Reversal: Sendable {
             let now = try await etcd.pairs(of: page.map(\.key))
             for kv in page {
               try await visit(
-                Written(key: kv.key, revision: commit.revision, isPut: false, before: kv, now: now[kv.key]))
+                WrittenKey(key: kv.key, revision: commit.revision, isPut: false, before: kv, now: now[kv.key]))
             }
           }
         }
@@ -127,11 +127,12 @@ package struct Reversal: Sendable {
     return try await etcd.pairs(of: keys, at: revision - 1)
   }
 
-  private func read(_ keys: [Data], at revision: Int64, isPut: Bool) async throws(EtcdError) -> [Written] {
+  private func read(_ keys: [Data], at revision: Int64, isPut: Bool) async throws(EtcdError) -> [WrittenKey] {
     let sides = try await askAll(orFail: [true, false]) { isBefore async throws(EtcdError) in
       try await isBefore ? pairs(of: keys, before: revision) : etcd.pairs(of: keys)
     }
-    return keys.map { Written(key: $0, revision: revision, isPut: isPut, before: sides[0][$0], now: sides[1][$0]) }
+    let (before, now) = (sides[0], sides[1])
+    return keys.map { WrittenKey(key: $0, revision: revision, isPut: isPut, before: before[$0], now: now[$0]) }
   }
 
   private func lastDeletion(of key: Data, before revision: Int64) -> Int64? {
@@ -139,7 +140,7 @@ package struct Reversal: Sendable {
     return [inRange, deletions[key]?.first { $0 < revision }].compactMap(\.self).max()
   }
 
-  private func step(for written: Written, _ leases: inout LeaseCache) async throws -> ChangeSet.Step {
+  private func step(for written: WrittenKey, _ leases: inout LeaseCache) async throws -> ChangeSet.Step {
     let key = written.key
     var before = written.before
     var revision = written.revision
@@ -151,18 +152,17 @@ package struct Reversal: Sendable {
       revision = earlierWrite
     }
     let change = KeyChange(key: key, old: written.now, new: before)
-    let expectedOrigin = written.isPut ? written.revision : nil
+    let expectedOrigin = written.isPut ? written.revision : nil  // A deleted key must still be absent.
     let isUntouched = written.now.map(journal.origin) == expectedOrigin
     // There is nothing to undo if another client has restored the key, or if it was created and deleted again.
     if change.isNone, !isUntouched || before == nil { return ChangeSet.Step() }
     if isUntouched, try await leases.contains(before?.lease ?? 0) { return .guarded(change) }
     if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }
-    var reason = isUntouched ? Refusal.Reason.leaseEnded : .changed
-    if !isUntouched, written.now == nil {
-      // After a compaction, an expiry can no longer be distinguished from a deletion.
-      let lease = try await etcd.readablePair(key, at: written.revision)?.lease ?? 0
-      reason = try await leases.contains(lease) ? .deleted : .expired
-    }
+    if isUntouched { throw Refusal(key: key, reason: .leaseEnded) }
+    if written.now != nil { throw Refusal(key: key, reason: .changed) }
+    // The key is gone. If a compaction hides its lease, report a deletion: lease 0 always exists.
+    let lease = try await etcd.readablePair(key, at: written.revision)?.lease ?? 0
+    let reason: Refusal.Reason = try await leases.contains(lease) ? .deleted : .expired
     throw Refusal(key: key, reason: reason)
   }
 }

@@ -12,7 +12,7 @@ package struct TransactionPreview: Sendable {
   private let operations: [RequestOp]
   /// The keys that are compared or put, with their state at `revision`.
   private let keys: [KeyChange]
-  private let deleted: [KeyRange]
+  private let deletedRanges: [KeyRange]
 
   package init(of request: TxnRequest, on etcd: any Etcd) async throws(EtcdError) {
     let revision = try await etcd.currentRevision()
@@ -33,19 +33,19 @@ package struct TransactionPreview: Sendable {
       let value = put.ignoreValue ? old[put.key]?.value ?? Data() : put.value
       return KeyChange(key: put.key, old: old[put.key], new: KeyValue(put.key, value, lease: put.lease))
     }
-    changes = ChangeSet { [ranges] take in
-      for change in written { try await take(ChangeSet.Step(changes: [change])) }
-      try await ChangeSet.deleting(ranges, on: etcd, at: revision).walk(take)
+    changes = ChangeSet { [ranges] emit in
+      for change in written { try await emit(ChangeSet.Step(changes: [change])) }
+      try await ChangeSet.deleting(ranges, on: etcd, at: revision).walk(emit)
     }
     keys = request.compare.map { KeyChange(key: $0.key, old: compared[$0.key]) } + written
     self.etcd = etcd
     self.revision = revision
-    deleted = ranges
+    deletedRanges = ranges
   }
 
   /// A request that applies the previewed branch only if none of its keys has been added or changed since the preview.
   package var guarded: TxnRequest {
-    let unchanged = deleted.map { range in
+    let unchanged = deletedRanges.map { range in
       Compare(range) {
         $0.target = .mod
         $0.result = .less
@@ -60,10 +60,10 @@ package struct TransactionPreview: Sendable {
 
   /// True if the deleted values, which ``changes`` omits, total more than `limit` bytes.
   package func deletedValuesExceed(_ limit: Int) async throws(EtcdError) -> Bool {
-    // etcd does not report the size of a range, but no range is larger than the database.
+    // Skip the scan if the whole database is within the limit.
     guard await etcd.mayBeLarger(than: limit) else { return false }
     var size = 0
-    for range in deleted {
+    for range in deletedRanges {
       var scan = KeyScan(range, on: etcd, at: revision)
       while let page = try await scan.next() {
         size += page.reduce(0) { $0 + $1.value.count }
@@ -77,7 +77,7 @@ package struct TransactionPreview: Sendable {
   package func changedKey() async throws(EtcdError) -> Data? {
     let now = try await etcd.pairs(of: keys.map(\.key))
     if let changed = keys.first(where: { $0.old?.modRevision != now[$0.key]?.modRevision }) { return changed.key }
-    let requests = deleted.map { range in
+    let requests = deletedRanges.map { range in
       RangeRequest(range) {
         $0.minModRevision = revision + 1
         $0.limit = 1

@@ -19,7 +19,7 @@ package struct WriteQueue: Sendable {
   /// The leases with which the server has accepted a put of this batch.
   private var permittedLeases: Set<Int64> = []
   private var pace = Pace()
-  private var room = QuotaRoom()
+  private var quotaRoom = QuotaRoom()
 
   package init() {}
 
@@ -78,14 +78,15 @@ package struct WriteQueue: Sendable {
       guard let put = operation.put else { return true }
       return !put.prevKv && (put.lease == 0 || permittedLeases.contains(put.lease))
     }
-    let count = max(1, checked.count)
-    if hasAllRights == nil, count < operations.count {
-      hasAllRights = (try? await Rights(of: nil, on: etcd))?.isUnknown == false
+    let checkedCount = max(1, checked.count)
+    if hasAllRights == nil, checkedCount < operations.count {
+      let rights = try? await Rights(of: nil, on: etcd)
+      if case .all? = rights { hasAllRights = true } else { hasAllRights = false }
     }
-    // Two levels of nesting hold this many.
+    // Each of two nesting levels gets half of the limit. Two top slots go to the first put and the group it splits.
     let nestedCapacity = max(limit, (limit / 2 - 2) * (limit / 2))
-    let most = min(window, hasAllRights == true ? nestedCapacity : count)
-    return await room.take(from: operations.prefix(most), on: etcd)
+    let batchMax = min(window, hasAllRights == true ? nestedCapacity : checkedCount)
+    return await quotaRoom.take(from: operations.prefix(batchMax), on: etcd)
   }
 
   private static func send(_ operations: [RequestOp], _ limit: Int, _ etcd: any Etcd) async throws(EtcdError)

@@ -101,7 +101,7 @@ package final class WriteRecorder: EtcdWrapper {
   package func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
     let response: PutResponse
     do throws(EtcdError) { response = try await base.put(request) } catch { throw recordFailure(error, for: request) }
-    record(at: response.header.revision) { $0.add(request, response) }
+    recordCommit(at: response.header.revision) { $0.add(request, response) }
     return response
   }
 
@@ -115,13 +115,13 @@ package final class WriteRecorder: EtcdWrapper {
     }
     switch (request, response) {
     case (let request as PutRequest, let response as PutResponse):
-      record(at: response.header.revision) { $0.add(request, response) }
+      recordCommit(at: response.header.revision) { $0.add(request, response) }
     case (let request as DeleteRangeRequest, let response as DeleteRangeResponse):
-      record(at: response.header.revision) { $0.add(request, response) }
+      recordCommit(at: response.header.revision) { $0.add(request, response) }
     case (let request as TxnRequest, let response as TxnResponse):
-      record(at: response.header.revision) { $0.add(request, response) }
-    case (is LeaseRevokeRequest, _) where !isReversible: record(.irreversible, mayHaveChangedKeys: true)
-    default: record(at: 0) { _ in }
+      recordCommit(at: response.header.revision) { $0.add(request, response) }
+    case (is LeaseRevokeRequest, _) where !isReversible: recordObstacle(.irreversible, mayHaveChangedKeys: true)
+    default: if !isReversible { recordObstacle(.irreversible, mayHaveChangedKeys: false) }
     }
     return response
   }
@@ -130,26 +130,26 @@ package final class WriteRecorder: EtcdWrapper {
     if !error.isRefusal {
       let changesKeys =
         request is PutRequest || request is DeleteRangeRequest || request is TxnRequest || request is LeaseRevokeRequest
-      record(.unknownOutcome, mayHaveChangedKeys: changesKeys)
+      recordObstacle(.unknownOutcome, mayHaveChangedKeys: changesKeys)
     }
     if error.code == .cancelled { recorded.withLock { $0.isInterrupted = true } }
     return error
   }
 
-  private func record(_ obstacle: RecordedWrite.Obstacle, mayHaveChangedKeys: Bool) {
+  private func recordObstacle(_ obstacle: RecordedWrite.Obstacle, mayHaveChangedKeys: Bool) {
     recorded.withLock { write in
       write.obstacle = obstacle
       if mayHaveChangedKeys { write.mayHaveChangedKeys = true }
     }
   }
 
-  private func record(at revision: Int64, _ fill: (inout RecordedWrite.Commit) -> Void) {
+  private func recordCommit(at revision: Int64, _ fill: (inout RecordedWrite.Commit) -> Void) {
     var commit = RecordedWrite.Commit(revision: revision)
     fill(&commit)
     let count = commit.puts.count + commit.deletions.count + commit.deletedRanges.count
     let hasKeys = count > 0
-    if count > 1 || !keepsValues { commit.replaced = nil }
-    guard isReversible else { return record(.irreversible, mayHaveChangedKeys: hasKeys) }
+    if count > 1 || !keepsValues { commit.replaced = nil }  // `replaced` covers only a single put.
+    guard isReversible else { return recordObstacle(.irreversible, mayHaveChangedKeys: hasKeys) }
     guard hasKeys else { return }
     recorded.withLock { [commit] in $0.commits.append(commit) }
   }

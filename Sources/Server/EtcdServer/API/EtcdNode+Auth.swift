@@ -8,10 +8,11 @@ extension EtcdNode {
   public func authenticate(
     _ request: AuthenticateRequest, by caller: Caller, then: @escaping Completion<AuthenticateResponse>
   ) {
-    whenCurrent(or: then) { [self] in checkPassword(of: request, then: then) }
+    whenCurrent(or: then) { [self] in logIn(with: request, then: then) }
   }
 
-  private func checkPassword(of request: AuthenticateRequest, then: @escaping Completion<AuthenticateResponse>) {
+  /// Verifies the password on a background thread, because bcrypt is slow, and then proposes the login.
+  private func logIn(with request: AuthenticateRequest, then: @escaping Completion<AuthenticateResponse>) {
     let hash: Data
     let revision: UInt64
     do throws(EtcdError) {
@@ -43,7 +44,7 @@ extension EtcdNode {
 
   /// Proposes a login. With simple tokens, it is written to the log twice; ``SimpleTokens`` explains why.
   private func propose(_ login: InternalAuthenticateRequest, then: @escaping Completion<ApplyResult>) {
-    if duties.withLock({ $0.isReadOnly }) {
+    if duties.withLock({ $0.isReadOnly }) {  // The log can't be written, so issue a token for this member only.
       return then(.success(.authenticate(.with { $0.token = stateMachine.issueLocalToken(for: login) })))
     }
     let command = LogCommand.authenticate(login)
@@ -53,12 +54,13 @@ extension EtcdNode {
       after: Proposal(id: nextID(), command: command, caller: .anonymous) { _ in })
   }
 
+  /// Responds to an applied login, after signing a JWT if the node uses those instead of simple tokens.
   private func finishLogin(
     _ request: AuthenticateRequest, _ result: Result<AuthenticateResponse, EtcdError>, checkedAt revision: UInt64,
     _ then: @escaping Completion<AuthenticateResponse>
   ) {
     guard case .success(let response) = result else { return then(result) }
-    // The password may have been changed since it was checked.
+    // Start over if users or roles have changed, because the verified password may no longer be valid.
     if stateMachine.authRevision != revision {
       return authenticate(request, by: .anonymous, then: then)
     }
@@ -191,7 +193,6 @@ extension EtcdNode {
     propose(command, by: caller, then: then) { if case .acknowledged = $0 { response } else { nil } }
   }
 
-  /// Hashes the password of a command, then proposes it.
   private func changeAfterHashingPassword<Response: ResponseWithHeader>(
     _ command: LogCommand, by caller: Caller, _ response: Response, _ then: @escaping Completion<Response>
   ) {

@@ -24,7 +24,7 @@ extension EtcdNode {
     let member: Member
     do throws(EtcdError) {
       member = Member(
-        joiningAt: try Self.peerURLs(request.peerUrls), isLearner: request.isLearner, number: nextID())
+        joiningAt: try Self.peerURLs(request.peerUrls), isLearner: request.isLearner, salt: nextID())
     } catch { return then(.failure(error)) }
     change(.init(adding: member), by: caller, then: then) { state, changeCheck throws(EtcdError) in
       try state.checkAdministrator(caller)
@@ -58,7 +58,7 @@ extension EtcdNode {
     do throws(EtcdError) { member.peerUrls = try Self.peerURLs(request.peerUrls) } catch {
       return then(.failure(error))
     }
-    // etcd 3.5 omits the learner flag from an update, and then treats the learner as a voter.
+    // Carry the learner flag over, because etcd 3.5 treats a learner as a voter after an update without it.
     member.isLearner = stateMachine.membership[request.id]?.isLearner ?? false
     change(.init(updating: member), by: caller, then: then) { state, _ throws(EtcdError) in
       try state.checkAdministrator(caller)
@@ -76,7 +76,7 @@ extension EtcdNode {
     _ request: MemberPromoteRequest, token: String? = nil, by caller: Caller,
     then: @escaping Completion<MemberPromoteResponse>
   ) {
-    let respond: @Sendable ([Member]) -> MemberPromoteResponse = { members in
+    let makeResponse: @Sendable ([Member]) -> MemberPromoteResponse = { members in
       var response = MemberPromoteResponse()
       response.members = members
       return response
@@ -87,7 +87,7 @@ extension EtcdNode {
         return then(.failure(error))
       }
       return askLeader(.promote(request.id, token: token), then: { then($0.map(self.withoutRevision)) }) {
-        if case .promoted(let members) = $0 { respond(members) } else { nil }
+        if case .promoted(let members) = $0 { makeResponse(members) } else { nil }
       }
     }
     let countAndComplete: Completion<MemberPromoteResponse> = { [metrics] result in
@@ -97,7 +97,7 @@ extension EtcdNode {
       }
       then(result)
     }
-    // If the learner was added through another member, this member may not have applied the addition yet.
+    // Catch up first, because the learner may have just been added through another member.
     whenCurrent(or: countAndComplete) { [self] in
       change(.init(promoting: request.id), by: caller, then: countAndComplete) { state, changeCheck throws(EtcdError) in
         try state.checkAdministrator(caller)
@@ -105,7 +105,7 @@ extension EtcdNode {
         guard member.isLearner else { throw .memberNotLearner }
         try changeCheck.checkPromoting(request.id, self.raftStatus)
       } response: {
-        respond($0)
+        makeResponse($0)
       }
     }
   }
@@ -113,8 +113,8 @@ extension EtcdNode {
   // MARK: Helpers
 
   /// Checks and normalises a member's URLs.
-  private static func peerURLs(_ given: [String]) throws(EtcdError) -> [String] {
-    do throws(EtcdError) { return try EtcdURL.ofMember(given).map(\.text) } catch {
+  private static func peerURLs(_ urls: [String]) throws(EtcdError) -> [String] {
+    do throws(EtcdError) { return try EtcdURL.ofMember(urls).map(\.text) } catch {
       throw .memberBadURLs.explained(cause: error.message, remedy: error.remedy)
     }
   }
@@ -165,11 +165,11 @@ extension EtcdNode {
 
 extension Member {
   /// A member to be added.
-  /// - Parameter number: makes its ID differ from that of an earlier member with the same URLs. etcd uses the time.
-  fileprivate init(joiningAt peerURLs: [String], isLearner: Bool, number: UInt64) {
+  /// - Parameter salt: makes its ID differ from that of an earlier member with the same URLs. etcd uses the time.
+  fileprivate init(joiningAt peerURLs: [String], isLearner: Bool, salt: UInt64) {
     self.init()
     peerUrls = peerURLs
     self.isLearner = isLearner
-    id = MemberIdentity.memberID(peerURLs: peerURLs, clusterToken: "\(number)")
+    id = MemberIdentity.memberID(peerURLs: peerURLs, clusterToken: "\(salt)")
   }
 }

@@ -6,18 +6,18 @@ extension EtcdNode {
     find(request, by: caller) { then($0.map { $0.response }) }
   }
 
-  /// A range read whose keys aren't copied into a response yet.
+  /// Reads a range like ``range(_:by:then:)``, but doesn't copy the keys into a response.
   ///
-  /// - Parameter countsRest: false if the caller ignores the count of a response that has `more` set.
+  /// - Parameter countsRest: whether the caller needs the total count to include the keys beyond the request's limit.
   public func find(
     _ request: RangeRequest, by caller: Caller, countsRest: Bool = true, then: @escaping Completion<FoundKeys>
   ) {
     do throws(EtcdError) { try request.validate() } catch { return then(.failure(error)) }
     metrics.countRange()
-    let then: Completion<FoundKeys> = { [self, begun = now] result in
+    let measureAndComplete: Completion<FoundKeys> = { [self, begun = now] result in
       let took = now - begun
       let count = try? result.get().keyCount
-      if count == nil { metrics.failedRangeTime.observe(took) } else { metrics.rangeTime.observe(took) }
+      if case .failure = result { metrics.failedRangeTime.observe(took) } else { metrics.rangeTime.observe(took) }
       metrics.count(request: "Range", result, took: took)
       if took > configuration.warningApplyDuration {
         stateMachine.reportSlow(
@@ -25,11 +25,11 @@ extension EtcdNode {
       }
       then(result)
     }
-    whenCurrent(isStaleFine: request.serializable, or: then) { [self] in
-      if request.isShort {
-        answer(then) { () throws(EtcdError) in try stateMachine.find(request, by: caller) }
+    whenCurrent(isStaleFine: request.serializable, or: measureAndComplete) { [self] in
+      if request.isCheap {
+        answer(measureAndComplete) { () throws(EtcdError) in try stateMachine.find(request, by: caller) }
       } else {
-        answerInBackground(then) { state throws(EtcdError) in
+        answerInBackground(measureAndComplete) { state throws(EtcdError) in
           try state.find(request, by: caller, countsRest: countsRest)
         }
       }
@@ -73,7 +73,7 @@ extension EtcdNode {
       return then(.failure(error))
     }
     if request.isReadOnly {
-      let then: Completion<TxnResponse> = { [self, begun = now] result in
+      let measureAndComplete: Completion<TxnResponse> = { [self, begun = now] result in
         let took = now - begun
         metrics.count(request: "ReadonlyTxn", result, took: took)
         if took > configuration.warningApplyDuration {
@@ -81,8 +81,8 @@ extension EtcdNode {
         }
         then(result)
       }
-      whenCurrent(isStaleFine: request.isSerializable, or: then) { [self] in
-        answerInBackground(then) { [metrics] state throws(EtcdError) in
+      whenCurrent(isStaleFine: request.isSerializable, or: measureAndComplete) { [self] in
+        answerInBackground(measureAndComplete) { [metrics] state throws(EtcdError) in
           let response = try state.readOnlyTxn(request, by: caller)
           metrics.count(request, response)
           return response
@@ -122,7 +122,7 @@ extension EtcdNode {
 extension RangeRequest {
   /// Whether answering takes microseconds, however many keys there are: one key, or the first few of a range at the
   /// current revision.
-  fileprivate var isShort: Bool {
+  fileprivate var isCheap: Bool {
     if rangeEnd.isEmpty { return true }
     let isFiltered =
       minModRevision != 0 || maxModRevision != 0 || minCreateRevision != 0 || maxCreateRevision != 0

@@ -55,20 +55,21 @@ extension EtcdNode {
     } catch {
       return then(.failure(error))
     }
-    let respond: @Sendable (Int64) -> LeaseKeepAliveResponse = { timeToLive in
+    let responseWithTTL: @Sendable (Int64) -> LeaseKeepAliveResponse = { timeToLive in
       var response = response
       response.ttl = timeToLive
       return response
     }
     switch renewal {
-    case .postponed: break
-    case .gone: then(.success(respond(0)))
+    case .postponed: break  // The state machine calls `retry` later.
+    case .gone: then(.success(responseWithTTL(0)))
     case .renewed(let grant):
       metrics.leasesRenewed.add()
       // A lease that was loaded from a backup has no deadline until its first renewal, so it may need a timer now.
       if replicator == nil, let expiry = stateMachine.expiryToSchedule() { scheduleExpiry(at: expiry) }
-      let response = respond(grant.timeToLive)
-      if grant.remaining == 0 { return then(.success(response)) }
+      let response = responseWithTTL(grant.timeToLive)
+      let hasCheckpoint = grant.remaining != 0
+      guard hasCheckpoint else { return then(.success(response)) }
       // Clear the lease's checkpoint, or the next leader would go back to the remaining time that was saved there.
       var checkpoint = LeaseCheckpoint()
       checkpoint.id = id
@@ -76,8 +77,8 @@ extension EtcdNode {
       request.checkpoints = [checkpoint]
       propose(.leaseCheckpoint(request), by: .root, leadingIn: term) { then($0.map { _ in response }) }
     case .notPrimary:
-      askLeader(.renewLease(id), then: { then($0.replacingLeaseNotFound(respond(0))) }) {
-        if case .leaseRenewed(let timeToLive) = $0 { respond(timeToLive) } else { nil }
+      askLeader(.renewLease(id), then: { then($0.replacingLeaseNotFound(responseWithTTL(0))) }) {
+        if case .leaseRenewed(let timeToLive) = $0 { responseWithTTL(timeToLive) } else { nil }
       }
     }
   }
@@ -92,6 +93,7 @@ extension EtcdNode {
     }
     whenLeaseKnown(of: request.id, or: then) { [self] in
       guard case (var response, let state)? = stateMachine.timeToLive(request) else {
+        // Only the leader tracks deadlines, so ask it. etcd reports a lease that is gone with a TTL of -1.
         var gone = LeaseTimeToLiveResponse()
         gone.id = request.id
         gone.ttl = -1
@@ -101,14 +103,15 @@ extension EtcdNode {
         }
       }
       fill(&response.header)
+      // `state` is set only if the request asks for the lease's keys.
       guard let state, response.grantedTtl > 0 else { return then(.success(response)) }
-      let addKeys: @Sendable () -> Void = { [response] in
+      let respondWithKeys: @Sendable () -> Void = { [response] in
         var response = response
         response.keys = state.keys(of: request.id)
         then(.success(response))
       }
-      guard state.store.keyCount(of: request.id) > StateMachine.Core.effortLimit else { return addKeys() }
-      runtime.run(on: .reads, addKeys)
+      guard state.store.keyCount(of: request.id) > StateMachine.Core.effortLimit else { return respondWithKeys() }
+      runtime.run(on: .reads, respondWithKeys)
     }
   }
 
@@ -122,13 +125,14 @@ extension EtcdNode {
   ) {
     guard let isKnown = stateMachine.leaderKnowsLease(id) else { return then() }
     let timeSinceLastBatch = replicator?.timeSinceLastBatch ?? .zero
-    if isKnown, timeSinceLastBatch <= configuration.heartbeatInterval * 3 { return then() }
+    let isResponsive = timeSinceLastBatch <= configuration.heartbeatInterval * 3
+    if isKnown, isResponsive { return then() }
     // Allow more time during a long write. This is safe because a new leader takes one election timeout to be elected,
     // and then extends every lease by another.
     if isKnown, timeSinceLastBatch < configuration.electionTimeout * 2, stateMachine.isApplyingLongWrite {
       return then()
     }
-    // Confirming leadership can take as long as a write, so keep a lease that is being renewed from expiring.
+    // Confirm leadership with a linearizable read. That can be slow, so a renewal suspends the expiry meanwhile.
     guard isRenewal, !stateMachine.commitsAlone, let replicator, stateMachine.holdLease(id) else {
       return whenCurrent(or: refused, then)
     }

@@ -60,17 +60,17 @@ extension EtcdNode {
     hashKV(request, by: caller, usesCache: true, then: then)
   }
 
-  /// - Parameter usesCache: whether to answer for the revision of a compaction with its ``CompactionHash``.
+  /// - Parameter usesCache: whether to reuse the hash that a compaction at the requested revision has computed.
   func hashKV(_ request: HashKVRequest, by caller: Caller, usesCache: Bool, then: @escaping Completion<HashKVResponse>)
   {
     answerInBackground(then) { [self] state throws(EtcdError) in
       let begun = now
       defer { metrics.hashTime.observe(now - begun) }
       try state.checkMaintenance(caller)
-      let kept = stateMachine.compactionHashes.last { $0.revision == request.revision }
-      if usesCache, let kept {
+      let cached = stateMachine.compactionHashes.last { $0.revision == request.revision }
+      if usesCache, let cached {
         return .with {
-          ($0.hash, $0.compactRevision, $0.hashRevision) = (kept.hash, kept.compactedRevision, kept.revision)
+          ($0.hash, $0.compactRevision, $0.hashRevision) = (cached.hash, cached.compactedRevision, cached.revision)
         }
       }
       var response = try HashKVResponse(of: state.store, at: request.revision)
@@ -129,7 +129,7 @@ extension EtcdNode {
     }
   }
 
-  /// Refuses every downgrade, because etch never lowers the cluster version, as members of an older release need.
+  /// Refuses every downgrade, because etch never lowers the cluster version. An invalid request gets etcd's error.
   public func downgrade(_ request: DowngradeRequest, by caller: Caller, then: Completion<DowngradeResponse>) {
     answer(then) { () throws(EtcdError) in
       let state = try stateMachine.snapshot()
@@ -144,7 +144,7 @@ extension EtcdNode {
     }
   }
 
-  /// Allows a downgrade by one minor version only.
+  /// Checks etcd's rule that the target is exactly one minor version below the current one.
   private static func checkDowngrade(to target: String, from version: String) throws(EtcdError) {
     guard let target = MinorVersion(target) else { throw .wrongDowngradeVersionFormat }
     guard let current = MinorVersion(version) else { throw .clusterVersionUnavailable }
@@ -159,7 +159,7 @@ extension EtcdNode {
     } catch {
       return then(.failure(error))
     }
-    if !configuration.originalMembers.isEmpty {
+    if !configuration.originalMembers.isEmpty {  // A node that was loaded from a backup saves the backup's members.
       checkpoint.state.membership = Membership(
         members: configuration.originalMembers, removed: [], clusterVersion: checkpoint.state.membership.clusterVersion)
     }

@@ -31,13 +31,13 @@ struct MembershipChangeCheck {
 
   func checkRemoving(_ id: UInt64) throws(EtcdError) {
     guard isStrict, let member = members.first(where: { $0.id == id }), !member.isLearner else { return }
-    let rest = voters.filter { $0.id != id }
-    if rest.isEmpty {
+    let remainingVoters = voters.filter { $0.id != id }
+    if remainingVoters.isEmpty {
       throw .memberNotEnoughStarted.explained(
         cause: "a cluster's only member can't be removed", remedy: "to stop the node, end its process")
     }
-    let quorum = rest.count / 2 + 1
-    if startedCount(rest) < quorum { throw notEnoughStarted }
+    let quorum = remainingVoters.count / 2 + 1
+    if startedCount(remainingVoters) < quorum { throw notEnoughStarted }
     // A member that is down doesn't count towards the current quorum.
     if id != memberID && connectedTime(id) == nil { return }
     if healthyVoterCount - 1 < quorum { throw notEnoughHealthy }
@@ -58,9 +58,9 @@ struct MembershipChangeCheck {
   }
 
   private var notEnoughStarted: EtcdError {
-    let waiting = members.filter(\.name.isEmpty).flatMap(\.peerUrls).joined(separator: ", ")
+    let unstartedURLs = members.filter(\.name.isEmpty).flatMap(\.peerUrls).joined(separator: ", ")
     return .memberNotEnoughStarted.explained(
-      cause: waiting.isEmpty ? nil : "the members with the peer URLs \(waiting) have never started",
+      cause: unstartedURLs.isEmpty ? nil : "the members with the peer URLs \(unstartedURLs) have never started",
       remedy: "first start or remove the members that have not started")
   }
 

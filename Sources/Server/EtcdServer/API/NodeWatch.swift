@@ -21,9 +21,9 @@ public final class NodeWatch: Sendable {
     /// Whether history is being read that isn't in `ready` yet.
     var isReplaying = false
     /// A delivery that is too big to encode on an event loop. The next ``NodeWatch/replay()`` handles it.
-    var large: WatchDelivery?
+    var largeDelivery: WatchDelivery?
     var isEnded = false
-    /// Whether there were events since the last progress response. They make the next one unnecessary.
+    /// Whether events were delivered in the current progress interval. If so, its progress notification is skipped.
     var hadEvents = false
 
     mutating func takeNext() -> Next? {
@@ -91,7 +91,6 @@ public final class NodeWatch: Sendable {
 
   deinit { cancel() }
 
-  /// Returns the next response, if there is one.
   public func poll() -> Next {
     if let next = state.withLock({ $0.takeNext() }) { return next }
     switch node.stateMachine.pollWatch(entry) {
@@ -99,32 +98,32 @@ public final class NodeWatch: Sendable {
     case .behind: return .behind
     case .closed: return .ended
     case .delivery(.events(let batch, let revision)) where batch.isSlowToEncode:
-      state.withLock { $0.large = .events(batch, revision: revision) }
+      state.withLock { $0.largeDelivery = .events(batch, revision: revision) }
       return .behind
     case .delivery(let delivery) where !isFragmented:
-      record(delivery, queueing: [])
+      updateState(after: delivery, queueing: [])
       return .response(message(for: delivery))
     case .delivery(let delivery):
       var messages = self.messages(for: delivery)
       let first = messages.removeFirst()
-      record(delivery, queueing: messages)
+      updateState(after: delivery, queueing: messages)
       return .response(first)
     }
   }
 
-  /// Reads a batch of a long history on the calling thread.
+  /// Queues the large delivery that ``poll()`` set aside, or else the next batch of history. Blocks the calling thread.
   public func replay() {
-    let large = state.withLock { $0.large }
-    let delivery = large ?? node.stateMachine.replayWatch(entry) { state.withLock { $0.isReplaying = true } }
-    defer { state.withLock { ($0.isReplaying, $0.large) = (false, nil) } }
-    if let delivery { record(delivery, queueing: messages(for: delivery)) }
+    let largeDelivery = state.withLock { $0.largeDelivery }
+    let delivery = largeDelivery ?? node.stateMachine.replayWatch(entry) { state.withLock { $0.isReplaying = true } }
+    defer { state.withLock { ($0.isReplaying, $0.largeDelivery) = (false, nil) } }
+    if let delivery { updateState(after: delivery, queueing: messages(for: delivery)) }
   }
 
-  /// Reads a batch of a long history on another thread, and encodes its events there.
+  /// Runs ``replay()`` on another thread, and also encodes the events there to spare the event loop.
   public func replay(then: @escaping @Sendable () -> Void) {
     node.runtime.run(on: .reads) { [self] in
       replay()
-      for message in state.withLock({ $0.ready }) { _ = message.encodedEvents }
+      for message in state.withLock({ $0.ready }) { _ = message.encodedEvents }  // Fills the batch's cache.
       then()
     }
   }
@@ -135,7 +134,7 @@ public final class NodeWatch: Sendable {
     node.stateMachine.whenWatchIsReady(entry, Waker(action: action))
   }
 
-  fileprivate var isDrained: Bool { state.withLock { $0.ready.isEmpty && !$0.isReplaying && $0.large == nil } }
+  fileprivate var isDrained: Bool { state.withLock { $0.ready.isEmpty && !$0.isReplaying && $0.largeDelivery == nil } }
 
   public func cancel() {
     state.withLock {
@@ -168,7 +167,7 @@ public final class NodeWatch: Sendable {
 
   // MARK: Helpers
 
-  private func record(_ delivery: WatchDelivery, queueing messages: [Message]) {
+  private func updateState(after delivery: WatchDelivery, queueing messages: [Message]) {
     state.withLock { state in
       if !messages.isEmpty { state.ready += messages }
       switch delivery {

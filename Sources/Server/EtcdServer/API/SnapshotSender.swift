@@ -5,7 +5,7 @@ import Logging
 import Metrics
 import Synchronization
 
-/// Sends a state like etcd's snapshot: the backend file in chunks, then its SHA-256.
+/// Produces the responses of the Snapshot RPC: the backend file in chunks, then its SHA-256.
 ///
 ///     [256 KiB][256 KiB]…[rest][SHA-256]      each response also has the number of remaining bytes
 public final class SnapshotSender: Sendable {
@@ -25,7 +25,7 @@ public final class SnapshotSender: Sendable {
   private let time: Histogram
   private let logger: Logger
 
-  /// Measures the file on the calling thread.
+  /// Computes the size of the file on the calling thread.
   /// - Parameter time: receives the time until everything was sent.
   init(_ checkpoint: Checkpoint, time: Histogram, logger: Logger) {
     file = StreamedCheckpoint(checkpoint)
@@ -44,7 +44,7 @@ public final class SnapshotSender: Sendable {
   /// separate from ``response(with:)``, which can run on another thread.
   func nextChunk() -> Data { file.read(Self.chunkSize) { Data($0) } }
 
-  /// Adds a chunk to the hash, and wraps it in a response. Chunks must be passed in order.
+  /// Adds a chunk to the hash, and wraps it in a response. Pass chunks in order; an empty one yields the SHA-256.
   public func response(with chunk: Data) -> SnapshotResponse? {
     progress.withLock { progress in
       if progress.isDone { return nil }

@@ -12,9 +12,9 @@ struct CompactionSchedule {
   private let rule: Rule
   /// Earlier revisions, `interval` apart, oldest first.
   private var sampledRevisions: [Int64]
-  private var lastRevision: Int64 = 0
-  private var lastTime: Duration
-  private var isFirst = true
+  private var lastCompactedRevision: Int64 = 0
+  private var lastCompactionTime: Duration
+  private var isFirstCompaction = true
 
   private enum Rule {
     case periodic(Duration)
@@ -36,7 +36,7 @@ struct CompactionSchedule {
       interval = .seconds(300)
     }
     sampledRevisions = [revision]
-    lastTime = now
+    lastCompactionTime = now
   }
 
   /// The time between two compactions: the period, but at most an hour.
@@ -47,21 +47,21 @@ struct CompactionSchedule {
     switch rule {
     case .revision(let count):
       let target = revision - count
-      return target > 0 && target != lastRevision ? target : nil
+      return target > 0 && target != lastCompactedRevision ? target : nil
     case .periodic(let period):
       let target = sampledRevisions[0]
       sampledRevisions.append(revision)
       if sampledRevisions.count > Int(period / interval) + 1 { sampledRevisions.removeFirst() }
-      let compactionInterval = isFirst ? period : Self.compactionInterval(of: period)
-      guard now - lastTime >= compactionInterval, target != lastRevision else { return nil }
-      isFirst = false
+      let compactionInterval = isFirstCompaction ? period : Self.compactionInterval(of: period)
+      guard now - lastCompactionTime >= compactionInterval, target != lastCompactedRevision else { return nil }
+      isFirstCompaction = false
       return target
     }
   }
 
   /// Registers a successful compaction. A failed one is due again after the next interval.
   mutating func completed(_ revision: Int64, at now: Duration) {
-    lastRevision = revision
-    lastTime = now
+    lastCompactedRevision = revision
+    lastCompactionTime = now
   }
 }

@@ -31,7 +31,7 @@ extension EtcdNode {
           metadata: [
             "revision": "\(target)", "retry-interval": "\(schedule.interval)", "error": "\(error.message)",
           ])
-      case .success, .failure:
+      case .success, .failure:  // A revision that is already compacted counts as a success.
         schedule.completed(target, at: now)
         logger.info(
           "completed auto compaction", metadata: ["revision": "\(target)", "took": "\(now - begun)"])

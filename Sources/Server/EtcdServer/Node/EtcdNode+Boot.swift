@@ -36,7 +36,7 @@ extension EtcdNode {
     return node
   }
 
-  /// Creates a node from its storage, and connects it with the other members. They can exchange questions, but the node
+  /// Creates a node from its storage, and connects it with the other members. It can exchange peer requests, but it
   /// takes no part in elections and gets no new entries before ``start()``.
   public static func recover(
     _ configuration: NodeConfiguration, in environment: NodeEnvironment
@@ -103,11 +103,11 @@ extension EtcdNode {
     var version = MembershipClusterVersionSetRequest()
     version.ver = NodeConfiguration.clusterVersion
     let emptyLeaderEntry: LogCommand? = nil
-    let beginning: [LogCommand?] = [
+    let initialEntries: [LogCommand?] = [
       .membership(RaftConfChange(adding: configuration.initialMembers[0])), emptyLeaderEntry,
       configuration.attributes(of: identity.nodeID), .clusterVersion(version),
     ]
-    _ = node.applyInMemory(beginning.map { AppliedEntry(command: $0) }[...])
+    _ = node.applyInMemory(initialEntries.map { AppliedEntry(command: $0) }[...])
     return node
   }
 
@@ -128,24 +128,25 @@ extension EtcdNode {
   ) throws(EtcdError) -> EtcdNode {
     let identity = recovered.identity
     var log = recovered
-    var beginning: [RaftEntry] = []
+    var initialEntries: [RaftEntry] = []
     // An empty log may also belong to a joining member that stopped before it received any entries, and which must not
     // begin a cluster of its own. Such a member's stored identity differs from the configured one.
     if recovered.isFresh, try configuration.identity == identity {
-      beginning = log.beginCluster(of: configuration.initialMembers)
+      initialEntries = log.beginCluster(of: configuration.initialMembers)
     }
-    if configuration.forcesNewCluster { beginning += try log.removeOtherMembers() }
-    if !beginning.isEmpty { try storage.append(beginning, hardState: log.hardState) }
+    if configuration.forcesNewCluster { initialEntries += try log.removeOtherMembers() }
+    if !initialEntries.isEmpty { try storage.append(initialEntries, hardState: log.hardState) }
 
-    let earlier = environment.connect == nil ? [] : log.earlierEntries
+    // Entries from before the checkpoint are only needed to catch up other members.
+    let catchUpEntries = environment.connect == nil ? [] : log.earlierEntries
     var snapshot = RaftSnapshotMetadata()
-    // Raft needs the term of the entry before its first one.
-    snapshot.index = earlier.first?.index ?? log.position.index
-    snapshot.term = earlier.first?.term ?? log.position.term
+    // Use the oldest entry as the snapshot position, because Raft needs the term of the entry before its first one.
+    snapshot.index = catchUpEntries.first?.index ?? log.position.index
+    snapshot.term = catchUpEntries.first?.term ?? log.position.term
     snapshot.confState = log.state.membership.confState
     let raft = Raft(
       id: identity.nodeID, settings: configuration.raftSettings, hardState: log.hardState, snapshot: snapshot,
-      entries: Array(earlier.dropFirst()) + log.entries, applied: log.position.index, seed: environment.seed)
+      entries: Array(catchUpEntries.dropFirst()) + log.entries, applied: log.position.index, seed: environment.seed)
     let stateMachine = try StateMachine(
       log.state, at: log.position, memberID: identity.nodeID, isAlone: false, configuration: configuration,
       runtime: environment.runtime, metrics: metrics)

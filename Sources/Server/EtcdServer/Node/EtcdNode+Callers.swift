@@ -22,8 +22,8 @@ extension EtcdNode {
     guard case .simple = stateMachine.credentials.tokens, stateMachine.awaitsLogin(of: token.withoutScheme) else {
       return then()
     }
-    let refused: Completion<Void> = { _ in then() }
-    whenCurrent(or: refused, then)
+    let continueDespiteError: Completion<Void> = { _ in then() }
+    whenCurrent(or: continueDespiteError, then)
   }
 }
 

@@ -14,37 +14,35 @@ extension EtcdNode {
   /// Raises the cluster version to the lowest version of any member once all are known, for as long as this member
   /// leads.
   func decideClusterVersion() {
-    let mayBegin = duties.withLock { duties in
-      defer { duties.isDecidingVersion = true }
-      return !duties.isDecidingVersion
-    }
-    if mayBegin { askForVersions(awaitingAllUntil: now + Self.startTimeout) }
+    let wasDeciding = duties.withLock { exchange(&$0.isDecidingVersion, with: true) }
+    if !wasDeciding { askForVersions(awaitingAllUntil: now + Self.startTimeout) }
   }
 
+  /// Polls the other members once, raises the cluster version if possible, and schedules the next poll.
   private func askForVersions(awaitingAllUntil deadline: Duration) {
     let membership = stateMachine.membership
     let others = membership.members.map(\.id).filter { $0 != memberID }
     let current = membership.clusterVersion
-    let own = MinorVersion(NodeConfiguration.clusterVersion)!
+    let ownVersion = MinorVersion(NodeConfiguration.clusterVersion)!
     guard let links, !others.isEmpty else {
       // A sole member doesn't raise an existing version: etcd 3.4 can then still open a directory that it wrote.
-      if current.isEmpty { setClusterVersion(own, over: current) }
+      if current.isEmpty { raiseClusterVersion(ownVersion, from: current) }
       if links != nil { askForVersions(after: Self.versionInterval, awaitingAllUntil: deadline) }
       return
     }
     let answers = AnswerCollector(count: others.count) { [weak self] (versions: [MinorVersion?]) in
       guard let self else { return }
-      let known = versions.compactMap { $0 }
-      let areAllKnown = known.count == versions.count
+      let knownVersions = versions.compactMap { $0 }
+      let areAllKnown = knownVersions.count == versions.count
       if current.isEmpty && !areAllKnown && now < deadline {
         return askForVersions(after: Self.startInterval, awaitingAllUntil: deadline)
       }
-      // The placeholder version may have been stored before a restart, while some members were unreachable.
+      // Until the version is decided, assume that no member runs etcd 3.4 if none of those that answered does.
       let isUndecided = current.isEmpty || MinorVersion(current) == Self.undecidedVersion
-      if isUndecided && !known.contains(where: { $0 < .etcd35 }) {
+      if isUndecided && knownVersions.allSatisfy({ $0 >= .etcd35 }) {
         stateMachine.excludeEtcd34()
       }
-      setClusterVersion(areAllKnown ? known.reduce(own, min) : Self.undecidedVersion, over: current)
+      raiseClusterVersion(areAllKnown ? knownVersions.reduce(ownVersion, min) : Self.undecidedVersion, from: current)
       askForVersions(after: Self.versionInterval, awaitingAllUntil: deadline)
     }
     for member in others {
@@ -68,7 +66,7 @@ extension EtcdNode {
     }
   }
 
-  private func setClusterVersion(_ version: MinorVersion, over current: String) {
+  private func raiseClusterVersion(_ version: MinorVersion, from current: String) {
     if let current = MinorVersion(current), current >= version { return }
     logger.info("setting up initial cluster version", metadata: ["cluster-version": "\(version.text)"])
     var request = MembershipClusterVersionSetRequest()
@@ -84,6 +82,7 @@ extension StateMachine {
     let (membership, excludesEtcd34) = versionFacts
     if excludesEtcd34 { return false }
     let version = if case .clusterVersion(let request)? = command { request.ver } else { membership.clusterVersion }
+    // Without a cluster version, any other member could be running 3.4.
     guard let version = MinorVersion(version) else { return membership.members.map(\.id) != [memberID] }
     return version < .etcd35
   }

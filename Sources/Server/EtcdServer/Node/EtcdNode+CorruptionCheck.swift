@@ -55,7 +55,7 @@ extension EtcdNode {
       let comparable = others.filter { $0.response.compactRevision == own.compactedRevision }
       if comparable.contains(where: { $0.response.hash != own.hash }) {
         raiseCorruption(own: own.hash, comparable, at: own.revision)
-      } else if comparable.count == stateMachine.membership.members.count - 1 {
+      } else if comparable.count == stateMachine.membership.members.count - 1 {  // All other members agree.
         duties.withLock { $0.checkedCompaction = own.revision }
       } else {
         checkNewest(of: hashes.dropLast())
@@ -69,7 +69,7 @@ extension EtcdNode {
       askForHashes(at: own.header.revision) { [weak self] others in
         // A follower may have applied entries before the leader. Catch up first, so that the follower isn't mistaken
         // for being ahead.
-        self?.whenCurrent(or: { (_: Result<HashKVResponse, EtcdError>) in }) { [weak self] in
+        self?.whenCurrent(or: { (_: Result<Void, EtcdError>) in }) { [weak self] in
           self?.compare(own, with: others)
         }
       }
@@ -80,27 +80,28 @@ extension EtcdNode {
     guard raftStatus.role == .leader else { return }
     let (revision, compacted) = stateMachine.revisions
     let comparable = others.filter { $0.response.compactRevision == own.compactRevision }
-    // No member can be ahead of the leader.
+    // A member that is ahead of the leader is also a sign of corruption.
     let ahead = others.filter { $0.response.header.revision > revision || $0.response.compactRevision > compacted }
     if !ahead.isEmpty || comparable.contains(where: { $0.response.hash != own.hash }) {
       raiseCorruption(own: own.hash, comparable, ahead: ahead, at: own.header.revision)
     }
   }
 
-  /// Raises the alarm for each member whose hash differs from the majority's, which may include the leader. Without a
-  /// majority, the alarm has member ID 0, so that no operator replaces the wrong member.
+  /// Raises the alarm for each member whose hash differs from the majority's, possibly the leader. If no member
+  /// is outvoted, the alarm has member ID 0, so that no operator replaces the wrong member.
   private func raiseCorruption(own: UInt32, _ comparable: Hashes, ahead: Hashes = [], at revision: Int64) {
     for (member, _) in comparable.filter({ $0.response.hash != own }) + ahead {
       logger.error(
         "found hash mismatch; raising alarm",
         metadata: ["revision": "\(revision)", "remote-peer-id": "\(StoredMember.key(of: member))"])
     }
-    let all = [(member: memberID, hash: own)] + comparable.map { (member: $0.member, hash: $0.response.hash) }
+    let votes = [(member: memberID, hash: own)] + comparable.map { (member: $0.member, hash: $0.response.hash) }
     let memberCount = stateMachine.knownMembers.count
-    let majority = all.first { candidate in all.count { $0.hash == candidate.hash } > memberCount / 2 }
-    var outvoted: [UInt64] = []
-    if let majority { outvoted = all.filter { $0.hash != majority.hash }.map(\.member) }
-    for member in outvoted.isEmpty ? [0] : outvoted {
+    let majority = votes.first { candidate in votes.count { $0.hash == candidate.hash } > memberCount / 2 }
+    var culprits: [UInt64] = []
+    if let majority { culprits = votes.filter { $0.hash != majority.hash }.map(\.member) }
+    if culprits.isEmpty { culprits = [0] }
+    for member in culprits {
       propose(.alarm(.with { ($0.action, $0.alarm, $0.memberID) = (.activate, .corrupt, member) }), by: .root) { _ in }
     }
   }

@@ -35,7 +35,7 @@ extension EtcdNode {
   /// Reacts to a notice of the replicator.
   func follow(_ notice: Replicator.Notice) {
     switch notice {
-    case .status(let before, let now): updateLeadership(from: before, to: now)
+    case .status(let previous, let current): updateLeadership(from: previous, to: current)
     case .leaseExpiry(let time): scheduleExpiry(at: time)
     case .installedSnapshot: catchUpAgain()
     case .removed: stopAfterRemoval()
@@ -45,16 +45,16 @@ extension EtcdNode {
   }
 
   /// Takes over the duties of a leader, or gives them up.
-  private func updateLeadership(from before: RaftStatus, to now: RaftStatus) {
-    let isPrimary = now.role == .leader
-    if before.commitsAlone != now.commitsAlone { stateMachine.commitsAlone = now.commitsAlone }
-    if before.term != now.term || before.leader != now.leader || before.role != now.role {
-      term.store(now.term, ordering: .relaxed)
-      logLeaderChange(before, now)
+  private func updateLeadership(from previous: RaftStatus, to current: RaftStatus) {
+    let isPrimary = current.role == .leader
+    if previous.commitsAlone != current.commitsAlone { stateMachine.commitsAlone = current.commitsAlone }
+    if previous.term != current.term || previous.leader != current.leader || previous.role != current.role {
+      term.store(current.term, ordering: .relaxed)
+      logLeaderChange(previous, current)
       if let expiry = stateMachine.setPrimary(isPrimary) { scheduleExpiry(at: expiry) }
     }
-    if now.leader != 0 { catchUp() }
-    if isPrimary && before.role != .leader { decideClusterVersion() }
+    if current.leader != 0 { catchUp() }  // Does nothing once the member is ready.
+    if isPrimary && previous.role != .leader { decideClusterVersion() }
   }
 
   /// Performs a duty at intervals, whenever this member leads.
@@ -66,25 +66,22 @@ extension EtcdNode {
     }
   }
 
-  private func logLeaderChange(_ before: RaftStatus, _ now: RaftStatus) {
-    if now.leader == before.leader { return }
-    let (id, leader) = (StoredMember.key(of: memberID), StoredMember.key(of: now.leader))
-    if now.leader == 0 {
-      logger.info("\(id) lost leader \(StoredMember.key(of: before.leader)) at term \(now.term)")
+  private func logLeaderChange(_ previous: RaftStatus, _ current: RaftStatus) {
+    if current.leader == previous.leader { return }
+    let (id, leader) = (StoredMember.key(of: memberID), StoredMember.key(of: current.leader))
+    if current.leader == 0 {
+      logger.info("\(id) lost leader \(StoredMember.key(of: previous.leader)) at term \(current.term)")
     } else {
       metrics.leaderChanges.add()
-      logger.info("\(id) elected leader \(leader) at term \(now.term)")
+      logger.info("\(id) elected leader \(leader) at term \(current.term)")
     }
   }
 
-  // MARK: Removal from the cluster
+  // MARK: Stopping and transferring leadership
 
   /// Stops this member, because its cluster has removed it.
   func stopAfterRemoval() {
-    let wasAlreadyLeaving = duties.withLock { duties in
-      defer { duties.isLeaving = true }
-      return duties.isLeaving
-    }
+    let wasAlreadyLeaving = duties.withLock { exchange(&$0.isLeaving, with: true) }
     if wasAlreadyLeaving { return }
     let error = EtcdError.memberRemoved.explained(
       cause: "member \(StoredMember.key(of: memberID)) was removed by `member remove` or --force-new-cluster",

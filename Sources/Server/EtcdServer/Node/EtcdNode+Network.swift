@@ -34,8 +34,8 @@ extension EtcdNode: NetworkNode {
     case .hashKV(let revision):
       var request = HashKVRequest()
       request.revision = revision
-      // Only the compaction hash check wants the hash from before a compaction. The other corruption checks compare
-      // current data, and would skip such an answer.
+      // Use the hashes cached at compactions only if the compaction hash check is enabled. The other corruption checks
+      // would ignore a cached hash, because its compact revision is outdated.
       hashKV(request, by: .root, usesCache: configuration.compactionHashInterval != nil) {
         then($0.map { .hashKV($0) })
       }
@@ -46,6 +46,7 @@ extension EtcdNode: NetworkNode {
   }
 
   /// Asks the leader a question that only it can answer. The caller's permission must have been checked.
+  /// - Parameter answer: converts the leader's answer into the response; returns nil if it has the wrong type.
   func askLeader<Response: ResponseWithHeader>(
     _ question: PeerQuestion, then: @escaping Completion<Response>,
     answer: @escaping @Sendable (PeerAnswer) -> Response?

@@ -46,9 +46,11 @@ extension EtcdNode {
   func catchUp() {
     guard duties.withLock({ $0.readiness.stage == .behind }) else { return }
     let membership = stateMachine.membership
-    guard !membership.clusterVersion.isEmpty || membership.members.map(\.id) == [memberID] else { return }
+    var hasPeers: Bool { membership.members.map(\.id) != [memberID] }
+    if membership.clusterVersion.isEmpty && hasPeers { return }
     duties.withLock { $0.readiness.stage = .catchingUp }
-    whenCurrent(or: { [weak self] (_: Result<HashKVResponse, EtcdError>) in self?.catchUpLater() }) { [weak self] in
+    let retryOnError: Completion<Void> = { [weak self] _ in self?.catchUpLater() }
+    whenCurrent(or: retryOnError) { [weak self] in
       guard let self else { return }
       let member = stateMachine.membership[memberID]
       if configuration.mustPublish(over: member) { publish() } else { becomeReady() }
@@ -84,8 +86,7 @@ extension EtcdNode {
   private func becomeReady() {
     let waiting = duties.withLock { duties in
       duties.readiness.stage = .ready
-      defer { duties.readiness.awaitingReadiness = [] }
-      return duties.readiness.awaitingReadiness
+      return exchange(&duties.readiness.awaitingReadiness, with: [])
     }
     openToClients()
     for call in waiting { call() }
@@ -94,8 +95,7 @@ extension EtcdNode {
   func openToClients() {
     let waiting = duties.withLock { duties in
       duties.readiness.isOpenToClients = true
-      defer { duties.readiness.awaitingOpening = [] }
-      return duties.readiness.awaitingOpening
+      return exchange(&duties.readiness.awaitingOpening, with: [])
     }
     for call in waiting { call() }
   }

@@ -48,11 +48,12 @@ extension EtcdNode: StorageFailureSource {
       remedy: "move the file back. If it is gone and the node doesn't start, see `help recovery`")
     duties.withLock { duties in
       duties.failure = failure
-      duties.isReadOnly = false
+      duties.isReadOnly = false  // This failure replaces any from starting on a full disk.
     }
   }
 
-  /// Ends the node, unless its memory may be the last copy of the data.
+  /// Records a failure and ends the node. A sole voter that has lost its data directory keeps serving reads instead,
+  /// because its memory may be the last copy of the data.
   func fail(with error: EtcdError) {
     duties.withLock { $0.failure = error }
     guard stateMachine.isSoleVoter, let loss = replicator?.storage.findLoss() else { return ended(error) }
@@ -77,7 +78,7 @@ extension EtcdNode {
       "the disk is full; serving only reads",
       metadata: ["cause": "\(failure.cause ?? "")", "remedy": "\(failure.remedy ?? "")"])
     openToClients()
-    if links != nil { endOnceDiskHasSpace() }
+    if links != nil { endOnceDiskHasSpace() }  // A standalone embedded node has no supervisor to restart it.
   }
 
   /// Stops the server once the disk has space, so that its supervisor restarts it with a writable WAL.

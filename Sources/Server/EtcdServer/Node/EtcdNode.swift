@@ -25,7 +25,7 @@ public final class EtcdNode: Sendable {
   let replicator: Replicator?
   let runtime: any NodeRuntime
   let disk: any Disk
-  private let connection = Mutex<(any PeerLinks)?>(nil)
+  private let lockedLinks = Mutex<(any PeerLinks)?>(nil)
   let duties = Mutex(Duties())
   public let clusterID: UInt64
   public let memberID: UInt64
@@ -36,7 +36,7 @@ public final class EtcdNode: Sendable {
   private let queuedWrites = Atomic(0)
   /// A copy of the Raft term, so that response headers can be filled without taking the replicator's lock.
   let term: Atomic<UInt64>
-  let ended: @Sendable (EtcdError) -> Void
+  let ended: @Sendable (EtcdError) -> Void  // Called when the node stops by itself.
   public let metrics: NodeMetrics
   /// The path of the copy made before a torn write was cut off the WAL at startup; nil if the WAL was intact.
   public let brokenLogCopy: String?
@@ -70,8 +70,8 @@ public final class EtcdNode: Sendable {
 
   /// The connections to the other members; nil for a node that never has any.
   var links: (any PeerLinks)? {
-    get { connection.withLock { $0 } }
-    set { connection.withLock { $0 = newValue } }
+    get { lockedLinks.withLock { $0 } }
+    set { lockedLinks.withLock { $0 = newValue } }
   }
 
   /// A positive ID that is unique in the cluster.
@@ -113,11 +113,12 @@ public final class EtcdNode: Sendable {
     }
   }
 
+  /// Checks a command against the quota, and applies it on the calling thread.
   func carryOutInMemory(_ command: LogCommand, by caller: Caller) -> Result<ApplyResult, EtcdError> {
     switch stateMachine.decide(command, by: caller) {
     case .admit: applyInMemory([AppliedEntry(command: command, caller: caller)])[0]
     case .refuse(let error): .failure(error)
-    case .raiseAlarm:
+    case .raiseAlarm:  // The command exceeds the quota: apply the NOSPACE alarm instead, and fail the command.
       applyInMemory([AppliedEntry(command: stateMachine.quotaAlarm(), caller: .root)])[0]
         .flatMap { _ in .failure(.noSpace(stateMachine.quota)) }
     }

@@ -24,19 +24,19 @@ extension Replicator.Worker {
         case .write(let entries, let hardState, let needsSync): try write(entries, hardState, needsSync: needsSync)
         case .apply(let committed): try apply(committed)
         case .answer(let readers): for reader in readers { reader(nil) }
-        case .refuse(let proposals, let why):
+        case .refuse(let proposals, let refusal):
           metrics.failedProposals.add(proposals.count)
-          let error = why.error(stateMachine, links)
+          let error = refusal.error(stateMachine, links)
           for proposal in proposals { proposal.completion(.failure(error)) }
-        case .refuseReads(let readers, let why):
-          let error = why.error(stateMachine, links)
+        case .refuseReads(let readers, let refusal):
+          let error = refusal.error(stateMachine, links)
           for reader in readers { reader(error) }
         }
       } catch {
         halt(error)
       }
     }
-    received = []
+    receivedSnapshots = []
     if failure == nil, let index = replica.raft.lostIndex {
       halt(.logLost(last: replica.raft.lastIndex, acknowledged: index))
     }
@@ -44,7 +44,7 @@ extension Replicator.Worker {
 
   private func isTooLongForLoop(_ effect: Replica<Proposal, Replicator.Reader>.Effect) -> Bool {
     guard stateMachine.runtime.commitMustYield, case .apply(let committed) = effect else { return false }
-    // An entry without a proposal isn't decoded yet, and could be anything.
+    // Assume that an entry without a local proposal is long, because it isn't decoded yet.
     return committed.contains { $0.request == nil }
       || stateMachine.takesLong(committed.lazy.map { $0.request?.command })
   }
@@ -68,7 +68,7 @@ extension Replicator.Worker {
     if failure != nil { return false }
     failure = .stopped
     postponed = nil
-    if let unwritten { try? storage.append([], hardState: unwritten) }
+    if let unwrittenHardState { try? storage.append([], hardState: unwrittenHardState) }
     let (proposals, readers) = replica.abandon()
     for proposal in proposals { proposal.completion(.failure(.stopped)) }
     for reader in readers { reader(.stopped) }
@@ -80,14 +80,14 @@ extension Replicator.Worker {
   /// Converts v2 requests, which etcd up to 3.5 writes for compatibility with 3.4. They can remain in the log after an
   /// upgrade, and etcd 3.7 exits when it receives one.
   private func convertingV2Entries(_ messages: [RaftMessage]) -> [RaftMessage] {
-    let areReadable = messages.allSatisfy { message in
+    let areAllV3 = messages.allSatisfy { message in
       message.entries.allSatisfy { V2Request.convert($0, for: message.to) == nil }
     }
-    if areReadable || stateMachine.mayHaveEtcd34() { return messages }
+    if areAllV3 || stateMachine.mayHaveEtcd34() { return messages }
     return messages.map { message in
-      var readable = message
-      readable.entries = message.entries.map { V2Request.convert($0, for: message.to) ?? $0 }
-      return readable
+      var converted = message
+      converted.entries = message.entries.map { V2Request.convert($0, for: message.to) ?? $0 }
+      return converted
     }
   }
 
@@ -97,7 +97,7 @@ extension Replicator.Worker {
     links.send(messages.filter { $0.type != .msgSnap })
     for var message in messages where message.type == .msgSnap {
       let checkpoint = stateMachine.checkpointToSend
-      // The state may have advanced since Raft asked for the snapshot.
+      // Update the metadata, because the state may have advanced since Raft asked for the snapshot.
       message.snapshot.metadata.index = checkpoint.position.index
       message.snapshot.metadata.term = checkpoint.position.term
       message.snapshot.metadata.confState = replica.raft.confState
@@ -115,12 +115,12 @@ extension Replicator.Worker {
   private mutating func write(
     _ entries: [RaftEntry], _ hardState: RaftHardState?, needsSync: Bool
   ) throws(EtcdError) {
-    if let hardState { unwritten = hardState }
-    guard needsSync else { return }
+    if let hardState { unwrittenHardState = hardState }
+    guard needsSync else { return }  // Only the commit index has changed, which can wait for the next write.
     let begun = stateMachine.now
     let bytesBefore = storage.logByteCount
-    try storage.append(entries, hardState: unwritten)
-    unwritten = nil
+    try storage.append(entries, hardState: unwrittenHardState)
+    unwrittenHardState = nil
     isIdle = false
     let took = stateMachine.now - begun
     metrics.logSync.observe(took)
@@ -156,7 +156,7 @@ extension Replicator.Worker {
     if stateMachine.configuration.isEmbedded { return }
     let loss = storage.findLoss()
     if let loss, !stateMachine.isSoleVoter {
-      // A member that is restored alone applies the log a second time, and its data then differs from the others'.
+      // Warn against backups: a member that is restored alone would apply the log twice, and diverge from the others.
       throw EtcdError(
         loss.code, loss.message, cause: loss.cause,
         remedy: """
@@ -171,16 +171,16 @@ extension Replicator.Worker {
 
   /// Writes a commit index that would otherwise wait for the next write.
   private mutating func writeCommitIndex() throws(EtcdError) {
-    guard let unwritten else { return }
-    try storage.append([], hardState: unwritten)
-    self.unwritten = nil
+    guard let unwrittenHardState else { return }
+    try storage.append([], hardState: unwrittenHardState)
+    self.unwrittenHardState = nil
   }
 
   // MARK: Applying
 
   private mutating func install(_ snapshot: RaftSnapshot) throws(EtcdError) {
     let metadata = snapshot.metadata
-    guard let message = received.last(where: { $0.message.snapshot.metadata.index == metadata.index }) else {
+    guard let message = receivedSnapshots.last(where: { $0.message.snapshot.metadata.index == metadata.index }) else {
       preconditionFailure("Raft installs a snapshot that wasn't received")
     }
     if message.hasV2Keys, !stateMachine.configuration.dropsV2Keys { throw .v2Keys(in: "the cluster") }
@@ -219,18 +219,19 @@ extension Replicator.Worker {
     // Persist the commit index before a membership change. Otherwise, after a restart, the change would have to be
     // committed again by the old members, and a removed member no longer votes.
     if entries.contains(where: \.isMembershipChange) { try writeCommitIndex() }
-    var rest = entries[...]
-    while !rest.isEmpty {
-      // Raft has to apply a membership change before the next entry is applied. And a new lease could expire during
-      // a long write that follows, before its client has the ID to renew it.
-      let end = rest.firstIndex { $0.isMembershipChange || $0.isLeaseGrant } ?? rest.endIndex - 1
-      let run = rest[...end]
-      rest = rest.dropFirst(run.count)
-      let (results, leaseExpiry) = stateMachine.apply(run)
+    var remaining = entries[...]
+    while !remaining.isEmpty {
+      // End each batch at a membership change, which Raft must see before the next entry is applied, or at a lease
+      // grant, whose client must get its response before a long write lets the lease expire.
+      let end = remaining.firstIndex { $0.isMembershipChange || $0.isLeaseGrant } ?? remaining.endIndex - 1
+      let batch = remaining[...end]
+      remaining = remaining.dropFirst(batch.count)
+      let (results, leaseExpiry) = stateMachine.apply(batch)
       if let leaseExpiry { notify(.leaseExpiry(at: leaseExpiry)) }
-      if let last = run.last, last.isMembershipChange { applyMembershipChange(last, results.last!) }
-      for (index, result) in zip(run.indices, results) {
-        let proposal = committed[index].request ?? run[index].requestID.flatMap { replica.takeForwarded($0) }
+      if let last = batch.last, last.isMembershipChange { applyMembershipChange(last, results.last!) }
+      for (index, result) in zip(batch.indices, results) {
+        // A proposal that was forwarded to the leader is found by its request ID.
+        let proposal = committed[index].request ?? batch[index].requestID.flatMap { replica.takeForwarded($0) }
         proposal?.completion(result)
       }
     }

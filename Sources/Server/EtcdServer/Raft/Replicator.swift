@@ -52,14 +52,14 @@ final class Replicator: Sendable {
     var events: [Event] = []
     /// Several ticks count as one when the thread is late.
     var isTick = false
-    /// True at first, so that nothing is handled before ``Replicator/start(with:)``.
+    /// Whether a thread is handling the inbox. True at first, so that none does before ``Replicator/start(with:)``.
     var isDraining = true
     var isClosed = false
 
     var isEmpty: Bool { proposals.isEmpty && readers.isEmpty && events.isEmpty && !isTick }
 
     /// Whether the batch might be handled without disk I/O. Proposals always need the disk, and a tick may.
-    var mayNeedNoDisk: Bool { proposals.isEmpty && !isTick }
+    var mayAvoidDisk: Bool { proposals.isEmpty && !isTick }
 
     mutating func takeBatch() -> Inbox {
       defer { self = Inbox(isDraining: true, isClosed: isClosed) }
@@ -73,7 +73,7 @@ final class Replicator: Sendable {
     }
 
     /// Refuses the proposals for terms in which this member no longer leads.
-    mutating func refuseProposals(outside raft: Raft) {
+    mutating func refuseProposals(staleIn raft: Raft) {
       // A transfer counts as not leading, because the proposals would be forwarded to the next leader.
       let leadingTerm = raft.role == .leader && raft.transferee == 0 ? raft.term : nil
       for index in proposals.indices.reversed() {
@@ -96,11 +96,11 @@ final class Replicator: Sendable {
     var links: (any PeerLinks)?
     var notify: @Sendable (Notice) -> Void = { _ in }
     /// Received snapshots, until one of them is installed.
-    var received: [SnapshotMessage] = []
+    var receivedSnapshots: [SnapshotMessage] = []
     /// The effect at which an event loop has stopped, for the replication thread to continue with.
     var postponed: Replica<Proposal, Reader>.Effect?
     /// A commit index that can wait for the next write.
-    var unwritten: RaftHardState?
+    var unwrittenHardState: RaftHardState?
     /// True if nothing was written since the last tick.
     var isIdle = false
     var directoryLoss: EtcdError?
@@ -161,6 +161,7 @@ final class Replicator: Sendable {
       return (worker.failure, exchange(&worker.unconfirmed, with: []))
     }
     guard let failure else { return nil }
+    // Only a sole member with a full disk and no pending membership change can go on to serve reads.
     guard storage.isFull, stateMachine.membership.members.map(\.id) == [stateMachine.memberID],
       unconfirmed.allSatisfy({ $0.type == .entryNormal }),
       let entries = try? unconfirmed.map({ try AppliedEntry($0, hashingPasswordsWith: stateMachine.credentials.hash) })
@@ -225,21 +226,21 @@ final class Replicator: Sendable {
   /// Changes the inbox, and has the replication thread handle it.
   @discardableResult
   private func updateInbox<Result: Sendable>(_ body: (inout Inbox) -> Result) -> Result {
-    let (result, mustDrain, mayNeedNoDisk) = inbox.withLock { inbox in
+    let (result, mustDrain, mayAvoidDisk) = inbox.withLock { inbox in
       let result = body(&inbox)
       let mustDrain = !inbox.isDraining && !inbox.isEmpty
       if mustDrain { inbox.isDraining = true }
-      return (result, mustDrain, inbox.mayNeedNoDisk)
+      return (result, mustDrain, inbox.mayAvoidDisk)
     }
     guard mustDrain else { return result }
-    if mayNeedNoDisk, runtime.runOnCallersLoop({ self.beginWithoutDisk() }) { return result }
+    if mayAvoidDisk, runtime.runOnCallersLoop({ self.handleOnEventLoop() }) { return result }
     runtime.run(on: .commit) { self.drain() }
     return result
   }
 
   /// Handles one batch as far as it needs no disk, and leaves the rest to the replication thread.
-  private func beginWithoutDisk() {
-    if let batch = inbox.withLock({ $0.mayNeedNoDisk ? $0.takeBatch() : nil }) {
+  private func handleOnEventLoop() {
+    if let batch = inbox.withLock({ $0.mayAvoidDisk ? $0.takeBatch() : nil }) {
       let isDone = work(mayWait: false) { worker in handle(batch, &worker) }
       guard isDone else { return resume() }
     }
@@ -249,7 +250,8 @@ final class Replicator: Sendable {
   /// Has the replication thread continue with the postponed effect, and then with the inbox.
   private func resume() {
     runtime.run(on: .commit) { [self] in
-      if work({ _ in }) { drain() } else { resume() }
+      let isDone = work { _ in }
+      if isDone { drain() } else { resume() }
     }
   }
 
@@ -258,7 +260,7 @@ final class Replicator: Sendable {
       let isDone = work { worker in handle(batch, &worker) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
       guard isDone else { return resume() }
-      // Under load there is always another batch. `isDraining` stays set, so that no other thread begins one.
+      // Yield a borrowed thread between batches. `isDraining` stays set, so that no other thread begins one.
       if runtime.commitMustYield, inbox.withLock({ !$0.isEmpty }) {
         return runtime.run(on: .commit) { self.drain() }
       }
@@ -274,7 +276,7 @@ final class Replicator: Sendable {
     }
     for event in batch.events { worker.handle(event) }
     if !batch.proposals.isEmpty {
-      batch.refuseProposals(outside: worker.replica.raft)
+      batch.refuseProposals(staleIn: worker.replica.raft)
       let (entries, proposals) = admit(batch.entries, for: batch.proposals)
       if !proposals.isEmpty { worker.replica.propose(entries, for: proposals) }
     }
@@ -319,12 +321,9 @@ final class Replicator: Sendable {
       // The status must not show a term or an entry that isn't durable yet.
       if worker.postponed != nil { return nil }
       var now = RaftStatus(worker.replica.raft)
-      // After a failure, Raft gets no more messages, and would report itself as the leader forever.
+      // Report a follower after a failure, because Raft gets no more messages and would claim to lead forever.
       if worker.failure != nil { (now.role, now.leader, now.progress) = (.follower, 0, []) }
-      let before = published.withLock { published in
-        defer { published = (now, runtime.now) }
-        return published.raftStatus
-      }
+      let before = published.withLock { exchange(&$0, with: (raftStatus: now, time: runtime.now)).raftStatus }
       return (.status(before: before, now: now), worker.notify)
     }
     guard let (status, notify) = change else { return false }
@@ -336,10 +335,7 @@ final class Replicator: Sendable {
 
   /// Drops everything that waits, unanswered. Call it after killing the runtime, which would have answered.
   func abandon() {
-    let waiting = inbox.withLock { inbox in
-      defer { inbox = Inbox(isDraining: true, isClosed: true) }
-      return inbox
-    }
+    let waiting = inbox.withLock { exchange(&$0, with: Inbox(isDraining: true, isClosed: true)) }
     let pending = worker.withLock { worker in
       (worker.links, worker.postponed) = (nil, nil)
       return worker.replica.abandon()
@@ -368,7 +364,7 @@ extension Replicator.Worker {
     switch event {
     case .message(let message): replica.receive(message)
     case .snapshot(let snapshot):
-      received.append(snapshot)
+      receivedSnapshots.append(snapshot)
       replica.receive(snapshot.message)
     case .unreachable(let member): replica.reportUnreachable(member)
     case .lost(let member): replica.reportLost(member)

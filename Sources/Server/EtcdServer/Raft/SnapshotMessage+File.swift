@@ -16,22 +16,24 @@ extension SnapshotMessage {
   public init(_ head: RaftMessage, _ file: any DiskFile) throws(EtcdError) {
     var message = head
     message.snapshot.data.removeAll()
-    let stored = try Checkpoint(file)
-    var checkpoint = stored
+    let fileContents = try Checkpoint(file)
+    var checkpoint = fileContents
     // Take the position from the message, because etcd's file only records the last entry that changed it.
     let metadata = head.snapshot.metadata
     checkpoint.position = LogPosition(index: metadata.index, term: metadata.term)
-    // The members in the file may be outdated; see ``ClusterLog``.
-    let store = V2Store(of: head.snapshot)
+    // Prefer the members in the message, because those in the file may be outdated; see ``ClusterLog``.
+    let v2Store = V2Store(of: head.snapshot)
+    let membership = v2Store?.membership ?? fileContents.state.membership
     do throws(MembershipConflict) {
-      checkpoint.state.membership = try (store?.membership ?? checkpoint.state.membership).following(metadata.confState)
+      checkpoint.state.membership = try membership.following(metadata.confState)
     } catch {
       throw EtcdError(.dataLoss, "cannot use the snapshot", cause: "it \(error.what)")
     }
     self.init(message: message, checkpoint: checkpoint)
-    hasV2Keys = store?.hasClientContent ?? false
+    hasV2Keys = v2Store?.hasClientContent ?? false
+    // The file can be kept as it is if nothing was corrected above, and it has the checksums that etch writes.
     isFileExact =
-      stored.position == checkpoint.position && stored.state.membership == checkpoint.state.membership
+      fileContents.position == checkpoint.position && fileContents.state.membership == checkpoint.state.membership
       && (try? BoltReader(file).hasChecksums) == true
   }
 }

@@ -189,7 +189,7 @@ public final class NodeMetrics: Sendable {
 
     let writes = ["Put", "DeleteRange", "Txn", "Compaction", "LeaseGrant", "LeaseRevoke"]
     frequentApplyTimes = Dictionary(
-      uniqueKeysWithValues: writes.map { [applyTimes] in ($0, applyTimes[$0, "true", Self.version]) })
+      uniqueKeysWithValues: writes.map { [applyTimes] in ($0, applyTimes[$0, "true", Self.apiVersion]) })
     frequentRequestTimes = Dictionary(
       uniqueKeysWithValues: (writes + ["Range", "ReadonlyTxn"]).map { [requestTimes] in ($0, requestTimes[$0, "true"]) }
     )
@@ -206,11 +206,13 @@ public final class NodeMetrics: Sendable {
   /// - Parameter removedKeys: the number of keys that are gone. Revoking a lease deletes all of its keys.
   func count(_ command: LogCommand, _ result: Result<ApplyResult, EtcdError>, took time: Duration, removedKeys: Int) {
     let operation = command.operation
-    guard case .success(let reply) = result else { return applyTimes[operation, "false", Self.version].observe(time) }
-    (frequentApplyTimes[operation] ?? applyTimes[operation, "true", Self.version]).observe(time)
+    guard case .success(let reply) = result else {
+      return applyTimes[operation, "false", Self.apiVersion].observe(time)
+    }
+    (frequentApplyTimes[operation] ?? applyTimes[operation, "true", Self.apiVersion]).observe(time)
     switch (command, reply) {
-    case (.put(let request), _): countTransaction(of: count(request))
-    case (.deleteRange(let request), _): countTransaction(of: count(request))
+    case (.put(let request), _): countIfTransaction(operationCount: countOperations(request))
+    case (.deleteRange(let request), _): countIfTransaction(operationCount: countOperations(request))
     case (.txn(let request), .txn(let response)): count(request, response)
     case (.leaseGrant, .leaseGrant(let response)):
       leasesGranted.add()
@@ -235,16 +237,16 @@ public final class NodeMetrics: Sendable {
 
   /// Counts the operations of the branch that a transaction took.
   func count(_ request: TxnRequest, _ response: TxnResponse) {
-    countTransaction(of: countOperations(request, response))
+    countIfTransaction(operationCount: countOperations(request, response))
   }
 
   /// As in etcd, counts only transactions with more than one operation on the store.
-  private func countTransaction(of operationCount: Int) {
+  private func countIfTransaction(operationCount: Int) {
     if operationCount > 1 { transactions.add() }
   }
 
-  /// - Returns: the number of operations on the store. Reading the previous value counts as an operation.
-  private func count(_ request: PutRequest) -> Int {
+  /// Adds a request's store operations to the counters, and returns their number. Reading the previous value is one.
+  private func countOperations(_ request: PutRequest) -> Int {
     puts.add()
     putBytes.add(request.key.count + request.value.count)
     guard request.prevKv || request.ignoreValue || request.ignoreLease else { return 1 }
@@ -252,7 +254,7 @@ public final class NodeMetrics: Sendable {
     return 2
   }
 
-  private func count(_ request: DeleteRangeRequest) -> Int {
+  private func countOperations(_ request: DeleteRangeRequest) -> Int {
     deletes.add()
     guard request.prevKv else { return 1 }
     countRange()
@@ -264,8 +266,8 @@ public final class NodeMetrics: Sendable {
     return zip(operations, response.responses).reduce(0) { total, pair in
       let (operation, result) = pair
       switch (operation.request, result.response) {
-      case (.requestPut(let put), _): return total + count(put)
-      case (.requestDeleteRange(let delete), _): return total + count(delete)
+      case (.requestPut(let put), _): return total + countOperations(put)
+      case (.requestDeleteRange(let delete), _): return total + countOperations(delete)
       case (.requestTxn(let nested), .responseTxn(let answer)): return total + countOperations(nested, answer)
       case (.requestRange, _):
         countRange()
@@ -275,7 +277,7 @@ public final class NodeMetrics: Sendable {
     }
   }
 
-  private static let version = "v3"
+  private static let apiVersion = "v3"
 }
 
 extension LogCommand {

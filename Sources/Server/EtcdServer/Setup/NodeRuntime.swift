@@ -67,7 +67,7 @@ public final class SystemRuntime: NodeRuntime {
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
     let queue = queues[lane.rawValue]
     guard lane == .commit else { return queue.async(execute: work) }
-    // Entries from etcd may be nested too deeply for a small stack.
+    // Commit on a large stack, because log entries from etcd may contain deeply nested transactions.
     queue.async { ThreadStack.withLargeStack(work) }
   }
 }
@@ -75,7 +75,7 @@ public final class SystemRuntime: NodeRuntime {
 extension DispatchTimeInterval {
   /// Converts a duration. A negative one becomes 0, and one that is too long for a timer its maximum.
   init(_ duration: Duration) {
-    let longest = Duration.nanoseconds(Int.max / 4)
+    let longest = Duration.nanoseconds(Int.max / 4)  // Leaves room to add the current time without overflow.
     let (seconds, attoseconds) = max(min(duration, longest), .zero).components
     self = .nanoseconds(Int(seconds) * 1_000_000_000 + Int(attoseconds / 1_000_000_000))
   }

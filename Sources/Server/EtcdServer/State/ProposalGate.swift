@@ -30,7 +30,7 @@ struct ProposalGate {
   mutating func decide(_ command: LogCommand, by caller: Caller) -> Decision {
     // An alarm command may disarm NOSPACE, so don't refuse the rest of the batch because of the old alarm.
     if case .alarm = command { hasNoSpaceAlarm = false }
-    let cost = command.cost
+    let cost = command.cost  // The estimated growth in bytes; 0 for a command that adds no data.
     if cost > 0, hasNoSpaceAlarm { return .refuse(quota.limit == nil ? EtcdError.noSpace : .noSpace(quota)) }
     do throws(EtcdError) { try permissions?.checkPermission(for: command, of: caller) } catch { return .refuse(error) }
     guard let limit = quota.limit, cost > 0 else { return .admit }

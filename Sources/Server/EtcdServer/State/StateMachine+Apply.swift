@@ -26,9 +26,10 @@ extension StateMachine.Core {
     return count
   }
 
+  /// Applies entries in order, advances the log position, and appends each entry's result to `results`.
   /// - Parameters:
   ///   - prepared: the precomputed result, if `entries` is a single long write.
-  ///   - awoken: receives the wakers to call once the lock is released.
+  ///   - awoken: collects the work to do once the lock is released: waking waiters, hashing and logging.
   mutating func apply(
     _ entries: ArraySlice<AppliedEntry>, prepared: LongWrite?, in machine: StateMachine,
     results: inout [Result<ApplyResult, EtcdError>], awoken: inout [Waker]
@@ -41,17 +42,17 @@ extension StateMachine.Core {
         // A snapshot from etcd may already contain entries after its stated position, so skip repeated entries.
         guard next.index > position.index else { return outcome(ofRepeated: entry) }
         position = next
-      } else {
+      } else {  // An in-memory node has no log, so its entries have no position.
         if isClosed || areWritesSuspended { return .failure(.stopped) }
         position.index += 1
       }
       guard let command = entry.command else { return .success(.none) }
       let keyCount = state.store.keyCount
-      let uncompacted: Store? = if case .compaction = command { state.store } else { nil }
+      let storeBeforeCompaction: Store? = if case .compaction = command { state.store } else { nil }
       let result = apply(command, by: entry.caller, prepared: prepared, now: begun, awoken: &awoken)
-      if let uncompacted, case .success = result {
+      if let storeBeforeCompaction, case .success = result {
         let revision = state.store.compactedRevision
-        awoken.append(Waker { machine.keepHash(of: uncompacted, compactedAt: revision) })
+        awoken.append(Waker { machine.keepHash(of: storeBeforeCompaction, compactedAt: revision) })
       }
       let end = machine.now
       if end - begun > machine.configuration.warningApplyDuration {
@@ -64,7 +65,7 @@ extension StateMachine.Core {
     for entry in entries { results.append(result(of: entry)) }
   }
 
-  /// - Returns: the wakers of all watches, which continue with the history of the new state.
+  /// Replaces the state with a snapshot. Returns the wakers of all watches, which catch up from the new history.
   mutating func install(_ checkpoint: Checkpoint, _ configuration: NodeConfiguration, now: Duration) -> [Waker] {
     watches.markAllUnsynced(at: state.store.revision)
     state = checkpoint.state
@@ -103,7 +104,8 @@ extension StateMachine.Core {
     return outcome.reply
   }
 
-  /// The result of an entry that the state already contains. Raft may still have to apply its membership change.
+  /// The result of an entry that the state already contains. A membership change counts as successful if the state
+  /// shows its effect, so that Raft applies it too.
   private func outcome(ofRepeated entry: AppliedEntry) -> Result<ApplyResult, EtcdError> {
     guard case .membership(let change)? = entry.command else { return .success(.none) }
     let isMember = state.membership[change.nodeID] != nil

@@ -13,9 +13,9 @@ extension StateMachine {
 }
 
 extension StateMachine.Core {
+  /// Handles the timer that was set for `due`. Returns the leases to revoke, and the time for the next timer.
   mutating func takeExpiredLeases(due: Duration, now: Duration) -> (expired: [Int64], next: Duration?) {
-    // This timer is stale: it was superseded by one with an earlier deadline.
-    if scheduledExpiry != due { return ([], nil) }
+    if scheduledExpiry != due { return ([], nil) }  // A timer with an earlier deadline has replaced this one.
     scheduledExpiry = nil
     if isClosed || !isPrimary { return ([], nil) }
     // etcd's limit. It leaves room for other requests when many leases expire together.
@@ -23,6 +23,7 @@ extension StateMachine.Core {
     return (overdue.filter { holdCounts[$0] == nil }, expiryToSchedule())
   }
 
+  /// Keeps a lease from expiring while its renewal waits. Returns false if it has already expired.
   mutating func hold(_ id: Int64, now: Duration) -> Bool {
     if let remaining = remainingTime(of: id, now: now), remaining <= .zero { return false }
     holdCounts[id, default: 0] += 1
@@ -46,6 +47,7 @@ extension StateMachine.Core {
     return state.leases[id].map { .seconds($0.timeToLive) }
   }
 
+  /// Returns a checkpoint of each partly elapsed lease whose TTL exceeds `interval`, and postpones its renewals.
   mutating func beginLeaseCheckpoints(every interval: Duration, now: Duration) -> [LeaseCheckpoint] {
     guard isPrimary, awaitingCheckpoint.isEmpty else { return [] }
     return state.leases.ids.compactMap { id in
@@ -77,7 +79,7 @@ extension StateMachine.Core {
     if !isPrimary { return .notPrimary }
     guard let grant = state.leases[id], let remaining = remainingTime(of: id, now: now) else { return .gone }
     if remaining <= .zero {
-      // While this alarm is raised, leases can't be revoked.
+      // Fail instead of waiting, because no lease can be revoked while this alarm is raised.
       if state.alarms.contains(.corrupt) { throw .corrupt }
       // Wait for the revocation, so that the lease's keys are gone when the client learns that it has expired.
       awaitingRevocation[id, default: []].append(retry)
@@ -105,7 +107,7 @@ extension StateMachine.Core {
     response.ttl = -1
     if let grant = state.leases[request.id] {
       response.grantedTtl = grant.timeToLive
-      // A sole member whose disk has failed doesn't lead. It revokes no lease, and its next start renews them all.
+      // The only non-leader to get here is a sole member with a failed disk. Report the TTL that a restart will give.
       let remaining = isPrimary ? remainingTime(of: request.id, now: now) : .seconds(grant.renewal)
       response.ttl = remaining?.components.seconds ?? grant.timeToLive
     }

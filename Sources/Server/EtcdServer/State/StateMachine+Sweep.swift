@@ -20,7 +20,7 @@ extension StateMachine {
       metrics.compactedRecords.add(removed.count)
       // Freed here, outside the lock.
       _ = consume removed
-      guard let waiters else { continue }
+      guard let waiters else { continue }  // Only the last step returns the waiters.
       metrics.countCompaction(took: now - begun)
       if let revision = sweptRevision {
         logger.info(

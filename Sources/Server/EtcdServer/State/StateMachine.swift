@@ -20,11 +20,11 @@ final class StateMachine: Sendable {
   let logger: Logger
   private let core: Mutex<Core>
   /// Serialises changes of ``Core/state``, so that a long write's copy can't become outdated. Lock it before `core`.
-  private let writing = Mutex(())
+  private let writeLock = Mutex(())
 
   /// - Parameters:
   ///   - position: the last entry that `state` has applied.
-  ///   - isAlone: whether there is no log and never another member, as in memory.
+  ///   - isAlone: true for a standalone in-memory node, which has no log and no other members.
   /// - Throws: the configuration's `--auth-token` is invalid.
   init(
     _ state: ClusterState, at position: LogPosition, memberID: UInt64, isAlone: Bool, configuration: NodeConfiguration,
@@ -93,14 +93,15 @@ extension StateMachine {
     var results: [Result<ApplyResult, EtcdError>] = []
     results.reserveCapacity(entries.count)
     var leaseExpiry: Duration?
-    writing.withLock { _ in
+    writeLock.withLock { _ in
       while results.count < entries.count {
-        let rest = entries.dropFirst(results.count)
-        let shortCount = core.withLock { $0.shortCount(of: rest.lazy.map(\.command)) }
-        let run = rest.prefix(max(shortCount, 1))
-        let longWrite = shortCount == 0 ? applyToCopy(run[run.startIndex]) : nil
+        let remaining = entries.dropFirst(results.count)
+        // Apply either a batch of short writes under the lock, or a single long write to a copy of the state.
+        let shortCount = core.withLock { $0.shortCount(of: remaining.lazy.map(\.command)) }
+        let batch = remaining.prefix(max(shortCount, 1))
+        let longWrite = shortCount == 0 ? applyToCopy(batch[batch.startIndex]) : nil
         core.withLock { core in
-          core.apply(run, prepared: longWrite, in: self, results: &results, awoken: &awoken)
+          core.apply(batch, prepared: longWrite, in: self, results: &results, awoken: &awoken)
           if let next = core.expiryToSchedule() { leaseExpiry = next }
           if core.beginSweep() { awoken.append(Waker { self.sweep() }) }
         }
@@ -133,7 +134,7 @@ extension StateMachine {
   /// Replaces the state with a received one.
   func install(_ checkpoint: Checkpoint) {
     let now = now
-    let (replaced, wakers) = writing.withLock { _ in
+    let (replaced, wakers) = writeLock.withLock { _ in
       core.withLock { ($0.state, $0.install(checkpoint, configuration, now: now)) }
     }
     for wake in wakers { wake() }
@@ -371,7 +372,7 @@ extension StateMachine {
 
   var isSoleVoter: Bool { membership.confState.voters == [memberID] }
 
-  /// The signs that a member may be running etcd 3.4.
+  /// The inputs of ``mayHaveEtcd34(with:)``, read under one lock.
   var versionFacts: (membership: Membership, excludesEtcd34: Bool) {
     core.withLock { ($0.state.membership, $0.excludesEtcd34) }
   }
@@ -384,7 +385,7 @@ extension StateMachine {
   func setPrimary(_ isPrimary: Bool) -> Duration? {
     let now = now
     let (expiry, renewals) = core.withLock { core in
-      // Clients may have been unable to reach the previous leader for a while.
+      // A new leader renews all leases, because clients may have been unable to reach the previous leader.
       if isPrimary && !core.isPrimary { core.renewLeases(now: now, extension: configuration.electionTimeout) }
       core.isPrimary = isPrimary
       return (core.expiryToSchedule(), isPrimary ? [] : core.takeAwaitingRevocation())
@@ -466,7 +467,7 @@ extension StateMachine {
   /// Resumes removing compacted revisions, after a restart.
   func resumeSweep() { if core.withLock({ $0.beginSweep() }) { sweep() } }
 
-  func sweepStep() -> SweepStep { writing.withLock { _ in core.withLock { $0.sweepStep() } } }
+  func sweepStep() -> SweepStep { writeLock.withLock { _ in core.withLock { $0.sweepStep() } } }
 
   /// The revision up to which compacted ones have been removed; nil once closed.
   var sweptRevision: Int64? { core.withLock { $0.isClosed ? nil : $0.state.store.sweptRevision } }

@@ -31,7 +31,7 @@ extension Checkpoint {
     } catch let error as BoltError {
       throw EtcdError(message, error)
     } catch let error as Malformed {
-      throw EtcdError(.dataLoss, message, cause: error.what, remedy: BoltError.damageRemedy)
+      throw EtcdError(.dataLoss, message, cause: error.cause, remedy: BoltError.damageRemedy)
     } catch {
       preconditionFailure("reading a checkpoint fails in one of three ways, not by \(error)")
     }
@@ -39,11 +39,11 @@ extension Checkpoint {
 
   /// A pair that neither etch nor etcd could have written.
   private struct Malformed: Error {
-    var what: String
+    var cause: String
 
     init(_ bucket: Bucket, _ key: some Sequence<UInt8>) {
       let hexadecimal = key.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
-      what = "bucket \(bucket.rawValue) contains an invalid record with the hexadecimal key \(hexadecimal)"
+      cause = "bucket \(bucket.rawValue) contains an invalid record with the hexadecimal key \(hexadecimal)"
     }
   }
 
@@ -58,16 +58,16 @@ extension Checkpoint {
       let result = Result { try Self.records(in: parts[index], of: reader) }
       results.withLock { $0[index] = result }
     }
-    let runs = try results.withLock { $0 }.map { try $0.get() }
+    let recordsByPart = try results.withLock { $0 }.map { try $0.get() }
     var records: ContiguousArray<Record> = []
-    records.reserveCapacity(runs.reduce(0) { $0 + $1.count })
-    for run in runs {
-      if let last = records.last, let next = run.first, next.revision <= last.revision {
+    records.reserveCapacity(recordsByPart.reduce(0) { $0 + $1.count })
+    for partRecords in recordsByPart {  // Each part is known to be in order, so check only the boundaries between them.
+      if let last = records.last, let next = partRecords.first, next.revision <= last.revision {
         var key: [UInt8] = []
         next.withEncodedRevision { key += $0 }
         throw Malformed(.key, key)
       }
-      records += run
+      records += partRecords
     }
     return records
   }
@@ -92,12 +92,13 @@ extension Checkpoint {
     var swept: Int64 = -1
     try reader.forEach(in: Bucket.meta.rawValue) { key, value in
       switch String(decoding: key, as: UTF8.self) {
-      case MetaKey.consistentIndex: position.index = try Self.number(value, .meta, key)
-      case MetaKey.term: position.term = try Self.number(value, .meta, key)
+      case MetaKey.consistentIndex: position.index = try Self.decodeUInt64(value, .meta, key)
+      case MetaKey.term: position.term = try Self.decodeUInt64(value, .meta, key)
       case MetaKey.scheduledCompaction, MetaKey.finishedCompaction:
         // An encoded revision is 8 bytes for the main revision, an underscore, and 8 bytes for the sub-revision.
         guard value.count == 17 else { throw Malformed(.meta, key) }
-        let revision = Int64(bitPattern: try Self.number(UnsafeRawBufferPointer(rebasing: value[..<8]), .meta, key))
+        let revision = Int64(
+          bitPattern: try Self.decodeUInt64(UnsafeRawBufferPointer(rebasing: value[..<8]), .meta, key))
         compacted = max(compacted, revision)
         if key.elementsEqual(MetaKey.finishedCompaction.utf8) { swept = revision }
       default: break
@@ -150,7 +151,7 @@ extension Checkpoint {
     try reader.forEach(in: Bucket.auth.rawValue) { key, value in
       switch String(decoding: key, as: UTF8.self) {
       case AuthKey.enabled: isEnabled = value.elementsEqual([1])
-      case AuthKey.revision: revision = try Self.number(value, .auth, key)
+      case AuthKey.revision: revision = try Self.decodeUInt64(value, .auth, key)
       default: break
       }
     }
@@ -171,7 +172,7 @@ extension Checkpoint {
     return AccessRules(isEnabled: isEnabled, revision: revision, users: users, roles: roles)
   }
 
-  private static func number(
+  private static func decodeUInt64(
     _ bytes: UnsafeRawBufferPointer, _ bucket: Bucket, _ key: UnsafeRawBufferPointer
   ) throws -> UInt64 {
     guard bytes.count == 8 else { throw Malformed(bucket, key) }

@@ -56,9 +56,7 @@ public struct Checkpoint: Sendable {
 
   static let clusterVersionKey = "clusterVersion"
 
-  /// Writes and syncs the backend file.
-  /// - Parameter file: empty.
-  /// - Returns: the file's size.
+  /// Writes the checkpoint into an empty file, syncs the file, and returns its size.
   package func write(to file: any DiskFile) throws(BoltError) -> Int {
     var writer = BoltWriter(file)
     var pairs = Pairs(of: self)
@@ -79,6 +77,7 @@ public struct Checkpoint: Sendable {
 
     var isAtEnd: Bool { buckets.isEmpty && nextRecord == nil }
 
+    /// Adds the next whole bucket, or the next portion of the large `key` bucket.
     mutating func addSome(to encoder: inout BoltEncoder) {
       guard let first = nextRecord.take() else {
         let bucket = buckets.removeFirst()
@@ -123,7 +122,7 @@ public struct Checkpoint: Sendable {
       for (key, _) in sortedByKey(state.membership.removed, { StoredMember.key(of: $0) }) {
         encoder.add(Array(key.utf8), Array("removed".utf8))
       }
-    case .meta: for (key, value) in sortedByKey(meta, { $0.key }) { encoder.add(Array(key.utf8), value.value) }
+    case .meta: for (key, value) in meta.sorted(by: { $0.key < $1.key }) { encoder.add(Array(key.utf8), value) }
     }
   }
 

@@ -68,8 +68,8 @@ final class CheckpointWriter: Sendable {
 
   func allowRelease(upTo index: UInt64) { jobs.withLock { $0.expendableIndex = max($0.expendableIndex, index) } }
 
-  /// Writes a checkpoint in the background.
-  /// - Parameter then: receives the error if the checkpoint could not be written.
+  /// Writes a checkpoint in the background, and calls `then` with the error, if any.
+  /// - Parameter isTimed: whether only the routine timer triggered it. If so, success is logged at debug level.
   func begin(
     _ checkpoint: Checkpoint, isTimed: Bool = false, then: @escaping @Sendable (EtcdError?) -> Void = { _ in }
   ) {
@@ -123,10 +123,10 @@ final class CheckpointWriter: Sendable {
     if jobs.withLock({ $0.written == nil }) { return nil }
     let placed = placedIndex
     return jobs.withLock { jobs in
-      defer { jobs.written = nil }
-      guard let written = jobs.written, written.position.index == placed else { return nil }
-      defer { jobs.recordedIndex = max(jobs.recordedIndex, placed) }
-      return (written, jobs.recordedIndex < placed)
+      guard let marker = jobs.written.take(), marker.position.index == placed else { return nil }
+      let needsRecord = jobs.recordedIndex < placed
+      if needsRecord { jobs.recordedIndex = placed }
+      return (marker, needsRecord)
     }
   }
 
@@ -138,10 +138,10 @@ final class CheckpointWriter: Sendable {
     jobs.withLock { $0.recordedIndex = max($0.recordedIndex, received.marker.position.index) }
   }
 
-  /// Writes a checkpoint, and renames it to `db` unless that is newer. May be called on any thread.
-  /// - Parameter ready: a synced file with this checkpoint, to take in place of writing one.
+  /// Writes a checkpoint to the temporary file `name`, and renames it to `db` unless that is newer. Thread-safe.
+  /// - Parameter syncedFile: a file that already contains this checkpoint, to use instead of writing one.
   func write(
-    _ checkpoint: Checkpoint, through name: String, from ready: TemporaryFile? = nil,
+    _ checkpoint: Checkpoint, through name: String, from syncedFile: TemporaryFile? = nil,
     beforePlacing: () throws(EtcdError) -> Void = {}
   ) throws(EtcdError) -> Written {
     let path = FolderStorage.checkpointPath(folder)
@@ -151,8 +151,8 @@ final class CheckpointWriter: Sendable {
     let begun = runtime.now
     do {
       let size: Int
-      // The rename may fail, because the first write after a start removes all temporary files.
-      if let file = ready?.file, (try? disk.rename(file.path, to: temporary)) != nil {
+      // Fall back to writing if `syncedFile` is gone: the first write after a start removes all temporary files.
+      if let file = syncedFile?.file, (try? disk.rename(file.path, to: temporary)) != nil {
         size = try file.size()
       } else {
         let file = try disk.open(temporary, .create)
@@ -164,7 +164,7 @@ final class CheckpointWriter: Sendable {
       let isNewest = try placed.withLock { placed in
         if placed > checkpoint.position.index { return false }
         try disk.rename(temporary, to: path)
-        // This syncs the directory, and so makes both renames durable.
+        // Writing the `.snap` file syncs the directory, which also makes the rename above durable.
         let markerBegun = runtime.now
         try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
         metrics.markerSync.observe(runtime.now - markerBegun)

@@ -39,7 +39,7 @@ struct ClusterLog {
     }
   }
 
-  /// Adds a record other than an entry.
+  /// Advances to a newer snapshot record up to `position`. Ignores all other records.
   mutating func add(_ record: LogRecord) {
     guard record.kind == .snapshot, let next = try? LogSnapshot(serializedBytes: Array(record.payload)),
       next.index > snapshot.index, next.index <= position
@@ -108,52 +108,57 @@ struct ClusterLog {
       throw MembershipConflict(
         "is missing the entries between \(snapshot.index) and \(position), so the cluster's membership is unknown")
     }
-    let stored = backend.membership
     let v2Members = v2Store?.membership
-    guard let start = snapshot.hasConfState ? try? v2Members?.following(snapshot.confState) : v2Members else {
-      return (try stored.following(confState(knowing: stored)), [])
+    var membersAtSnapshot = v2Members
+    if snapshot.hasConfState { membersAtSnapshot = try? v2Members?.following(snapshot.confState) }
+    guard let membersAtSnapshot else {  // Without a usable v2 store, fall back to the backend file's members.
+      return (try backend.membership.following(confState(knowing: backend.membership)), [])
     }
     var state = ClusterState()
-    state.membership = start
-    var found = start
+    state.membership = membersAtSnapshot
+    var atPosition = membersAtSnapshot
     var refused = Set<UInt64>()
     // For each learner, the index of the first entry that may have cleared its `isLearner` flag.
-    var cleared: [UInt64: UInt64] = [:]
-    for id in start.confState.learners where v2Members?[id]?.isLearner == false { cleared[id] = snapshot.index }
-    for (index, command) in commands {
+    var flagClearedAt: [UInt64: UInt64] = [:]
+    for id in membersAtSnapshot.confState.learners where v2Members?[id]?.isLearner == false {
+      flagClearedAt[id] = snapshot.index
+    }
+    for (index, command) in commands {  // Replay beyond `position` too, to find all refused promotions.
       guard case .membership(let change) = command else {
         _ = state.apply(command, by: .root)
-        if index <= position { found = state.membership }
+        if index <= position { atPosition = state.membership }
         continue
       }
       let learner = state.membership[change.nodeID].flatMap { $0.isLearner ? $0 : nil }
-      if change.type == .confChangeAddNode, let learner, let update = cleared[learner.id],
-        refusesPromotion(of: learner, at: index, updatedAt: update, backend)
+      if change.type == .confChangeAddNode, let learner, let updateIndex = flagClearedAt[learner.id],
+        refusesPromotion(of: learner, at: index, updatedAt: updateIndex, backend)
       {
         refused.insert(index)
         continue
       }
       // The log also has additions that `--max-learners` refused. That setting isn't stored, so lift the default limit
       // only for members that the backend file knows.
-      state.maxLearners = stored.knows(change.nodeID) ? .max : 1
-      if case .success = state.apply(command, by: .root).reply, change.type == .confChangeUpdateNode, let learner {
-        cleared[learner.id] = cleared[learner.id] ?? index
+      state.maxLearners = backend.membership.knows(change.nodeID) ? .max : 1
+      let reply = state.apply(command, by: .root).reply
+      if case .success = reply, change.type == .confChangeUpdateNode, let learner, flagClearedAt[learner.id] == nil {
+        flagClearedAt[learner.id] = index
       }
-      if index <= position { found = state.membership }
+      if index <= position { atPosition = state.membership }
     }
-    return (Membership(members: found.members, removed: found.removed, clusterVersion: stored.clusterVersion), refused)
+    let version = backend.membership.clusterVersion
+    return (Membership(members: atPosition.members, removed: atPosition.removed, clusterVersion: version), refused)
   }
 
   /// Whether etcd refuses to promote a learner whose URLs were updated. All releases log the same entries, so only the
   /// backend file can tell. In doubt, the member is promoted, because missing a voter could let a minority commit.
   private func refusesPromotion(
-    of learner: Member, at index: UInt64, updatedAt update: UInt64, _ backend: Backend
+    of learner: Member, at index: UInt64, updatedAt updateIndex: UInt64, _ backend: Backend
   ) -> Bool {
     if backend.membership.removed.contains(learner.id) { return false }
-    guard let voters = backend.voters else { return true }
-    if index <= position { return !voters.contains(learner.id) }
-    guard update <= position, let stored = backend.membership[learner.id] else { return false }
-    // Before 3.5.20, the file misses the update.
+    guard let voters = backend.voters else { return true }  // The file is from etcd 3.4, which has the bug.
+    if index <= position { return !voters.contains(learner.id) }  // The file shows the promotion's outcome.
+    guard updateIndex <= position, let stored = backend.membership[learner.id] else { return false }
+    // The release has the bug if it cleared the flag in the file or, before 3.5.20, didn't store the update at all.
     return !stored.isLearner || stored.peerUrls != learner.peerUrls
   }
 
@@ -167,10 +172,12 @@ struct ClusterLog {
     // The log also has changes that were refused. The backend file shows which.
     for case (let index, .membership(let change)) in commands where index <= position {
       let id = change.nodeID
-      switch (change.type, backend[id] != nil) {
-      case (.confChangeAddNode, true): voters.insert(id)
-      case (.confChangeAddLearnerNode, true): learners.insert(id)
-      case (.confChangeRemoveNode, _) where voters != [id] || backend[id] == nil:
+      let isInBackend = backend[id] != nil
+      switch change.type {
+      case .confChangeAddNode where isInBackend: voters.insert(id)
+      case .confChangeAddLearnerNode where isInBackend: learners.insert(id)
+      case .confChangeRemoveNode:
+        if voters == [id] && isInBackend { continue }  // Removing the last voter was refused.
         voters.remove(id)
         learners.remove(id)
       default: break

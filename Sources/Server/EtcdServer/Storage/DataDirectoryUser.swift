@@ -16,7 +16,7 @@ public struct DataDirectoryUser {
     defer { file.close() }
     do {
       try file.lock()
-      return nil
+      return nil  // The lock was free, so no process uses the directory.
     } catch {
       guard case .locked(let processID) = error.reason else { return nil }
       let bytes = (try? PosixDisk().read(path, limit: .small)) ?? []

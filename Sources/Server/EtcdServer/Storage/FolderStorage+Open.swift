@@ -39,11 +39,12 @@ extension FolderStorage {
     let disk = GuardedDisk(disk, folder: folder)
     let ownWALDirectory = "\(folder)/member/wal"
     let walDirectory = walFolder ?? ownWALDirectory
+    // Don't create a missing lock file yet, because an existing directory must stay unchanged.
     var lock = try diskCall(message) { () throws(DiskError) in
       try disk.exists(lockPath(folder)) ? Self.lock(folder, on: disk) : nil
     }
     let hasLog = try holdsLog(walDirectory, message, on: disk)
-    // The backend file of a running etcd can look damaged.
+    // Check for a running etcd before reading the backend file, which can look damaged while it is in use.
     if hasLog { try logCall(message) { () throws(LogError) in try LogWriter.checkUnused(walDirectory, on: disk) } }
     var checkpoint = try readCheckpoint(folder, message, on: disk)
     if !hasLog, walFolder != nil, try holdsLog(ownWALDirectory, message, on: disk) {
@@ -78,7 +79,7 @@ extension FolderStorage {
       log = .open(try createLog(walDirectory, with: metadata, message, on: disk, segmentSize))
       _ = try? history.add(metadata)
     }
-    guard let found = history.identity else {
+    guard let storedIdentity = history.identity else {
       throw EtcdError(.dataLoss, message, cause: "the WAL in \(walDirectory) has no member ID")
     }
     let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.readV2Store(in: folder, on: disk) }
@@ -87,19 +88,19 @@ extension FolderStorage {
       refusal.plainMessage = EtcdError.v2Keys(in: "the data directory \(folder)").message
       throw refusal
     }
-    var isMisleading = clusterLog.misleadsEtcd
-    if let stored = checkpoint?.state.membership {
-      // etcd 3.4 leaves the members of the old cluster in a file that it restores.
-      if !clusterLog.endsAtRestore { try checkBelonging(stored, to: found, message) }
+    var isMisleading = clusterLog.misleadsEtcd  // If true, etcd would misread the directory without a new checkpoint.
+    if let backendMembers = checkpoint?.state.membership {
+      // Skip this check after a restore, because etcd 3.4 leaves the old cluster's members in the restored file.
+      if !clusterLog.endsAtRestore { try checkBelonging(backendMembers, to: storedIdentity, message) }
       do throws(MembershipConflict) {
         let (members, refused) = try clusterLog.members(
-          backend: ClusterLog.Backend(membership: stored, voters: checkpoint?.voters), v2Store: v2Store)
-        // A lock file shows that etch has run here. It may have applied the promotions after the checkpoint, so those
-        // must stay in effect.
-        history.cancel(lock == nil ? refused : refused.filter { $0 <= history.position.index })
+          backend: ClusterLog.Backend(membership: backendMembers, voters: checkpoint?.voters), v2Store: v2Store)
+        // Cancel the promotions that etcd refused, except those after the checkpoint if etch may have applied them.
+        let hasEtchRunHere = lock != nil
+        history.cancel(hasEtchRunHere ? refused.filter { $0 <= history.position.index } : refused)
         checkpoint?.state.membership = members
-        // etcd 3.7 reads the members only from the backend file.
-        if members != stored { isMisleading = true }
+        // Have outdated members rewritten, because etcd 3.7 reads them only from the backend file.
+        if members != backendMembers { isMisleading = true }
       } catch {
         throw EtcdError(
           .dataLoss, message, cause: "the WAL in \(walDirectory) \(error.what)",
@@ -115,8 +116,7 @@ extension FolderStorage {
       checkpointEntryCount: checkpointEntryCount, retention: retention)
     let recovered = RecoveredState(
       state: checkpoint?.state ?? ClusterState(), position: history.position, entries: history.entries,
-      earlierEntries: history.earlierEntries,
-      hardState: history.hardState, identity: found,
+      earlierEntries: history.earlierEntries, hardState: history.hardState, identity: storedIdentity,
       // A log without an entry was written by a process that stopped before it began the cluster.
       isFresh: checkpoint == nil && history.entries.isEmpty, brokenLogCopy: brokenCopy)
     return (storage, recovered)
@@ -145,10 +145,9 @@ extension FolderStorage {
 
   /// Refuses a directory that was put together from the data of different members.
   private static func checkBelonging(
-    _ membership: Membership, to identity: LogMetadata,
-    _ message: String
+    _ membership: Membership, to identity: LogMetadata, _ message: String
   ) throws(EtcdError) {
-    guard !membership.members.isEmpty, !membership.knows(identity.nodeID) else { return }
+    if membership.members.isEmpty || membership.knows(identity.nodeID) { return }
     let members = membership.members.map { StoredMember.key(of: $0.id) }.joined(separator: ", ")
     throw EtcdError(
       .failedPrecondition, message,
@@ -190,7 +189,7 @@ extension FolderStorage {
       }
     }
     try history.finish()
-    // etcd's last snapshot record can be in an earlier segment than those that were just read.
+    // Read all segments if necessary, because etcd's last snapshot record can precede those that were just read.
     if !clusterLog.isComplete {
       clusterLog = try ClusterLog(reading: walDirectory, upTo: history.position.index, on: disk, message)
     }

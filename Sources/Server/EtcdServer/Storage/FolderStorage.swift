@@ -71,8 +71,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   init(
     folder: String, disk: GuardedDisk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, log: Log,
-    lock: (any DiskFile)?,
-    history: LogHistory, isMisleading: Bool,
+    lock: (any DiskFile)?, history: LogHistory, isMisleading: Bool,
     checkpoints: CheckpointWriter, checkpointLogSize: Int, checkpointEntryCount: Int?, retention: FileRetention
   ) {
     self.retention = retention
@@ -133,6 +132,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
       log = .open(writer)
+      // Count towards the next multiple of the log's length, so that the bytes of several short runs add up.
       inherited = (checkpoints.placedIndex, writer.distanceToMultiple(of: checkpointLogSize))
       return writer
     }
@@ -143,9 +143,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     records.reserveCapacity(entries.count + 2)
     if let hardState, hardState.term > self.hardState.term {
       // Write the new term first. A crash may keep only part of the batch, and no entry may precede its term.
-      var begun = hardState
-      begun.commit = self.hardState.commit
-      records.append(LogRecord(.state, serialized(begun)))
+      var termChange = hardState
+      termChange.commit = self.hardState.commit
+      records.append(LogRecord(.state, serialized(termChange)))
     }
     for entry in entries {
       let record = entry.logRecord
@@ -205,7 +205,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
       || entriesSinceCheckpoint >= checkpointEntryCount ?? .max
     let now = runtime.now
-    // After a failure, the timer decides when to try again.
+    // Ignore a missing file after a failed checkpoint, because the timer then decides when to retry.
     let isMissing = missingCheckpoint.detects(now: now) { lastCheckpoint.failure == nil && disk.isCheckpointMissing }
     if isMissing {
       logger.warning(
@@ -220,12 +220,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     timer.reset()
     guard disk.allowsCheckpoints else { return }
     let failure = lastCheckpoint.failure
-    if failure?.code == .resourceExhausted { inherited?.byteCount = 0 }
-    if isDueBySize || failure?.code == .resourceExhausted {
+    let ranOutOfSpace = failure?.code == .resourceExhausted
+    if ranOutOfSpace { inherited?.byteCount = 0 }  // Stop waiting to release the entries of earlier runs.
+    if isDueBySize || ranOutOfSpace {
       bytesSinceCheckpoint = 0
       checkpoints.allowRelease(upTo: position.index)
     }
-    // Old segments may occupy the space that this checkpoint needs.
+    // Remove old segments first if they occupy the space that this checkpoint needs.
     if excessSegmentCount > 0, let released = release(from: writer) { removeInBackground(released) }
     let isTimed = !isDue && failure == nil
     if !isTimed { resetCheckpointTriggers(of: state, at: position) }
@@ -258,7 +259,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     logger.warning(
       "the disk is nearly full; removing the oldest WAL files",
       metadata: ["removed": "\(keptCount - writer.segmentCount)", "kept": "\(writer.segmentCount)"])
-    return history
+    return history  // This includes `surplus`, because a release covers every segment before the first one kept.
   }
 
   private func removeInBackground(_ released: ReleasedSegments) {
@@ -300,12 +301,11 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     entriesSinceCheckpoint = 0
     hardState.commit = max(hardState.commit, position.index)
     try append([LogRecord(.state, serialized(hardState))], nextIndex: nextIndex)
-    // Leftover markers do no harm.
-    try? removeMarkers(except: written.marker)
+    try? removeMarkers(except: written.marker)  // Ignore errors, because leftover `.snap` files do no harm.
   }
 
   /// Writes the log's record of a new checkpoint, and removes the markers of older ones.
-  /// - Returns: the log's segments that are no longer needed. Surplus files do no harm.
+  /// - Returns: the log's segments that are no longer needed. Errors in removing them can be ignored.
   private func recordCheckpoint() -> ReleasedSegments? {
     guard let (marker, needsRecord) = checkpoints.takeWritten() else { return nil }
     do {
@@ -319,8 +319,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       }
       return release(from: try writer())
     } catch {
-      // The next append reports the error.
-      return nil
+      return nil  // The next append reports the error.
     }
   }
 

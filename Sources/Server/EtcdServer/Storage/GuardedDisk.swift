@@ -10,7 +10,7 @@ final class GuardedDisk: Disk {
   private let disk: any Disk
   private let snapshotPath: String
   private let checkpointPath: String
-  private let checkpoint: Mutex<PinnedFile?>
+  private let checkpointPin: Mutex<PinnedFile?>
   /// The last WAL file and the snapshot directory. Each is nil until it exists.
   private let pins = Mutex<(tail: PinnedFile?, snapshots: PinnedFile?)>((nil, nil))
 
@@ -18,9 +18,8 @@ final class GuardedDisk: Disk {
     self.disk = disk
     snapshotPath = FolderStorage.snapshotDirectory(folder)
     checkpointPath = FolderStorage.checkpointPath(folder)
-    checkpoint = Mutex(try? disk.pin(checkpointPath))
-    // Opening the data directory reports any error.
-    try? pinSnapshotDirectory()
+    checkpointPin = Mutex(try? disk.pin(checkpointPath))
+    try? pinSnapshotDirectory()  // Opening the data directory reports any error.
   }
 
   /// The error for clients that write; nil if everything is in its place.
@@ -33,7 +32,7 @@ final class GuardedDisk: Disk {
 
   /// True if the database file has been deleted or moved, but the directories are in their places.
   var isCheckpointMissing: Bool {
-    guard let file = checkpoint.withLock({ $0 }), file.isDisplaced else { return false }
+    guard let file = checkpointPin.withLock({ $0 }), file.isDisplaced else { return false }
     return displaced == nil && (try? exists(checkpointPath)) == false
   }
 
@@ -42,10 +41,10 @@ final class GuardedDisk: Disk {
   var allowsCheckpoints: Bool {
     let (tail, snapshots) = pins.withLock { $0 }
     var isCheckpointOwnOrMissing: Bool {
-      checkpoint.withLock { $0 }?.isDisplaced == false || (try? exists(checkpointPath)) == false
+      checkpointPin.withLock { $0 }?.isDisplaced == false || (try? exists(checkpointPath)) == false
     }
     if let snapshots, snapshots.isDisplaced {
-      // The node's own WAL may be of no use without a checkpoint in the recreated directory.
+      // Allow writing to a recreated snapshot directory if the WAL is intact, because the WAL may need a checkpoint.
       return tail?.isDisplaced == false && (try? exists(snapshotPath)) == true && isCheckpointOwnOrMissing
     }
     guard let tail, tail.isDisplaced else { return true }
@@ -56,9 +55,9 @@ final class GuardedDisk: Disk {
   var freeBytesBesideWAL: Double? { pins.withLock { $0.tail }?.freeBytes }
 
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
-    if access != .read { try check(.open, path) }
+    if access != .read { try checkWritable(.open, path) }
     let file = try disk.open(path, access)
-    if access == .update, path.hasSuffix(".wal") {
+    if access == .update, path.hasSuffix(".wal") {  // The WAL file that was last opened for writing is the tail.
       let tail = try pin(path)
       pins.withLock { $0.tail = tail }
     }
@@ -66,27 +65,27 @@ final class GuardedDisk: Disk {
   }
 
   func createDirectory(_ path: String) throws(DiskError) {
-    try check(.createDirectory, path)
+    try checkWritable(.createDirectory, path)
     try disk.createDirectory(path)
     if path == snapshotPath { try pinSnapshotDirectory() }
   }
 
   func rename(_ path: String, to newPath: String) throws(DiskError) {
-    try check(.rename, path)
+    try checkWritable(.rename, path)
     try disk.rename(path, to: newPath)
     guard newPath == checkpointPath else { return }
-    // Closing the previous file frees its space, which is too slow to do under the lock.
-    let placed = try? pin(newPath)
-    _ = checkpoint.withLock { exchange(&$0, with: placed) }
+    // Release the previous pin outside the lock, because that frees the old file's space, which is slow.
+    let newPin = try? pin(newPath)
+    _ = checkpointPin.withLock { exchange(&$0, with: newPin) }
   }
 
   func remove(_ path: String) throws(DiskError) {
-    try check(.remove, path)
+    try checkWritable(.remove, path)
     try disk.remove(path)
   }
 
   func syncDirectory(_ path: String) throws(DiskError) {
-    try check(.sync, path)
+    try checkWritable(.sync, path)
     try disk.syncDirectory(path)
   }
 
@@ -106,9 +105,10 @@ final class GuardedDisk: Disk {
     return nil
   }
 
-  private func check(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
+  private func checkWritable(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
     guard let displaced else { return }
-    if [path, Self.folder(of: path)].contains(snapshotPath), allowsCheckpoints { return }
+    let isInSnapshotDirectory = path == snapshotPath || Self.folder(of: path) == snapshotPath
+    if isInSnapshotDirectory, allowsCheckpoints { return }
     throw DiskError(operation, path, .other, systemText: describe(displaced))
   }
 

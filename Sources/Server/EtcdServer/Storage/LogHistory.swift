@@ -57,19 +57,20 @@ package struct LogHistory {
         forgetEntries()
         earlierEntries = []
       }
-      // A received snapshot replaces entries that this log never had.
+      // Allow the next entry to follow the snapshot, which may stand for entries that this log never had.
       if let last = lastIndex { lastIndex = max(last, snapshot.index) }
     case .checksum: break
     }
     return nil
   }
 
-  /// Checks everything that requires the whole log.
+  /// Call this after the last record. Trims `earlierEntries`, and checks the log against the checkpoint and hard state.
   package mutating func finish() throws(EtcdError) {
     let end = max(lastIndex ?? 0, snapshot.index)
     guard position.index <= end else {
       throw damaged("the WAL ends at entry \(end), but the database contains entries up to \(position.index)")
     }
+    // Keep the earlier entries only if they reach the checkpoint, and only the newest within the retention limits.
     if earlierEntries.last?.index != position.index { earlierEntries = [] }
     var earlierBytes = 0
     var keptCount = 0
@@ -84,7 +85,7 @@ package struct LogHistory {
     guard hardState.commit <= max(end, position.index) else {
       throw damaged("the WAL ends at entry \(end), but entries up to \(hardState.commit) were committed")
     }
-    // etcd marks a received snapshot as committed before the file is in place.
+    // etcd commits a received snapshot before its file is in place. Without the file, the log must have the entries.
     if position.index < snapshot.index, snapshot.index <= hardState.commit {
       let offset = snapshot.index - position.index - 1
       guard offset < UInt64(entries.count), entries[Int(offset)].term == snapshot.term else {
@@ -121,7 +122,7 @@ package struct LogHistory {
       forgetEntries()
       return appendEarlierEntry(entry)
     }
-    // The index can be any number in a damaged log.
+    // Check the distance before converting it to Int, because a damaged log can contain any index.
     let distance = entry.index - position.index - 1
     guard distance <= UInt64(entries.count) else {
       throw InvalidRecord(
@@ -140,6 +141,7 @@ package struct LogHistory {
   private mutating func appendEarlierEntry(_ entry: RaftEntry) {
     if let first = earlierEntries.first, let last = earlierEntries.last {
       let isContiguous = entry.index > first.index && entry.index <= last.index + 1
+      // Drop the entries that this one overwrites, or all of them after a gap.
       earlierEntries.removeLast(isContiguous ? Int(last.index + 1 - entry.index) : earlierEntries.count)
     }
     earlierEntries.append(entry)

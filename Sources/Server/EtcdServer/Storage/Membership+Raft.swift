@@ -13,17 +13,17 @@ extension Membership {
   /// Returns this membership corrected by Raft's configuration, which decides who is a member and who votes. The
   /// members keep their names and URLs.
   package func following(_ confState: RaftConfState) throws(MembershipConflict) -> Membership {
-    var counted: [Member] = []
+    var currentMembers: [Member] = []
     for id in confState.voters + confState.learners {
       guard var member = self[id] else {
         throw MembershipConflict("lists member \(StoredMember.key(of: id)), but no URLs are stored for that member")
       }
       member.isLearner = !confState.voters.contains(id)
-      counted.append(member)
+      currentMembers.append(member)
     }
-    // A restore gives members their old IDs again, and the backend file may still list those as removed.
-    let gone = removed.filter { id in !counted.contains { $0.id == id } }
-    return Membership(members: counted, removed: gone, clusterVersion: clusterVersion)
+    // Take current members off the removed list, because a restore can give a member its old ID again.
+    let stillRemoved = removed.filter { id in !currentMembers.contains { $0.id == id } }
+    return Membership(members: currentMembers, removed: stillRemoved, clusterVersion: clusterVersion)
   }
 
   /// Whether the ID is or was a member's.

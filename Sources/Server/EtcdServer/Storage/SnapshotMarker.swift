@@ -27,16 +27,16 @@ package struct SnapshotMarker {
     "\(position.term.inFileName)-\(position.index.inFileName)\(suffix)"
   }
 
-  /// The file's content: a `snappb.Snapshot`, which wraps a `raftpb.Snapshot` and its CRC-32C.
+  /// The file's content: a `snappb.Snapshot`, which wraps a `raftpb.Snapshot` (field 2) and its CRC-32C (field 1).
   package var bytes: [UInt8] {
     var snapshot = RaftSnapshot()
     snapshot.data = data
     snapshot.metadata.confState = membership.confState
     snapshot.metadata.index = position.index
     snapshot.metadata.term = position.term
-    let data = serialized(snapshot)
-    let checksum = ProtobufFields.Value.number(UInt64(CRC32C.checksum(data)))
-    return checksum.field(1) + ProtobufFields.Value.bytes(ArraySlice(data)).field(2)
+    let encoded = serialized(snapshot)
+    let checksum = ProtobufFields.Value.number(UInt64(CRC32C.checksum(encoded)))
+    return checksum.field(1) + ProtobufFields.Value.bytes(ArraySlice(encoded)).field(2)
   }
 
   /// The snapshot in the content of such a file; nil if the file is damaged.

@@ -1,6 +1,6 @@
 import EtcdState
 
-/// Random tokens, whose users only the nodes know (server/auth/simple_token.go).
+/// The table of etcd's `simple` auth tokens, which maps random strings to users (server/auth/simple_token.go).
 ///
 ///     abcdefghijklmnop.12     16 random letters, which are the secret, and an index of the log
 ///
@@ -16,7 +16,7 @@ import EtcdState
 /// A token expires when it hasn't been used for a while. It also becomes invalid when its user is deleted or changes
 /// the password, and when authentication is disabled.
 struct SimpleTokens: Sendable {
-  private struct Holder: Sendable {
+  private struct Session: Sendable {
     var user: String
     /// The index of the login's last entry.
     var index: UInt64
@@ -26,9 +26,9 @@ struct SimpleTokens: Sendable {
   /// How long an unused token remains valid.
   private let lifetime: Duration
   /// The logins, keyed by the token's random prefix.
-  private var holders: [String: Holder] = [:]
+  private var sessions: [String: Session] = [:]
   /// The number of tokens at which expired ones are removed.
-  private var purgeCount = 64
+  private var purgeThreshold = 64
 
   init(lifetime: Duration = .seconds(300)) { self.lifetime = lifetime }
 
@@ -43,19 +43,19 @@ struct SimpleTokens: Sendable {
   /// Whether a token is unknown, but an entry after `applied` may create it.
   func awaits(_ token: String, applied: UInt64) -> Bool {
     guard let (prefix, index) = Self.parts(of: token) else { return false }
-    return index >= applied && holder(prefix, index) == nil
+    return index >= applied && session(prefix, index) == nil
   }
 
   /// Returns the user of a token, and extends its validity.
   /// - Parameter now: the time by a monotonic clock.
   mutating func use(_ token: String, now: Duration) -> String? {
-    guard let (prefix, index) = Self.parts(of: token), let holder = holder(prefix, index) else { return nil }
-    guard now <= holder.deadline else {
-      holders[prefix] = nil
+    guard let (prefix, index) = Self.parts(of: token), let session = session(prefix, index) else { return nil }
+    guard now <= session.deadline else {
+      sessions[prefix] = nil
       return nil
     }
-    holders[prefix]?.deadline = now + lifetime
-    return holder.user
+    sessions[prefix]?.deadline = now + lifetime
+    return session.user
   }
 
   /// Updates the tokens after a command has been applied.
@@ -63,14 +63,14 @@ struct SimpleTokens: Sendable {
     switch command {
     case .authenticate(let login):
       if login.simpleToken.isEmpty { return }
-      holders[login.simpleToken] = Holder(user: login.name, index: index, deadline: now + lifetime)
-      if holders.count > purgeCount {
-        holders = holders.filter { $0.value.deadline >= now }
-        purgeCount = 64 + 2 * holders.count
+      sessions[login.simpleToken] = Session(user: login.name, index: index, deadline: now + lifetime)
+      if sessions.count > purgeThreshold {
+        sessions = sessions.filter { $0.value.deadline >= now }
+        purgeThreshold = 64 + 2 * sessions.count
       }
     case .userDelete(let request): forget(request.name)
     case .userChangePassword(let request): forget(request.name)
-    case .authDisable: holders = [:]
+    case .authDisable: sessions = [:]
     default: break
     }
   }
@@ -80,12 +80,12 @@ struct SimpleTokens: Sendable {
     return UInt64(token[dot...].dropFirst()).map { (String(token[..<dot]), $0) }
   }
 
-  private func holder(_ prefix: String, _ index: UInt64) -> Holder? {
-    guard let holder = holders[prefix], index == holder.index || index == holder.index - 1 else { return nil }
-    return holder
+  private func session(_ prefix: String, _ index: UInt64) -> Session? {
+    guard let session = sessions[prefix], index == session.index || index == session.index - 1 else { return nil }
+    return session
   }
 
   private mutating func forget(_ user: String) {
-    holders = holders.filter { !$0.value.user.utf8.elementsEqual(user.utf8) }
+    sessions = sessions.filter { !$0.value.user.utf8.elementsEqual(user.utf8) }  // Names compare as bytes, as in etcd.
   }
 }

@@ -44,28 +44,28 @@ struct WebTokenSignature: Sendable {
     let privateText = privateKey.map { String(decoding: $0, as: UTF8.self) }
     let publicText = publicKey.map { Self.publicKey(in: String(decoding: $0, as: UTF8.self)) }
 
-    /// Reads the given keys. A private key includes its public key.
-    func keys<Private, Public>(
+    /// Parses the PEM keys. With a private key, derives the public key and checks `pub-key` against it.
+    func parseKeyPair<Private, Public>(
       _ makePrivate: (String) throws -> Private, _ makePublic: (String) throws -> Public,
-      _ derive: (Private) -> Public, _ bytes: (Public) -> Data
+      derivePublic: (Private) -> Public, encode: (Public) -> Data
     ) throws(EtcdError) -> (privateKey: Private?, publicKey: Public) {
       do {
-        let ownKey = try privateText.map(makePrivate)
-        let given = try publicText.map(makePublic)
-        guard let ownKey else {
-          guard let given else {
+        let parsedPrivate = try privateText.map(makePrivate)
+        let parsedPublic = try publicText.map(makePublic)
+        guard let parsedPrivate else {
+          guard let parsedPublic else {
             throw refuse(
               "neither priv-key nor pub-key is specified",
               "specify priv-key=FILE, or pub-key=FILE if this member only verifies tokens")
           }
-          return (nil, given)
+          return (nil, parsedPublic)
         }
-        if let given, bytes(given) != bytes(derive(ownKey)) {
+        if let parsedPublic, encode(parsedPublic) != encode(derivePublic(parsedPrivate)) {
           throw refuse(
             "public and private keys don't match",
             "omit pub-key, or specify the public key that matches the private key")
         }
-        return (ownKey, derive(ownKey))
+        return (parsedPrivate, derivePublic(parsedPrivate))
       } catch let error as EtcdError {
         throw error
       } catch {
@@ -80,24 +80,24 @@ struct WebTokenSignature: Sendable {
       }
       key = .hmac(SymmetricKey(data: privateKey))
     case .rs256, .rs384, .rs512, .ps256, .ps384, .ps512:
-      let pair = try keys(
+      let pair = try parseKeyPair(
         { try _RSA.Signing.PrivateKey(pemRepresentation: $0) }, { try _RSA.Signing.PublicKey(pemRepresentation: $0) },
-        { $0.publicKey }, { $0.derRepresentation })
+        derivePublic: { $0.publicKey }, encode: { $0.derRepresentation })
       key = .rsa(pair.privateKey, pair.publicKey)
     case .es256:
-      let pair = try keys(
+      let pair = try parseKeyPair(
         { try P256.Signing.PrivateKey(pemRepresentation: $0) }, { try P256.Signing.PublicKey(pemRepresentation: $0) },
-        { $0.publicKey }, { $0.derRepresentation })
+        derivePublic: { $0.publicKey }, encode: { $0.derRepresentation })
       key = .p256(pair.privateKey, pair.publicKey)
     case .es384:
-      let pair = try keys(
+      let pair = try parseKeyPair(
         { try P384.Signing.PrivateKey(pemRepresentation: $0) }, { try P384.Signing.PublicKey(pemRepresentation: $0) },
-        { $0.publicKey }, { $0.derRepresentation })
+        derivePublic: { $0.publicKey }, encode: { $0.derRepresentation })
       key = .p384(pair.privateKey, pair.publicKey)
     case .es512:
-      let pair = try keys(
+      let pair = try parseKeyPair(
         { try P521.Signing.PrivateKey(pemRepresentation: $0) }, { try P521.Signing.PublicKey(pemRepresentation: $0) },
-        { $0.publicKey }, { $0.derRepresentation })
+        derivePublic: { $0.publicKey }, encode: { $0.derRepresentation })
       key = .p521(pair.privateKey, pair.publicKey)
     }
   }

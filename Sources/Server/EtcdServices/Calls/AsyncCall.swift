@@ -94,7 +94,9 @@ extension ServiceRouter {
   private static func unaryMethod<Request: Message & Sendable, Response: Message & Sendable>(
     _ function: @escaping @Sendable (LockRecipe) -> (Request) async throws(EtcdError) -> Response
   ) -> Method {
-    { AsyncCall($0, $1) { request, recipe, _ async throws(EtcdError) in try await function(recipe)(request) } }
+    { router, call in
+      AsyncCall(router, call) { request, recipe, _ async throws(EtcdError) in try await function(recipe)(request) }
+    }
   }
 
   static let lockMethods: [String: Method] = [
@@ -104,12 +106,12 @@ extension ServiceRouter {
     RPCs.proclaim.path: unaryMethod(LockRecipe.proclaim),
     RPCs.leader.path: unaryMethod(LockRecipe.leader),
     RPCs.resign.path: unaryMethod(LockRecipe.resign),
-    RPCs.observe.path: {
-      AsyncCall($0, $1) {
+    RPCs.observe.path: { router, call in
+      AsyncCall(router, call) {
         (request: LeaderRequest, recipe, replies: AsyncReplies<LeaderResponse>) async throws(EtcdError) in
         var leaders = recipe.observe(request)
         defer { leaders.cancel() }
-        while true {
+        while true {  // `next()` throws once the call has ended and the task is cancelled.
           let leader = try await leaders.next()
           await replies.send(.with { ($0.header, $0.kv) = (leader.header, leader.kvs[0]) })
         }

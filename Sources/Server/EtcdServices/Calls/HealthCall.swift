@@ -20,15 +20,15 @@ final class HealthCall: OneRequestCall {
   }
 
   func begin(with message: ByteBuffer) {
-    let statusField: UInt8 = 0x08
-    let (serving, unknown): (UInt8, UInt8) = (1, 3)
-    let emptyName: [UInt8] = [0x0a, 0x00]
+    let statusTag: UInt8 = 0x08  // The protobuf tag of field 1, a varint.
+    let (serving, serviceUnknown): (UInt8, UInt8) = (1, 3)
+    let emptyName: [UInt8] = [0x0a, 0x00]  // Field 1 with a length of 0.
     let isKnown = message.readableBytes == 0 || message.readableBytesView.elementsEqual(emptyName)
     if isWatch {
       // The status never changes, so the stream stays open without further messages.
-      call.send(ByteBuffer(bytes: [statusField, isKnown ? serving : unknown]))
+      call.send(ByteBuffer(bytes: [statusTag, isKnown ? serving : serviceUnknown]))
     } else if isKnown {
-      call.send(ByteBuffer(bytes: [statusField, serving]))
+      call.send(ByteBuffer(bytes: [statusTag, serving]))
       call.finish()
     } else {
       call.finish(GRPCStatus(.notFound, "unknown service"))

@@ -20,14 +20,14 @@ final class RangeStreamCall: OneRequestCall {
   private let router: ServiceRouter
   let call: ServerCall
   private var caller = Caller.anonymous
-  /// The rest of the range.
-  private var rest: RangeRequest?
+  /// The request for the next part of a range in key order; nil when there is none.
+  private var nextRequest: RangeRequest?
   /// The number of keys that may still be sent.
-  private var remaining = Int64.max
-  private var sent: Int64 = 0
+  private var remainingLimit = Int64.max
+  private var sentCount: Int64 = 0
   private var header = ResponseHeader()
-  /// A sorted range: the keys that are not sent yet, and the other fields of the response.
-  private var sorted: (unsent: ArraySlice<KeyValue>, end: RangeResponse)?
+  /// For a range that isn't in key order: the unsent keys, and the response that supplies the last part's other fields.
+  private var buffered: (unsent: ArraySlice<KeyValue>, fullResponse: RangeResponse)?
   var hasRequest = false
   private var isReading = false
 
@@ -40,14 +40,14 @@ final class RangeStreamCall: OneRequestCall {
     do throws(EtcdError) {
       var request = try RangeRequest(message)
       try request.validate()
-      try Self.check(request)
+      try Self.checkStreamable(request)
       caller = try router.caller(of: call)
-      guard request.sortTarget == .key else { return readSorted(request) }
+      guard request.sortTarget == .key else { return readAllAtOnce(request) }
       if !request.countOnly {
-        if request.limit > 0 { remaining = request.limit }
-        request.limit = min(Self.firstLimit, remaining)
+        if request.limit > 0 { remainingLimit = request.limit }
+        request.limit = min(Self.firstLimit, remainingLimit)
       }
-      rest = request
+      nextRequest = request
       readNext()
     } catch {
       call.finish(GRPCStatus(error))
@@ -55,13 +55,13 @@ final class RangeStreamCall: OneRequestCall {
   }
 
   func ended(_ status: GRPCStatus) {
-    rest = nil
-    sorted = nil
+    nextRequest = nil
+    buffered = nil
   }
 
-  func writable() { if sorted == nil { readNext() } else { sendSorted() } }
+  func writable() { if buffered == nil { readNext() } else { sendBuffered() } }
 
-  private static func check(_ request: RangeRequest) throws(EtcdError) {
+  private static func checkStreamable(_ request: RangeRequest) throws(EtcdError) {
     // As in etcd, any sort target is accepted if no order is given, although the result is then sorted ascending.
     if request.sortOrder == .descend || (request.sortOrder == .ascend && request.sortTarget != .key) {
       throw .streamWithOrder
@@ -73,14 +73,14 @@ final class RangeStreamCall: OneRequestCall {
     }
   }
 
-  private func readSorted(_ request: RangeRequest) {
+  private func readAllAtOnce(_ request: RangeRequest) {
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
     router.node.range(request, by: caller) { result in
       bound.run { stream in
         do throws(EtcdError) {
           let found = try result.get()
-          stream.sorted = (found.kvs[...], found)
-          stream.sendSorted()
+          stream.buffered = (found.kvs[...], found)
+          stream.sendBuffered()
         } catch {
           stream.call.finish(GRPCStatus(error))
         }
@@ -88,8 +88,8 @@ final class RangeStreamCall: OneRequestCall {
     }
   }
 
-  private func sendSorted() {
-    while call.isWritable, !call.hasEnded, let (unsent, end) = sorted {
+  private func sendBuffered() {
+    while call.isWritable, !call.hasEnded, let (unsent, fullResponse) = buffered {
       var size = 0
       var count = 0
       for kv in unsent {
@@ -100,9 +100,9 @@ final class RangeStreamCall: OneRequestCall {
       }
       let kvs = unsent.prefix(count)
       let isLast = kvs.count == unsent.count
-      sorted = isLast ? nil : (unsent.dropFirst(kvs.count), end)
+      buffered = isLast ? nil : (unsent.dropFirst(kvs.count), fullResponse)
       var response = RangeStreamResponse()
-      if isLast { response.rangeResponse = end }
+      if isLast { response.rangeResponse = fullResponse }
       response.rangeResponse.kvs = Array(kvs)
       call.send(response)
       if isLast { call.finish() }
@@ -110,11 +110,12 @@ final class RangeStreamCall: OneRequestCall {
   }
 
   private func readNext() {
-    guard let rest, !isReading, call.isWritable, !call.hasEnded else { return }
+    guard let nextRequest, !isReading, call.isWritable, !call.hasEnded else { return }
     isReading = true
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    // Only the last part has a count. Counting the rest for each part could make the stream quadratic.
-    router.node.find(rest, by: caller, countsRest: rest.limit == remaining) { found in
+    // Count the keys beyond this part only if it is the last. Doing so for each part could make the stream quadratic.
+    let reachesClientLimit = nextRequest.limit == remainingLimit
+    router.node.find(nextRequest, by: caller, countsRest: reachesClientLimit) { found in
       let result = found.map(\.response)
       bound.run { $0.send(result) }
     }
@@ -122,7 +123,7 @@ final class RangeStreamCall: OneRequestCall {
 
   private func send(_ result: Result<RangeResponse, EtcdError>) {
     isReading = false
-    guard var request = rest else { return }
+    guard var request = nextRequest else { return }
     do throws(EtcdError) {
       var found = try result.get()
       if header.revision == 0 {
@@ -132,12 +133,12 @@ final class RangeStreamCall: OneRequestCall {
       }
       found.clearHeader()
       let count = Int64(found.kvs.count)
-      remaining -= count
-      let isLast = request.countOnly || !found.more || remaining == 0
+      remainingLimit -= count
+      let isLast = request.countOnly || !found.more || remainingLimit == 0
       if isLast {
         found.header = header
-        // Each part counts the keys from its own start.
-        found.count += sent
+        // Add the earlier parts, because this part's count begins at its own first key.
+        found.count += sentCount
       } else {
         found.more = false
         found.count = 0
@@ -147,17 +148,17 @@ final class RangeStreamCall: OneRequestCall {
       let message = response.withEncodedBytes { ByteBuffer(bytes: $0) }
       call.send(message)
       if isLast {
-        rest = nil
+        nextRequest = nil
         return call.finish()
       }
-      sent += count
+      sentCount += count
       // Continue with the smallest key after the last one sent.
       request.key = found.kvs.last!.key + [0]
-      request.limit = min(Self.limit(after: request.limit, size: message.readableBytes), remaining)
-      rest = request
+      request.limit = min(Self.limit(after: request.limit, size: message.readableBytes), remainingLimit)
+      nextRequest = request
       readNext()
     } catch {
-      rest = nil
+      nextRequest = nil
       call.finish(GRPCStatus(error))
     }
   }

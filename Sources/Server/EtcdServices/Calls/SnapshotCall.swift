@@ -12,7 +12,7 @@ final class SnapshotCall: OneRequestCall {
   var hasRequest = false
   private var isReading = false
   /// A chunk that has been read, and waits for the call to become writable. An empty chunk marks the end of the file.
-  private var ready: Data?
+  private var bufferedChunk: Data?
 
   init(_ router: ServiceRouter, _ call: ServerCall) {
     self.router = router
@@ -46,25 +46,26 @@ final class SnapshotCall: OneRequestCall {
     }
   }
 
+  /// Sends the buffered chunk if the call is writable. Starts reading the next chunk first, so that the two overlap.
   private func sendNext() {
     guard let sender, !call.hasEnded else { return }
-    let chunkToSend = call.isWritable ? ready.take() : nil
+    let chunkToSend = call.isWritable ? bufferedChunk.take() : nil
     let isAtEnd = chunkToSend?.isEmpty ?? false
-    if ready == nil, !isReading, !isAtEnd {
+    if bufferedChunk == nil, !isReading, !isAtEnd {
       isReading = true
       let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-      router.node.readChunk(of: sender) { chunk in bound.run { $0.take(chunk) } }
+      router.node.readChunk(of: sender) { chunk in bound.run { $0.didRead(chunk) } }
     }
     guard let chunkToSend, let response = sender.response(with: chunkToSend) else { return }
     call.send(response)
-    if chunkToSend.isEmpty {
+    if isAtEnd {
       self.sender = nil
       call.finish()
     }
   }
 
-  private func take(_ chunk: Data) {
-    ready = chunk
+  private func didRead(_ chunk: Data) {
+    bufferedChunk = chunk
     isReading = false
     // Let the event loop serve its other calls first. Chunks are read faster than they are sent, and would starve them.
     call.eventLoop.pause(then: sendNext)

@@ -31,12 +31,12 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
         throw error
       }
       let waiting = WaitingCall(call, router.slowCalls)
-      let reads = function.method.effect == .reads
+      let isRead = function.method.effect == .reads
       function.answer(router.node, request, caller) { result in
         waiting.logIfSlow(request: request)
         if waiting.bound.eventLoop.inEventLoop { return waiting.bound.value.finish(result) }
         // Encode a response that may be large on this thread, so that it doesn't block the event loop.
-        let mayBeLarge = reads || waiting.hasTakenLong
+        let mayBeLarge = isRead || waiting.hasTakenLong  // A slow write may return many previous values.
         guard mayBeLarge else { return waiting.bound.run { $0.finish(result) } }
         waiting.finish(encoded: result.map { $0.withEncodedBytes { Array($0) } })
       }

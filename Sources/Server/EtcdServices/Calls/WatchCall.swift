@@ -19,13 +19,13 @@ final class WatchCall: CallReceiver {
   /// The next ID for a watch whose client left the choice to the server.
   private var nextID: Int64 = 0
   /// Unsent responses that belong to no open watch: refusals and confirmed cancellations.
-  private var control = CircularBuffer<WatchResponse>()
+  private var controlResponses = CircularBuffer<WatchResponse>()
   /// The watches that may have something to send. They are served in turn.
   private var ready = CircularBuffer<StreamWatch>()
   private let awoken = AwokenWatches()
   private var isProgressWanted = false
   private var isSending = false
-  private let turns: WatchTurns
+  private let turns: WatchTurns  // Limits the responses sent in a row, so that the event loop can serve other calls.
   private var isAwaitingTurn = false
   private let monitored: MonitoredWatchStream?
 
@@ -52,10 +52,11 @@ final class WatchCall: CallReceiver {
       end()
       return call.finish(GRPCStatus(error))
     }
-    if control.count > Self.controlLimit {
+    if controlResponses.count > Self.controlLimit {
       end()
       return call.finish(
-        GRPCStatus(.resourceExhausted, "\(control.count) answers to watch requests wait for the client to read them"))
+        GRPCStatus(
+          .resourceExhausted, "\(controlResponses.count) answers to watch requests wait for the client to read them"))
     }
     send()
   }
@@ -73,7 +74,7 @@ final class WatchCall: CallReceiver {
     let open = watches.values
     watches = [:]
     ready.removeAll()
-    control.removeAll()
+    controlResponses.removeAll()
     isProgressWanted = false
     // Cancel last: cancelling wakes a watch, and an ended watch in `watches` would be taken for a stopped node.
     for watch in open { watch.cancel() }
@@ -99,7 +100,7 @@ final class WatchCall: CallReceiver {
       response.created = true
       response.canceled = true
       response.cancelReason = error.watchCancelReason ?? error.message
-      control.append(response)
+      controlResponses.append(response)
     }
   }
 
@@ -124,19 +125,19 @@ final class WatchCall: CallReceiver {
     response.header = router.node.header(revision: router.node.revision)
     response.watchID = id
     response.canceled = true
-    control.append(response)
+    controlResponses.append(response)
   }
 
   // MARK: Sending
 
   private func send() {
-    // A watch that is woken at once calls this function again.
+    // Guard against reentry: a watch that is woken at once calls this function again.
     if isSending { return }
     isSending = true
     defer { isSending = false }
     while call.isWritable, !call.hasEnded {
-      if !control.isEmpty {
-        timeControl { call.send(control.removeFirst()) }
+      if !controlResponses.isEmpty {
+        timeControl { call.send(controlResponses.removeFirst()) }
       } else if !ready.isEmpty {
         guard turns.admitResponse() else { return awaitTurn() }
         sendReady()
@@ -186,17 +187,17 @@ final class WatchCall: CallReceiver {
     router.node.metrics.watchControlTime.observe(begun.secondsAgo)
   }
 
-  /// - Returns: the number of events sent.
+  /// Sends a watch's next response, if any, and arranges to be woken for more. Returns the number of events sent.
   private func sendNext(of next: StreamWatch) -> Int {
     let watch = next.watch
     switch watch.poll() {
     case .response(let message):
-      func send() {
+      func sendMessage() {
         guard let (head, events) = message.encodedParts else { return message.withEncodedBytes { call.send($0) } }
         call.send(keeping: events, after: head)
       }
       let count = message.eventCount
-      if count == 0 { timeControl(send) } else { send() }
+      if count == 0 { timeControl(sendMessage) } else { sendMessage() }
       monitored?.sent(eventCount: count, to: watch.watchID)
       if message.isLast {
         watches[watch.watchID] = nil
@@ -215,11 +216,8 @@ final class WatchCall: CallReceiver {
   }
 
   fileprivate func takeAwoken() {
-    let awoken = awoken.watches.withLock { watches in
-      defer { watches = [] }
-      return watches
-    }
-    // A watch may have been cancelled meanwhile, and its ID given to another.
+    let awoken = awoken.watches.withLock { exchange(&$0, with: []) }
+    // Skip watches that were cancelled meanwhile. Compare by identity, because an ID can be reused.
     for next in awoken where watches[next.watch.watchID] === next.watch { ready.append(next) }
     send()
   }

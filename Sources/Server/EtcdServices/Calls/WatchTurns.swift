@@ -7,8 +7,9 @@ import NIOPosix
 final class WatchTurns {
   /// Sending this many responses takes about a quarter of a millisecond.
   private static let responsesPerTurn = 256
-  /// After a quiet `time`, a turn is extended by `responses`, because no other write is likely to be waiting.
-  private static let quiet = (time: TimeAmount.milliseconds(10), responses: 1024)
+  /// If no turn has run out for this long, a turn gets extra responses, because no other write is likely to be waiting.
+  private static let quietPeriod = TimeAmount.milliseconds(10)
+  private static let extraResponses = 1024
   nonisolated(unsafe) private static let current = ThreadSpecificVariable<WatchTurns>()
 
   private let loop: any EventLoop
@@ -30,7 +31,7 @@ final class WatchTurns {
   func admitResponse() -> Bool {
     if responsesLeft == 0, !isPausing {
       let now = NIODeadline.now()
-      if now > lastExhausted + Self.quiet.time { responsesLeft = Self.quiet.responses }
+      if now > lastExhausted + Self.quietPeriod { responsesLeft = Self.extraResponses }
       lastExhausted = now
     }
     guard responsesLeft > 0 else { return false }

@@ -36,22 +36,23 @@ struct Gateway: Sendable {
     }
     let gatewayCall = GatewayCall(method, answer)
     var timeout: Int64?
-    if let written = request.header("grpc-timeout") {
-      timeout = CallTimeout.decode(written)
-      if timeout == nil { return gatewayCall.refuse(GRPCStatus(.invalidArgument, "invalid grpc-timeout: \(written)")) }
+    if let timeoutText = request.header("grpc-timeout") {
+      timeout = CallTimeout.decode(timeoutText)
+      if timeout == nil {
+        return gatewayCall.refuse(GRPCStatus(.invalidArgument, "invalid grpc-timeout: \(timeoutText)"))
+      }
     }
     do throws(GRPCStatus) {
       let decoded = try withEnoughStack(for: request.body) { () throws(GRPCStatus) in
         try messages(in: request, for: method)
       }
-      // The client's certificate doesn't identify a user here.
+      // Drop the client's certificate, because it must not identify a user through the gateway.
       var peer = request.peer
       peer.certificate = nil
       gatewayCall.run(
         ServerCall(
           path: method.path, metadata: Self.metadata(request), deadline: timeout.map { .now() + .nanoseconds($0) },
-          peer: peer,
-          eventLoop: answer.exchange.eventLoop, transport: gatewayCall),
+          peer: peer, eventLoop: answer.exchange.eventLoop, transport: gatewayCall),
         with: decoded, router: calls)
     } catch {
       let reason = error.code == .resourceExhausted ? "the request is too large" : "invalid JSON or base64"
@@ -60,7 +61,7 @@ struct Gateway: Sendable {
     }
   }
 
-  /// An event loop's stack may be too small for deep JSON. A body with few brackets can't be deep.
+  /// Runs `decode` on a large stack if the body has enough brackets to be nested too deeply for the event loop's stack.
   private func withEnoughStack(
     for body: ByteBuffer, _ decode: () throws(GRPCStatus) -> [ByteBuffer]
   ) throws(GRPCStatus) -> [ByteBuffer] {
@@ -79,15 +80,16 @@ struct Gateway: Sendable {
   ) throws(GRPCStatus) -> [ByteBuffer] {
     var scanner = JSONScanner(Array(request.body.readableBytesView)[...])
     var messages: [ByteBuffer] = []
+    let isClientStream = method.streaming == .both
     do throws(JSONError) {
       while let json = try scanner.next() {
         messages.append(ByteBuffer(bytes: try MessageFromJSON.encode(json, as: method.request)))
-        if method.streaming != .both { break }
+        if !isClientStream { break }
       }
     } catch {
-      if messages.isEmpty { throw GRPCStatus(method.streaming == .both ? .unknown : .invalidArgument, error.message) }
+      if messages.isEmpty { throw GRPCStatus(isClientStream ? .unknown : .invalidArgument, error.message) }
     }
-    if messages.isEmpty, method.streaming != .both { messages = [ByteBuffer()] }
+    if messages.isEmpty, !isClientStream { messages = [ByteBuffer()] }
     if let tooLarge = messages.first(where: { $0.readableBytes > maxMessageSize }) {
       let sizes = "(\(tooLarge.readableBytes) vs. \(maxMessageSize))"
       throw GRPCStatus(.resourceExhausted, "grpc: received message larger than max \(sizes)")

@@ -71,6 +71,7 @@ final class GatewayCall: CallTransport {
     send(keeping: head.isEmpty ? message : head + message)
   }
 
+  /// Converts a message to JSON and writes it, in order. Returns false if the sender should wait before sending more.
   private func send(keeping message: [UInt8]) -> Bool {
     if backlog != nil {
       backlog?.append { [self] in _ = send(keeping: message) }
@@ -82,7 +83,7 @@ final class GatewayCall: CallTransport {
     let bound = NIOLoopBound(self, eventLoop: answer.exchange.eventLoop)
     DispatchQueue.global().async {
       let json = Self.json(of: message, as: name)
-      bound.run { $0.resume(with: json) }
+      bound.run { $0.finishConversion(with: json) }
     }
     return false
   }
@@ -91,14 +92,14 @@ final class GatewayCall: CallTransport {
     ByteBuffer(bytes: JSONFromMessage.text(of: message, as: name))
   }
 
-  private func resume(with json: ByteBuffer) {
+  private func finishConversion(with json: ByteBuffer) {
     let steps = backlog.take() ?? []
     _ = write(json)
     for step in steps { step() }
     if backlog == nil, answer.exchange.isWritable { answer.exchange.onWritable?() }
   }
 
-  /// Returns false if nothing more should be sent for now.
+  /// Writes a line of a stream, or saves a unary response for `finish`. Returns whether more can be sent now.
   private func write(_ json: ByteBuffer) -> Bool {
     guard method.streaming != .unary else {
       reply = json
@@ -106,7 +107,7 @@ final class GatewayCall: CallTransport {
     }
     if !hasBegun {
       hasBegun = true
-      answer.begin(200, [Self.contentType, Self.fromGRPC])
+      answer.begin(200, [Self.contentType, Self.grpcContentType])
     }
     var line = ByteBuffer()
     line.reserveCapacity(json.readableBytes + 13)  // With room for the wrapper below.
@@ -125,7 +126,7 @@ final class GatewayCall: CallTransport {
     }
     if method.streaming == .unary {
       if status.code == .ok {
-        answer(200, [Self.contentType, Self.fromGRPC], reply ?? ByteBuffer())
+        answer(200, [Self.contentType, Self.grpcContentType], reply ?? ByteBuffer())
       } else {
         refuse(status)
       }
@@ -137,7 +138,7 @@ final class GatewayCall: CallTransport {
   }
 
   private static let contentType = ("content-type", "application/json")
-  private static let fromGRPC = ("grpc-metadata-content-type", "application/grpc")
+  private static let grpcContentType = ("grpc-metadata-content-type", "application/grpc")
 
   private static func streamError(_ status: GRPCStatus) -> [UInt8] {
     let http = status.code.httpStatus

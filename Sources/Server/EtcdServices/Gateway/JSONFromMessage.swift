@@ -27,19 +27,19 @@ struct JSONFromMessage {
     append("{")
     var separator = ""
     for field in fields {
-      let found = field.values(in: message)
-      if found.isEmpty { continue }
+      let values = field.values(in: message)
+      if values.isEmpty { continue }
       append("\(separator)\"\(field.name)\":")
       separator = ","
       if field.isRepeated {
         append("[")
-        for (index, element) in found.enumerated() {
+        for (index, element) in values.enumerated() {
           if index > 0 { append(",") }
           appendValue(element, field.kind)
         }
         append("]")
       } else {
-        appendValue(found.last!, field.kind)
+        appendValue(values.last!, field.kind)
       }
     }
     append("}")
@@ -59,8 +59,8 @@ struct JSONFromMessage {
     case (.uint32, .number(let number)): append("\(UInt32(truncatingIfNeeded: number))")
     case (.enumeration(let name), .number(let number)):
       let number = Int(truncatingIfNeeded: number)
-      if let known = MessageSchema.etcd.enumerations[name]![number] {
-        append("\"\(known)\"")
+      if let caseName = MessageSchema.etcd.enumerations[name]![number] {
+        append("\"\(caseName)\"")
       } else {
         append("\(number)")
       }

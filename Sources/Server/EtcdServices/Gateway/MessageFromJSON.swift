@@ -5,7 +5,7 @@ import ProtobufWire
 
 /// Decodes a protobuf message from JSON like golang/protobuf's jsonpb in etcd's gateway: fields by either of their
 /// names, unknown ones ignored, null for absent, 64-bit numbers as numbers or strings, bytes as Base64, enumerations by
-/// name or number.
+/// name or number. Errors use Go's wording, including its type names.
 ///
 ///     {"key":"Zm9v","limit":"2"}   ->   0a 03 66 6f 6f   18 02
 struct MessageFromJSON {
@@ -23,11 +23,11 @@ struct MessageFromJSON {
   /// which alternative of a oneof wins.
   private mutating func appendFields(of json: JSONValue, _ message: String) throws(JSONError) {
     if case .null = json { return }
-    guard case .object(let written) = json else { throw JSONError(json, into: "map[string]json.RawMessage") }
-    let pairs = written.map { (String(decoding: $0.name.unescaped(), as: UTF8.self), $0.value) }
-    let members = Dictionary(pairs, uniquingKeysWith: { _, later in later })
+    guard case .object(let properties) = json else { throw JSONError(json, into: "map[string]json.RawMessage") }
+    let pairs = properties.map { (String(decoding: $0.name.unescaped(), as: UTF8.self), $0.value) }
+    let valuesByName = Dictionary(pairs, uniquingKeysWith: { _, later in later })
     for field in MessageSchema.etcd.messages[message]! {
-      guard let value = members[field.jsonName] ?? members[field.name] else { continue }
+      guard let value = valuesByName[field.jsonName] ?? valuesByName[field.name] else { continue }
       if case .null = value { continue }
       if field.isRepeated {
         guard case .array(let elements) = value else { throw JSONError(value, into: "[]json.RawMessage") }
@@ -88,7 +88,7 @@ struct MessageFromJSON {
   ) throws(JSONError) -> Number {
     switch value {
     case .null: return 0
-    case .string(let text) where goType != "uint8":
+    case .string(let text) where goType != "uint8":  // Numbers may be quoted, except the elements of a byte array.
       // Only the quotes are removed. The text between them is parsed as JSON again.
       let inner = try JSONScanner.only(text)
       if case .string = inner { throw JSONError(inner, into: goType) }

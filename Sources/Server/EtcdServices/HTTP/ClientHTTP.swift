@@ -55,10 +55,11 @@ public struct ClientHTTP: HTTPRouter {
     if !request.peer.isSecure, let host = refusedHost(request) {
       return Answer(exchange, headers: []).refuse(421, Self.unknownHost(host))
     }
+    // As in etcd, refuse a gateway request whose certificate names a user, because the gateway would ignore that name.
     if configuration.certificatesNameUsers, url.path.hasPrefix("/v3/"), node.isAuthEnabled,
       let certificate = request.peer.certificate, !certificate.commonName.isEmpty
     {
-      return Answer(exchange, headers: []).refuse(400, Self.nameIgnored)
+      return Answer(exchange, headers: []).refuse(400, Self.commonNameError)
     }
     let answer = Answer(exchange, headers: corsHeaders(request))
     if request.method == "OPTIONS" {
@@ -109,10 +110,10 @@ public struct ClientHTTP: HTTPRouter {
     guard let colon = host.lastIndex(of: ":") else { return host }
     let name = host[..<colon]
     if name.hasPrefix("["), name.hasSuffix("]") { return String(name.dropFirst().dropLast()) }
-    return name.contains(":") ? host : String(name)
+    return name.contains(":") ? host : String(name)  // With further colons, it is an IPv6 address without a port.
   }
 
-  private static let nameIgnored =
+  private static let commonNameError =
     "CommonName of client sending a request against gateway will be ignored and not used as expected"
 
   /// etcd's error text for a host that isn't on the whitelist.
@@ -136,8 +137,8 @@ public struct ClientHTTP: HTTPRouter {
     let origin: String
     if origins.isEmpty || origins.contains("*") {
       origin = "*"
-    } else if let asking = request.header("origin"), origins.contains(asking) {
-      origin = asking
+    } else if let requestOrigin = request.header("origin"), origins.contains(requestOrigin) {
+      origin = requestOrigin
     } else {
       return []
     }

@@ -48,7 +48,7 @@ struct HealthChecks: Sendable {
       labels: ["type", "name", "status"])
   }
 
-  /// The check at this path, if there is one.
+  /// Returns the handler for a URL, or nil if its path isn't that of a health check.
   func check(_ url: RequestURL) -> ((Answer) -> Void)? {
     if url.path == "/health" { return { health(url, $0) } }
     let parts = url.path.dropFirst().split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
@@ -62,10 +62,10 @@ struct HealthChecks: Sendable {
     if parts.count == 1 {
       let excluded = url.values("exclude")
       let checks = all.filter { !excluded.contains($0.rawValue) }
-      return { answer in run(checks, of: type, url, answer) }
+      return { answer in respond(running: checks, of: type, url, answer) }
     }
     guard let check = all.first(where: { $0.rawValue == parts[1] }) else { return nil }
-    return { answer in run([check], of: type, url, answer) }
+    return { answer in respond(running: [check], of: type, url, answer) }
   }
 
   // MARK: /health
@@ -101,17 +101,17 @@ struct HealthChecks: Sendable {
 
   // MARK: /livez and /readyz
 
-  private func run(_ checks: [Check], of type: String, _ url: RequestURL, _ answer: Answer) {
+  private func respond(running checks: [Check], of type: String, _ url: RequestURL, _ answer: Answer) {
     let isVerbose = !url.values("verbose").isEmpty
-    run(checks[...], of: type, report: "", isHealthy: true, answer) { report, isHealthy, answer in
+    runInOrder(checks[...], of: type, report: "", isHealthy: true, answer) { report, isHealthy, answer in
       if !isHealthy { return answer.refuse(503, report) }
       let headers = [("content-type", "text/plain; charset=utf-8"), ("x-content-type-options", "nosniff")]
       answer(200, headers, ByteBuffer(string: (isVerbose ? report : "") + "ok\n"))
     }
   }
 
-  /// Runs the checks in order. The report has a line for each.
-  private func run(
+  /// Runs the first check, adds its outcome to `report` and `isHealthy`, and recurses on the remaining checks.
+  private func runInOrder(
     _ checks: ArraySlice<Check>, of type: String, report: String, isHealthy: Bool, _ answer: Answer,
     then: @escaping (_ report: String, _ isHealthy: Bool, Answer) -> Void
   ) {
@@ -120,7 +120,7 @@ struct HealthChecks: Sendable {
       results[type, check.rawValue].set(failure == nil ? 1 : 0)
       counts[type, check.rawValue, failure == nil ? "success" : "error"].add()
       let line = if let failure { "[-]\(check.rawValue) failed: \(failure)\n" } else { "[+]\(check.rawValue) ok\n" }
-      run(
+      runInOrder(
         checks.dropFirst(), of: type, report: report + line, isHealthy: isHealthy && failure == nil, answer, then: then)
     }
   }

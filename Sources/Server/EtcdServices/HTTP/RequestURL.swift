@@ -16,9 +16,9 @@ struct RequestURL {
     {
       rest = rest[slash...]
     }
-    let mark = rest.firstIndex(of: "?")
-    path = Self.percentDecoded(rest[..<(mark ?? rest.endIndex)], plusIsSpace: false) ?? String(rest)
-    rawQuery = mark.map { rest[rest.index(after: $0)...] }
+    let questionMark = rest.firstIndex(of: "?")
+    path = Self.percentDecoded(rest[..<(questionMark ?? rest.endIndex)], plusIsSpace: false) ?? String(rest)
+    rawQuery = questionMark.map { rest[rest.index(after: $0)...] }
   }
 
   /// The values of a name, in order. Malformed pairs are ignored.

@@ -4,7 +4,7 @@ import GRPCWire
 import GoText
 import NIOCore
 
-// Only the fields that are named here reach a summary. That keeps values, passwords and tokens out of it.
+/// Fills in a call's summary from its messages. Copies only selected fields, to keep values, passwords and tokens out.
 extension ClientCall {
   mutating func describe(request message: ByteBuffer) throws(EtcdError) {
     switch path {
@@ -26,7 +26,7 @@ extension ClientCall {
         keys.append(range)
       }
       clauses = request.outline
-      arguments = clauses.map { clause in clause.text { $0.text } }
+      arguments = clauses.map { clause in clause.text { keys in keys.text } }
     case RPCs.compact.path: add("rev", try CompactionRequest(message).revision)
     case RPCs.leaseRevoke.path: add(lease: try LeaseRevokeRequest(message).id)
     case RPCs.authenticate.path: arguments = ["user=\(GoValue.quoted(try AuthenticateRequest(message).name))"]
@@ -55,7 +55,7 @@ extension ClientCall {
     case RPCs.deleteRange.path: result = "\(response.deletedCount) deleted"
     case RPCs.txn.path: result = response.hasTransactionSucceeded ? "succeeded" : "comparison failed"
     case RPCs.leaseGrant.path, RPCs.leaseKeepAlive.path, RPCs.leaseTimeToLive.path:
-      arguments = []
+      arguments = []  // A keep-alive stream reuses its summary, so drop the previous response's lease.
       add(lease: response.leaseID)
       // For a missing lease, etcd returns TTL 0 from LeaseKeepAlive, and -1 from LeaseTimeToLive.
       let missingTTL: Int64 = path == RPCs.leaseKeepAlive.path ? 0 : -1

@@ -21,7 +21,7 @@ final class MonitoredCall: CallInspector {
 
   func received(_ message: ByteBuffer) {
     unansweredCount += 1
-    guard unansweredCount == 1 else { return }
+    guard unansweredCount == 1 else { return }  // The summary and the timer belong to the oldest unanswered request.
     waitingSince = .now()
     // Ignore decoding errors: the service rejects a malformed request, and `ended` then reports its status.
     try? summary.describe(request: message)

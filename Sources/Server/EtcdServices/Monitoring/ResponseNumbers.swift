@@ -2,7 +2,7 @@ import ProtobufWire
 
 /// The numeric fields of an encoded response. Other fields are skipped, since they can be huge or hold a token.
 struct ResponseNumbers {
-  private var numbers: [UInt64: Int64] = [:]
+  private var numbers: [UInt64: Int64] = [:]  // Keyed by field number.
 
   init(_ message: UnsafeRawBufferPointer) {
     var rest = message[...]
@@ -13,7 +13,7 @@ struct ResponseNumbers {
     }
   }
 
-  // The field numbers are those of kv.proto and lease.proto.
+  // Each property is valid only for its own type of response. The field numbers are from kv.proto and lease.proto.
   var rangeCount: Int64 { numbers[4] ?? 0 }
   var deletedCount: Int64 { numbers[2] ?? 0 }
   var hasTransactionSucceeded: Bool { numbers[2] == 1 }

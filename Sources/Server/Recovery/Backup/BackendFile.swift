@@ -22,14 +22,14 @@ struct BackendFile {
     do throws(DiskError) { digest = try SnapshotDigest(of: file) } catch { throw Self.failure(error) }
     if digest == .wrong { throw damage("the file does not match its SHA-256 checksum: it is damaged or truncated") }
     if transactions.isEmpty { throw damage("the file is not an etcd snapshot, or its header is damaged") }
-    if digest == .missing, size % 512 != 0 {
+    if digest == .missing, size % 512 != 0 {  // Every page size is a multiple of 512.
       throw damage("the file is truncated in the middle of a page, after \(size) bytes")
     }
     return digest == .right
   }
 
-  /// Reads a file as it is, except that Raft's configuration decides who votes. etcd 3.5.1 to 3.5.19 still list a
-  /// promoted member as a learner, and a restore would leave it out.
+  /// Reads the file without checking for missing revisions. Takes the voters from Raft's configuration, because etcd
+  /// 3.5.1 to 3.5.19 still list a promoted member as a learner, and a restore would leave it out.
   func uncheckedCheckpoint() throws(EtcdError) -> Checkpoint {
     var (checkpoint, reader) = try Checkpoint.read(file)
     if let confState = BackendConfState(in: reader),
@@ -46,7 +46,7 @@ struct BackendFile {
       do throws(EtcdError) {
         return try uncheckedCheckpoint()
       } catch {
-        // The device has failed to read a page.
+        // `unavailable` means that the device failed to read a page. Report that as damage, which can be salvaged.
         throw error.code == .unavailable ? damage(error.cause ?? error.message) : error
       }
     }
@@ -59,6 +59,7 @@ struct BackendFile {
   /// Throws if one of the two meta pages is damaged. Without a WAL, the last transaction may then be lost.
   func checkLastTransaction() throws(EtcdError) {
     let transactions = transactions
+    // IDs 0 and 1 belong to a newly written file, which has no later transaction to lose.
     if transactions.count == 1, transactions[0] > 1 { throw damage("a meta page of \(file.path) is damaged") }
   }
 

@@ -19,6 +19,7 @@ extension Backup {
       return notes.append(folder.missingLogNote)
     }
     let log = try SalvagedLog(folder)
+    // Unless the database provides a starting point below, replay the WAL onto an empty store.
     var replay = LogReplay(onto: .empty, isWhole: !log.beginsWithRestore)
     if let intact = try? file?.checkpoint() {
       replay = LogReplay(onto: intact)

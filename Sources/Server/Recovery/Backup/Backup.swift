@@ -27,7 +27,8 @@ public struct Backup: Sendable {
       }
       notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
     }
-    if !notes.isEmpty { addNoteAboutAlarms() }
+    let isIntactSnapshot = notes.isEmpty
+    if !isIntactSnapshot { addNoteAboutAlarms() }
   }
 
   /// The data of a node in this process.
@@ -45,8 +46,8 @@ public struct Backup: Sendable {
   public func restore(
     into folder: String, on disk: any Disk, as member: NodeConfiguration = .inMemory, of members: [InitialMember]? = nil
   ) throws(EtcdError) {
-    let memory = MemoryDisk()
-    let name = "the copy"
+    let memory = MemoryDisk()  // `SnapshotRestore` reads a file, so write the state to one in memory.
+    let name = "the copy"  // The file's name, as it appears in error messages.
     let file = try diskCall("cannot restore \(name)") { () throws(DiskError) in try memory.open(name, .create) }
     do throws(BoltError) {
       _ = try Checkpoint(state: state, position: LogPosition()).write(to: file)
@@ -127,13 +128,13 @@ extension EtcdNode {
 /// An error that describes damaged data. ``Backup`` reports the text as the cause of its own error.
 func damage(_ what: String) -> EtcdError { EtcdError(.dataLoss, what) }
 
-/// `1 key`, `2 keys`
+/// Formats a count with its noun: `1 key`, `2 keys`.
 func counted(_ count: Int, _ one: String, _ several: String? = nil) -> String {
   let plural = several ?? one + "s"
   return "\(count) \(count == 1 ? one : plural)"
 }
 
-/// `4, 7 to 9, and 2 more`
+/// Joins the first eight items with commas, and counts the rest: `…, and 2 more`.
 func listed(_ items: [String]) -> String {
   items.prefix(8).joined(separator: ", ") + (items.count > 8 ? ", and \(items.count - 8) more" : "")
 }

@@ -14,10 +14,10 @@ struct LogReplay {
   private var index: UInt64
   /// The last revision before any data was lost; nil if none was. Later revisions may differ from the cluster's.
   private var lastExactRevision: Int64?
-  private var uncertainKeys: Set<Data> = []
-  private var uncommitted: (count: Int, after: Int64)?
+  private var uncertainKeys: Set<Data> = []  // The keys of writes that were skipped or failed after a loss.
+  private var uncommitted: (count: Int, revisionBefore: Int64)?  // The entries applied beyond the commit index.
   private var hasV2Writes = false
-  private var hasRenumbered = false
+  private var hasWrittenAfterLoss = false
 
   /// - Parameter isWhole: false if the checkpoint may lack something.
   init(onto checkpoint: Checkpoint, isWhole: Bool = true) {
@@ -34,8 +34,8 @@ struct LogReplay {
     for entry in entries where entry.index > index {
       if entry.index - 1 > index { recordLoss(index + 1...entry.index - 1) }
       if entry.index > commit {
-        let earlier = uncommitted ?? (count: 0, after: state.store.revision)
-        uncommitted = (count: earlier.count + 1, after: earlier.after)
+        if uncommitted == nil { uncommitted = (count: 0, revisionBefore: state.store.revision) }
+        uncommitted?.count += 1
       }
       apply(entry)
     }
@@ -67,7 +67,7 @@ struct LogReplay {
   var notes: [String] {
     var notes: [String] = []
     if !lost.isEmpty { notes.append("entries missing from the WAL: \(listed(lost.map(\.text)))") }
-    if hasRenumbered, let lastExactRevision {
+    if hasWrittenAfterLoss, let lastExactRevision {
       notes.append(
         "the writes after revision \(lastExactRevision) may have had different revision numbers in the original cluster"
       )
@@ -95,9 +95,10 @@ struct LogReplay {
   }
 
   private mutating func apply(_ command: LogCommand, by caller: Caller) {
+    let hasLostData = lastExactRevision != nil
     // Skip a compaction that could discard the last revision that is known to be correct.
-    if case .compaction = command, uncommitted != nil || lastExactRevision != nil { return }
-    if lastExactRevision == nil {
+    if case .compaction = command, uncommitted != nil || hasLostData { return }
+    guard hasLostData else {
       _ = state.apply(command, by: caller)
       return
     }
@@ -106,13 +107,13 @@ struct LogReplay {
     if case .user = caller, !state.access.isEnabled, command.keyOperation != nil { isUncertain = true }
     if !isUncertain {
       let outcome = state.apply(command, by: caller)
-      if !outcome.changes.isEmpty { hasRenumbered = true }
+      if !outcome.changes.isEmpty { hasWrittenAfterLoss = true }
       if case .success = outcome.reply { return }
     }
     uncertainKeys.formUnion(command.keyOperation?.writtenKeys ?? [])
   }
 
-  /// etcd 3.4 wrote passwords to its log in clear text.
+  /// Hashes a password from the log of etcd 3.4, which stores them in clear text.
   private static func hash(_ password: String) throws(EtcdError) -> [UInt8] {
     try Credentials(.inMemory).hash(password)
   }

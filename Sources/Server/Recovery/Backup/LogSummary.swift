@@ -8,7 +8,7 @@ import WAL
 struct LogSummary {
   /// The last entry, or a later snapshot from the leader.
   private(set) var end = LogPosition()
-  /// The last entry that may have changed what a restore keeps.
+  /// The last entry that may have changed the data. Membership changes don't count, since a restore discards them.
   private(set) var lastChangeIndex: UInt64 = 0
 
   /// - Parameter index: changes up to this entry are ignored.
@@ -27,10 +27,10 @@ struct LogSummary {
 }
 
 extension RaftEntry {
-  /// Whether the entry changes members or the cluster version. etcd 3.4 writes such an entry at every start, without
-  /// advancing the position of its database.
+  /// Whether the entry changes members or the cluster version. etcd 3.4 writes one at every start without advancing
+  /// its database's position, so counting it would make a current database look outdated.
   fileprivate var isAboutMembers: Bool {
-    if isAboutKeys { return false }
+    if isAboutKeys { return false }  // Avoids decoding the most common entries.
     switch try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }).command {
     case .membership?, .memberAttributes?, .clusterVersion?: return true
     default: return false

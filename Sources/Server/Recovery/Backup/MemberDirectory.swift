@@ -11,7 +11,7 @@ struct MemberDirectory {
   let disk: any Disk
   private(set) var hasLog: Bool
   private(set) var walDirectory: String
-  private var member: String
+  private var memberPath: String
 
   var missingLogNote: String {
     """
@@ -20,7 +20,7 @@ struct MemberDirectory {
     """
   }
 
-  /// Nil if the path names no directory.
+  /// Locates a member's files at or below `path`. Returns nil if that is no directory, and throws if it has no data.
   ///
   /// - Parameter remedy: the advice to give if the directory has no etcd data.
   init?(
@@ -32,22 +32,24 @@ struct MemberDirectory {
     self.path = path
     self.disk = disk
     let base = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
-    let member = names.contains("member") ? "\(base)/member" : base
-    self.member = member
-    walDirectory = "\(member)/wal"
+    let memberPath = names.contains("member") ? "\(base)/member" : base
+    self.memberPath = memberPath
+    walDirectory = "\(memberPath)/wal"
     hasLog = try Self.names(in: walDirectory, on: disk).contains { $0.hasSuffix(".wal") }
     if hasLog { return }
-    if try Self.names(in: "\(member)/snap", on: disk).contains("db") { return }
+    if try Self.names(in: "\(memberPath)/snap", on: disk).contains("db") { return }
     let nestedDirectories = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
     // Choose a member only in an embedded cluster, which has a `nodes` file. Elsewhere, neighbouring data directories
     // may belong to different clusters.
     if names.contains("nodes"), let newest = try Self.withNewestLog(of: nestedDirectories, on: disk) {
       self.path = newest
-      self.member = "\(newest)/member"
+      self.memberPath = "\(newest)/member"
       walDirectory = "\(newest)/member/wal"
       hasLog = true
       return
     }
+
+    // There is no data here. Suggest the parent if the path is one level too deep, or else the nested directories.
     let parent = base == "." ? ".." : PosixDisk.folder(of: base)
     let isSnapshotDirectory = names.contains("db") && (try? disk.exists("\(parent)/snap/db")) == true
     let isWALDirectory = names.contains { $0.hasSuffix(".wal") } && (try? disk.exists("\(parent)/wal")) == true
@@ -82,20 +84,20 @@ struct MemberDirectory {
     self.disk = disk
     self.walDirectory = walDirectory
     hasLog = true
-    member = "\(walDirectory)/.."
+    memberPath = "\(walDirectory)/.."
   }
 
   /// The newest backend file; nil if the member has written none.
   func backendFile() throws(EtcdError) -> BackendFile? {
-    let names = try Self.names(in: "\(member)/snap", on: disk)
-    let own = names.contains("db") ? try BackendFile("\(member)/snap/db", on: disk) : nil
-    // etcd stores a snapshot from the leader as INDEX.snap.db, and renames it only after it has written to its log.
+    let names = try Self.names(in: "\(memberPath)/snap", on: disk)
+    let database = names.contains("db") ? try BackendFile("\(memberPath)/snap/db", on: disk) : nil
+    // Prefer a newer INDEX.snap.db: a snapshot from the leader that etcd hasn't yet renamed to `db`.
     if let name = names.last(where: { $0.hasSuffix(".snap.db") }), let index = UInt64(name.prefix(16), radix: 16) {
-      let ownIndex = (try? own?.checkpoint().position.index) ?? 0
-      if index > ownIndex { return try BackendFile("\(member)/snap/\(name)", on: disk) }
+      let databaseIndex = (try? database?.checkpoint().position.index) ?? 0
+      if index > databaseIndex { return try BackendFile("\(memberPath)/snap/\(name)", on: disk) }
     }
-    if let own, own.size == 0, hasLog { return nil }
-    return own
+    if let database, database.size == 0, hasLog { return nil }  // An empty file: rely on the WAL alone.
+    return database
   }
 
   /// Reads the log, and throws for any damage other than a torn write at its end.

@@ -24,6 +24,7 @@ struct SalvagedCheckpoint {
   private init(_ pages: BoltSalvage) {
     let buckets = SalvagedBuckets(pages)
     var (records, gaps) = buckets.records()
+    // Build a preliminary checkpoint to find all missing revisions, and the final one after filling the gaps.
     // `try!` is safe, because `SalvagedBuckets` records errors instead of throwing them.
     gaps += try! Checkpoint(buckets, records: records).state.store.missingRevisions
     gaps = Self.merged(gaps)
@@ -77,10 +78,10 @@ private final class SalvagedBuckets: BucketReader {
 
   func forEach(in bucket: String, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) throws -> Void) {
     var isIntact = true
-    // A copy, so that the bucket can be read again.
+    // A traversal skips pages that were visited before, so use a copy to let the bucket be read again.
     var pages = pages
     pages.forEachLeaf(in: bucket) { leaf in
-      if leaf == nil { isIntact = false }
+      if leaf == nil { isIntact = false }  // Nil stands for a damaged page.
       for pair in leaf ?? [] {
         do { try Self.withBytes(of: pair, body) } catch { isIntact = false }
       }
@@ -96,17 +97,17 @@ private final class SalvagedBuckets: BucketReader {
     var isInGap = false
     pages.forEachLeaf(in: Checkpoint.Bucket.key.rawValue) { leaf in
       if let leaf, leaf.isEmpty { return }
-      guard let found = leaf.flatMap(Self.records), let first = found.first else {
+      guard let leafRecords = leaf.flatMap(Self.records), let first = leafRecords.first else {
         isInGap = true
         return
       }
-      if let last = records.last, last.revision >= first.revision {
+      if let last = records.last, last.revision >= first.revision {  // A leaf that is out of order counts as damaged.
         isInGap = true
         return
       }
       if isInGap { gaps.append((records.last?.modRevision ?? 1)...first.modRevision) }
       isInGap = false
-      records += found
+      records += leafRecords
     }
     // Finding no records counts as a gap, too, because a damaged bucket name hides the whole bucket.
     if isInGap || pages.mayBeBehind || records.isEmpty { gaps.append((records.last?.modRevision ?? 1)...Int64.max) }
@@ -114,14 +115,14 @@ private final class SalvagedBuckets: BucketReader {
   }
 
   func adding(straysIn gaps: [ClosedRange<Int64>], to records: ContiguousArray<Record>) -> ContiguousArray<Record> {
-    var all = Dictionary(uniqueKeysWithValues: records.lazy.map { ($0.revision, $0) })
+    var byRevision = Dictionary(uniqueKeysWithValues: records.lazy.map { ($0.revision, $0) })
     pages.forEachStrayLeaf { leaf in
       for record in Self.records(in: leaf) ?? []
-      where all[record.revision] == nil && gaps.contains(where: { $0.contains(record.modRevision) }) {
-        all[record.revision] = record
+      where byRevision[record.revision] == nil && gaps.contains(where: { $0.contains(record.modRevision) }) {
+        byRevision[record.revision] = record
       }
     }
-    return ContiguousArray(all.values.sorted { $0.revision < $1.revision })
+    return ContiguousArray(byRevision.values.sorted { $0.revision < $1.revision })
   }
 
   /// Decodes a leaf. Returns nil if any pair is invalid or out of order, because the others may be damaged, too.

@@ -26,8 +26,8 @@ struct SalvagedLog {
 
   /// Whether the log is intact and has every entry from 1 through both `index` and the commit index.
   func hasEverything(upTo index: UInt64) -> Bool {
-    !isDamaged && !beginsWithRestore && entries.last?.index == UInt64(entries.count)
-      && max(index, commit) <= entries.count
+    let isContiguousFromStart = entries.last?.index == UInt64(entries.count)
+    return !isDamaged && !beginsWithRestore && isContiguousFromStart && max(index, commit) <= entries.count
   }
 
   private mutating func recordDamage() {
@@ -39,8 +39,8 @@ struct SalvagedLog {
   private mutating func add(_ record: LogRecord) {
     switch record.kind {
     case .entry:
-      guard let entry = record.decodedEntry, entry.type == .entryNormal || !entry.data.isEmpty
-      else { return recordDamage() }
+      guard let entry = record.decodedEntry else { return recordDamage() }
+      if entry.type != .entryNormal, entry.data.isEmpty { return recordDamage() }  // A membership change has data.
       // Skip a duplicate with the same index and term. An entry with another term replaces the rest of the log.
       if term(at: entry.index) == entry.term { return }
       removeEntries(after: entry.index - 1)
@@ -51,7 +51,7 @@ struct SalvagedLog {
       commit = max(commit, state.commit)
     case .snapshot:
       if record.restoredIndex != nil { beginsWithRestore = true }
-      // A snapshot from the leader replaces all that wasn't committed.
+      // A snapshot that matches no entry of this log came from the leader, and replaces the uncommitted entries.
       if let snapshot = record.snapshot, snapshot.index > commit, term(at: snapshot.index) != snapshot.term {
         removeEntries(after: commit)
       }

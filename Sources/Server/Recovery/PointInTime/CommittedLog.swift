@@ -16,7 +16,7 @@ struct CommittedLog {
   private(set) var termAtStart: UInt64?
 
   private let start: UInt64
-  private var lastIndex: UInt64 = 0
+  private var lastIndex: UInt64 = 0  // The last entry that was read, whether committed or not.
   private var commitIndex: UInt64 = 0
   private var lastSnapshot = LogSnapshot()
   /// The first damage since the last valid entry. It is forgotten if the next entry shows that nothing needed is lost.
@@ -39,7 +39,8 @@ struct CommittedLog {
       item throws(ReplayFailure) in
       switch item {
       case .record(let record, let path, let offset):
-        if try !add(record) { recordDamage(.damaged(path: path, offset: offset, what: "not a valid record")) }
+        let isValid = try add(record)
+        if !isValid { recordDamage(.damaged(path: path, offset: offset, what: "not a valid record")) }
         if record.kind == .state { try deliverCommittedEntries(body) }
       case .damage(.disk(let error)): throw .unreadable(BackendFile.failure(error))
       case .damage(let error): recordDamage(error)
@@ -81,7 +82,7 @@ struct CommittedLog {
     let previous = pending.last?.index ?? index
     if entry.index - 1 > previous {
       switch damage {
-      // Damage at offset 0 indicates a missing file, which breaks the checksum at the start of the next file.
+      // Report damage at offset 0 as a gap, because a missing file breaks the checksum at the start of the next one.
       case nil, .damaged(_, offset: 0, _): throw .gap(previous + 1...entry.index - 1)
       case let damage?: throw .damaged("\(damage)")
       }
@@ -101,10 +102,9 @@ struct CommittedLog {
   ) throws(ReplayFailure) {
     guard commitIndex > index, let last = pending.last, commitIndex <= last.index else { return }
     // If a snapshot's term differs from the pending entry's, it came from the leader, and the entries are stale.
-    if (index + 1...commitIndex).contains(lastSnapshot.index),
-      pending[Int(lastSnapshot.index - index - 1)].term != lastSnapshot.term
-    {
-      throw .gap(index + 1...lastSnapshot.index)
+    if (index + 1...commitIndex).contains(lastSnapshot.index) {
+      let termInLog = pending[Int(lastSnapshot.index - index - 1)].term
+      if termInLog != lastSnapshot.term { throw .gap(index + 1...lastSnapshot.index) }
     }
     let count = Int(commitIndex - index)
     for entry in pending.prefix(count) { try body(entry) }

@@ -13,7 +13,7 @@ struct DatabaseFingerprint {
   let index: UInt64
   let revision: Int64
   let membership: Membership
-  private let sweptRevision: Int64
+  private let sweptRevision: Int64  // The last compaction whose records the database has finished removing.
   /// The checksum of each put, ascending by revision. Tombstones are omitted, because releases keep different ones.
   private var puts: [(revision: Revision, checksum: UInt32)] = []
 
@@ -29,25 +29,25 @@ struct DatabaseFingerprint {
   }
 
   /// Reads the file in small parts, each between two writes of a running etcd. A record never changes, so the parts
-  /// needn't be from the same moment. If a write moves the boundaries between them, some records are left out.
+  /// needn't be from the same moment. If a write moves their boundaries, the skipped records just go unchecked.
   init(_ file: BackendFile) throws(EtcdError) {
     var reader = PartReader(file: file)
     // Read the metadata together with the last part, which has the newest revision.
-    let end = try reader.read { bolt, parts in
+    let tail = try reader.read { bolt, parts in
       guard let lastPart = parts.last else { return try Checkpoint(bolt, records: []) }
       return try Checkpoint(bolt, records: try Checkpoint.records(in: lastPart, of: bolt))
     }
-    self.init(end)
-    let lastPuts = exchange(&puts, with: [])
-    let limit = lastPuts.first?.revision ?? Revision(main: revision, sub: .max)
-    for number in 0... {
+    self.init(tail)
+    let tailPuts = exchange(&puts, with: [])  // Set aside, so that the earlier parts can go in front.
+    let tailStart = tailPuts.first?.revision ?? Revision(main: revision, sub: .max)
+    for partIndex in 0... {
       let records = try reader.read { bolt, parts in
-        number < parts.count ? try Checkpoint.records(in: parts[number], of: bolt) : nil
+        partIndex < parts.count ? try Checkpoint.records(in: parts[partIndex], of: bolt) : nil
       }
       guard let records else { break }
-      for record in records where record.revision < limit { add(record) }
+      for record in records where record.revision < tailStart { add(record) }
     }
-    puts += lastPuts
+    puts += tailPuts
   }
 
   /// Compares the records up to the store's revision.
@@ -60,7 +60,7 @@ struct DatabaseFingerprint {
       var checksum: UInt32?
       store.forEachRecord(from: put.revision) { record in
         if record.revision == put.revision { checksum = Self.checksum(of: record) }
-        return false
+        return false  // Look at the first record only.
       }
       // The database may still hold a compacted record that the store has already removed.
       let mayAwaitRemoval = put.revision.main <= erasedRevision && sweptRevision < erasedRevision
@@ -75,7 +75,7 @@ struct DatabaseFingerprint {
 
   private mutating func add(_ record: Record) {
     if record.isTombstone { return }
-    if let last = puts.last, record.revision <= last.revision { return }
+    if let last = puts.last, record.revision <= last.revision { return }  // Already read in an earlier part.
     puts.append((record.revision, Self.checksum(of: record)))
   }
 

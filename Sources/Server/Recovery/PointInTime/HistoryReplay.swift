@@ -21,7 +21,7 @@ struct HistoryReplay {
   private var replay: LogReplay
   private let startRevision: Int64
   private let startCompaction: Int64
-  private let lastRevision: Int64?
+  private let lastRevision: Int64?  // The last revision wanted; nil to replay the whole WAL.
   private var stateAtLastRevision: ClusterState?
   private let database: DatabaseFingerprint?
   private let memoryLimit: Int
@@ -57,7 +57,7 @@ struct HistoryReplay {
     let applied = replay.apply(entry)
     guard replay.lost.isEmpty else { throw .damaged("WAL entry \(entry.index) cannot be read") }
     try verify(ifAt: entry.index)
-    if hasReachedLastRevision { replay.sweep() }
+    if hasReachedLastRevision { replay.sweep() }  // The result is saved, so compacted records can be freed.
     guard let applied, replay.state.store.revision > revision else { return }
     guard memoryInUse <= memoryLimit else { throw .tooLarge(limit: memoryLimit) }
     revision = replay.state.store.revision
@@ -66,7 +66,7 @@ struct HistoryReplay {
     if revision == lastRevision { stateAtLastRevision = replay.state }
   }
 
-  /// Compares the state with the member's database, if that ends with the entry that was just applied.
+  /// If `index` is the last entry in the member's database, compares the replayed state with that database.
   mutating func verify(ifAt index: UInt64) throws(ReplayFailure) {
     guard let database, database.index == index else { return }
     let replayed = replay.state.store.revision
@@ -81,18 +81,19 @@ struct HistoryReplay {
   /// Compares the records replayed so far with the database: the only possible check if the WAL ends too early.
   mutating func verifyRecords() throws(ReplayFailure) {
     guard let database, !isVerified else { return }
-    let newest = try database.compare(with: replay.state.store, erasedRevision: erasedRevision)
-    isVerified = newest > startRevision
+    let newestCompared = try database.compare(with: replay.state.store, erasedRevision: erasedRevision)
+    isVerified = newestCompared > startRevision  // Only a record that came from the WAL confirms the replay.
   }
 
+  /// The last compaction whose records may have been removed from the replayed store.
   private var erasedRevision: Int64 { max(startCompaction, replay.state.store.sweptRevision) }
 
   /// An estimate in bytes.
   private var memoryInUse: Int {
     let revisionCount = Int(replay.state.store.revision - max(startRevision, erasedRevision))
-    let current = replay.state.store.byteCount + revisionCount * Self.bytesPerRevision
+    let currentBytes = replay.state.store.byteCount + revisionCount * Self.bytesPerRevision
     // `stateAtLastRevision` shares its records with the current state until compacted records are removed.
-    guard erasedRevision > startCompaction, let kept = stateAtLastRevision?.store.byteCount else { return current }
-    return current + kept
+    guard erasedRevision > startCompaction, let stateAtLastRevision else { return currentBytes }
+    return currentBytes + stateAtLastRevision.store.byteCount
   }
 }

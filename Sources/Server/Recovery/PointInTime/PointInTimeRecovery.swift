@@ -78,6 +78,7 @@ public struct PointInTimeRecovery {
     do throws(ReplayFailure) {
       try log.read(directory, appliedIndex: appliedIndex) { entry throws(ReplayFailure) in try history.apply(entry) }
     } catch {
+      // Ignore a failure that only affects revisions after the requested one.
       guard error.keepsEarlierRevisionsValid, history.hasReachedLastRevision else { throw error }
     }
     try history.verifyRecords()
@@ -91,7 +92,7 @@ public struct PointInTimeRecovery {
     let index = start.position.index
     if let fingerprint = try file.map(DatabaseFingerprint.init), fingerprint.index >= index { return fingerprint }
     guard backup != nil else { return nil }
-    // etch writes its database late, so it can be older than the backup. The WAL has the entries in between.
+    // etch writes its database late, so it can be older than the backup. Replay the WAL onto it to catch up.
     let checkpoint = try file?.checkpoint() ?? .empty
     var replay = LogReplay(onto: checkpoint)
     var log = CommittedLog(after: checkpoint.position.index)
@@ -113,21 +114,21 @@ public struct PointInTimeRecovery {
     guard let backup else { return }
     if log.beginsWithRestore { throw .restored }
     if let id = foreignMember(of: log, history, database) { throw .otherCluster(memberID: id) }
-    // etcd 3.4 stores no term in its database.
+    // Skip the comparison if the backup's term is 0, because etcd 3.4 stores no term in its database.
     if let term = log.termAtStart, backup.position.term != 0, term != backup.position.term {
       throw .mismatch("the backup's last entry has term \(backup.position.term), but term \(term) in the WAL")
     }
   }
 
-  /// Explains a failure by a restored or different cluster where that applies, since such a WAL usually fails with a
-  /// gap or a mismatch before its origin is checked.
+  /// Replaces `failure` with `.restored` or `.otherCluster` if that is the real cause. A WAL from a restored or
+  /// different cluster usually fails with a gap or a mismatch before `checkOrigin` can run.
   private func rootCause(
     of failure: ReplayFailure, _ log: CommittedLog, _ history: HistoryReplay, _ database: DatabaseFingerprint?
   ) -> ReplayFailure {
     guard backup != nil, !history.isVerified else { return failure }
     switch failure {
     case .mismatch, .endsBeforeBackup: if log.beginsWithRestore { return .restored }
-    // An unknown member may have joined during the gap. Only its database can show that it is from another cluster.
+    // After a gap, look for a foreign member only with a database, since the member may have joined during the gap.
     case .gap where database != nil: break
     default: return failure
     }

@@ -44,7 +44,7 @@ enum ReplayFailure: Error {
     case .gap(let entries):
       let start = hasBackup ? "the backup at revision \(last)" : "the start of the cluster"
       return ("the WAL does not reach back to \(start) (missing entries: \(entries.text))", otherSources)
-    case .damaged(let what): return ("after revision \(last), \(what)", otherSources)
+    case .damaged(let detail): return ("after revision \(last), \(detail)", otherSources)
     case .unreadable(let error): return (error.cause ?? error.message, error.remedy)
     case .tooLarge(let limit):
       return (
@@ -71,11 +71,11 @@ enum ReplayFailure: Error {
         "the cluster was restored from a snapshot, so its WAL lacks the keys from before the restore",
         "\(useBackup), with a backup taken after the restore"
       )
-    case .mismatch(let what):
+    case .mismatch(let detail):
       let ifCorrupt = "if the member's database is corrupt, try another member, or replay a copy of member/wal alone"
-      guard hasBackup else { return (what, ifCorrupt) }
+      guard hasBackup else { return (detail, ifCorrupt) }
       return (
-        "\(what), so the backup is probably from another cluster or from before a restore",
+        "\(detail), so the backup is probably from another cluster or from before a restore",
         "use a backup of this cluster taken after its last restore; \(ifCorrupt)"
       )
     case .beforeBackup(let revision):

@@ -16,35 +16,37 @@ public struct SnapshotMembers {
     let file = try disk.open(path, .read)
     defer { file.close() }
     let reader = try BoltReader(file)
-    let membership = try Checkpoint.membership(reader)
-    removedIDs = Set(membership.removed)
+    let storedMembership = try Checkpoint.membership(reader)
+    removedIDs = Set(storedMembership.removed)
     // A restore by etcdctl 3.4 leaves the old cluster's members in the list, so prefer Raft's configuration (3.5+).
     guard let confState = BackendConfState(in: reader) else {
-      members = membership.members
+      members = storedMembership.members
       return
     }
     do {
-      members = try membership.following(confState.raftConfState).members
+      members = try storedMembership.following(confState.raftConfState).members
     } catch {
       throw EtcdError(
         .dataLoss, "cannot use the member list in \(path)", cause: "the snapshot \(error.what)",
         remedy: "list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`")
     }
     let voters = members.filter { !$0.isLearner }
-    let wasPromoted = voters.contains { membership[$0.id]?.isLearner == true }
+    let listsVoterAsLearner = voters.contains { storedMembership[$0.id]?.isLearner == true }
     // Adding the last voter needed a quorum of the others, so at least that many must have started and have names.
-    let hasTooFewNames = voters.count { !$0.name.isEmpty } < (voters.count - 1) / 2 + 1
-    isOutdated = wasPromoted || hasTooFewNames
+    let quorumOfOthers = (voters.count - 1) / 2 + 1
+    let hasTooFewNames = voters.count(where: { !$0.name.isEmpty }) < quorumOfOthers
+    isOutdated = listsVoterAsLearner || hasTooFewNames
   }
 
   /// Whether a restore would give the new cluster the same IDs as the original. A snapshot doesn't record the cluster
   /// ID, so this compares the IDs of the initial members, from which the cluster ID is derived.
   public func areRecreated(by restore: SnapshotRestore) -> Bool {
-    func id(_ peerURLs: [String]) -> UInt64 {
+    func derivedID(_ peerURLs: [String]) -> UInt64 {
       MemberIdentity.memberID(peerURLs: peerURLs, clusterToken: restore.clusterToken)
     }
-    let newIDs = Set(restore.initialMembers.map { id($0.peerURLs) })
-    let initialIDs = members.filter { $0.id == id($0.peerUrls) }.map(\.id)
-    return newIDs.isSuperset(of: initialIDs) && newIDs.isSubset(of: removedIDs.union(members.map(\.id)))
+    let newIDs = Set(restore.initialMembers.map { derivedID($0.peerURLs) })
+    // Only an initial member's ID can be derived. Removed members have no URLs, so any of them may have been initial.
+    let remainingInitialIDs = members.filter { $0.id == derivedID($0.peerUrls) }.map(\.id)
+    return newIDs.isSuperset(of: remainingInitialIDs) && newIDs.isSubset(of: removedIDs.union(members.map(\.id)))
   }
 }

@@ -14,7 +14,7 @@ extension SnapshotRestore {
     public var clusterID: UInt64
   }
 
-  /// Creates and syncs the directory.
+  /// Restores the snapshot into a new data directory, and syncs it.
   ///
   /// - The database is a copy of the snapshot, with the new cluster's members and log position.
   /// - The WAL has one entry for each member, followed by the hard state and a snapshot record.
@@ -32,10 +32,10 @@ extension SnapshotRestore {
         if !isComplete { removePartialFiles(on: disk) }
         try? disk.remove(lock.path)
         lock.close()
-        if !isComplete { try? disk.remove(memberDirectory) }
+        if !isComplete { try? disk.remove(memberDirectory) }  // Empty only now that the lock file is gone.
       }
       let members = members
-      guard let own = members.first(where: { $0.name == name }) else {
+      guard let localMember = members.first(where: { $0.name == name }) else {
         preconditionFailure("\(name) is not among the initial members")
       }
       let membership = Membership(members: members, removed: [], clusterVersion: "")
@@ -45,14 +45,14 @@ extension SnapshotRestore {
       try disk.createDirectory(FolderStorage.snapshotDirectory(folder))
       let path = FolderStorage.checkpointPath(folder)
       try writeBackend(to: path + ".tmp", membership, position, on: disk, from: snapshotDisk ?? disk)
-      try writeLog(own, clusterID, membership, position, on: disk)
+      try writeLog(localMember, clusterID, membership, position, on: disk)
       let marker = SnapshotMarker(position: position, membership: membership)
       try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
       // Put the database in place last, so that a node refuses the directory of an interrupted restore.
       try disk.rename(path + ".tmp", to: path)
       try disk.syncDirectory(FolderStorage.snapshotDirectory(folder))
       isComplete = true
-      return Identity(memberID: own.id, clusterID: clusterID)
+      return Identity(memberID: localMember.id, clusterID: clusterID)
     } catch let error as DiskError {
       throw EtcdError(message, error)
     } catch let error as BoltError {
@@ -91,7 +91,7 @@ extension SnapshotRestore {
       for name in (try? disk.list(directory)) ?? [] where name != "lost+found" {
         try? disk.remove("\(directory)/\(name)")
       }
-      if directory.hasPrefix("\(folder)/") { try? disk.remove(directory) }
+      if directory.hasPrefix("\(folder)/") { try? disk.remove(directory) }  // Keep an external WAL directory.
     }
   }
 
@@ -113,10 +113,10 @@ extension SnapshotRestore {
     let file = try disk.open(path, .create)
     defer { file.close() }
     var writer = BoltWriter(file)
-    let own = [Checkpoint.Bucket.members, .removedMembers, .meta].map(\.rawValue)
-    let names = Set(reader.buckets + own).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+    let rewrittenBuckets = [Checkpoint.Bucket.members, .removedMembers, .meta].map(\.rawValue)
+    let names = Set(reader.buckets + rewrittenBuckets).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     // The `key` bucket sorts before `meta`, so this is set by the time that `meta` needs it.
-    var bumped: Revision?
+    var bumpedRevision: Revision?
     for name in names {
       try writer.beginBucket(name)
       switch name {
@@ -126,11 +126,11 @@ extension SnapshotRestore {
         for (key, json) in pairs.sorted(by: { $0.key < $1.key }) { try writer.add(Array(key.utf8), Array(json)) }
       case Checkpoint.Bucket.removedMembers.rawValue: break
       case Checkpoint.Bucket.meta.rawValue:
-        for (key, value) in try meta(reader, membership, position, compactedAt: bumped) {
+        for (key, value) in try metaPairs(reader, membership, position, compactedAt: bumpedRevision) {
           try writer.add(key, value)
         }
       case Checkpoint.Bucket.key.rawValue where revisionBump > 0:
-        bumped = try copyKeys(from: reader, to: &writer)
+        bumpedRevision = try copyKeysBumpingRevision(from: reader, to: &writer)
       default:
         try reader.forEach(in: name) { key, value in
           try checkCancellation()
@@ -142,14 +142,14 @@ extension SnapshotRestore {
   }
 
   /// Copies all records, and adds one that raises the revision.
-  private func copyKeys(from reader: BoltReader, to writer: inout BoltWriter) throws -> Revision {
-    var last: [UInt8] = []
+  private func copyKeysBumpingRevision(from reader: BoltReader, to writer: inout BoltWriter) throws -> Revision {
+    var lastKey: [UInt8] = []
     try reader.forEach(in: Checkpoint.Bucket.key.rawValue) { key, value in
       try checkCancellation()
       try writer.add(key, value)
-      last = Array(key)
+      lastKey = Array(key)
     }
-    let latest = last.prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) }
+    let latest = lastKey.prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) }  // The main revision, big-endian.
     let (main, isTooHigh) = latest.addingReportingOverflow(revisionBump)
     let reserveForLaterWrites: Int64 = 1 << 48
     if isTooHigh || main > .max - reserveForLaterWrites {
@@ -157,14 +157,14 @@ extension SnapshotRestore {
         .invalidArgument, "revision \(latest) cannot be raised by \(revisionBump)",
         plainly: "revision \(latest) cannot be increased by \(revisionBump)")
     }
-    let bumped = Revision(main: main, sub: 0)
+    let bumpedRevision = Revision(main: main, sub: 0)
     var key: [UInt8] = []
-    Record.revisionBump(to: bumped).encodeRevision(into: &key)
+    Record.revisionBump(to: bumpedRevision).encodeRevision(into: &key)
     try writer.add(key, [])
-    return bumped
+    return bumpedRevision
   }
 
-  private func meta(
+  private func metaPairs(
     _ reader: BoltReader, _ membership: Membership, _ position: LogPosition, compactedAt compaction: Revision?
   ) throws -> [(key: [UInt8], value: [UInt8])] {
     var pairs = [
@@ -172,7 +172,7 @@ extension SnapshotRestore {
       Checkpoint.MetaKey.term: bigEndian(position.term),
       Checkpoint.MetaKey.confState: json(BackendConfState(membership.confState)),
     ]
-    // The node that starts with the file finishes the compaction.
+    // Only schedule the compaction. The node performs it when it starts.
     if let compaction {
       pairs[Checkpoint.MetaKey.scheduledCompaction] = Checkpoint.encoded(compactionAt: compaction.main)
     }
@@ -184,10 +184,10 @@ extension SnapshotRestore {
   }
 
   private func writeLog(
-    _ own: Member, _ clusterID: UInt64, _ membership: Membership, _ position: LogPosition, on disk: any Disk
+    _ localMember: Member, _ clusterID: UInt64, _ membership: Membership, _ position: LogPosition, on disk: any Disk
   ) throws {
     var metadata = LogMetadata()
-    metadata.nodeID = own.id
+    metadata.nodeID = localMember.id
     metadata.clusterID = clusterID
     var records = [LogRecord(.metadata, serialized(metadata)), FolderStorage.emptySnapshotRecord]
     for (index, member) in membership.members.enumerated() {
@@ -195,7 +195,7 @@ extension SnapshotRestore {
     }
     var state = RaftHardState()
     state.term = position.term
-    state.vote = membership.members[0].id
+    state.vote = membership.members[0].id  // As in etcd's restore.
     state.commit = position.index
     records.append(LogRecord(.state, serialized(state)))
     let marker = SnapshotMarker(position: position, membership: membership)

@@ -33,8 +33,8 @@ enum ConfigFileReader {
     do throws(Document.Flaw) { node = try Document(configuration: text) } catch {
       throw environmentFileError(in: text, refusal) ?? refusal(error.place, error.text)
     }
-    // A file of environment variables can also parse as a single YAML scalar.
-    if node.bytes != nil, node.meaning != .null, let problem = environmentFileError(in: text, refusal) { throw problem }
+    let isScalar = node.bytes != nil && node.meaning != .null  // A file of environment variables can parse as one.
+    if isScalar, let problem = environmentFileError(in: text, refusal) { throw problem }
     func warnOfRepeat(_ member: Document.Member) {
       log(
         .warning, "ignored key in the configuration file, because it is repeated later in the file",
@@ -43,20 +43,20 @@ enum ConfigFileReader {
     var values = FlagValues()
     for (key, member) in try members(of: node, refusal, warnOfRepeat) {
       guard let flag = FlagTable.flag(flagName(key)) else {
-        // etcd ignores unknown keys silently.
+        // Only warn, because etcd accepts a file with unknown keys.
         log(
           .warning, "unrecognized key in the configuration file",
           ["key": "\(key)", "place": "\(position(member.place))"])
         continue
       }
-      guard let given = try plainText(member, flag, refusal) else { continue }
-      if let problem = flag.problem(with: given.text) {
-        throw refusal(given.place, "invalid value \(GoValue.quoted(given.text)) for \(key): \(problem)")
+      guard let flagValue = try flagText(member, flag, refusal) else { continue }
+      if let problem = flag.problem(with: flagValue.text) {
+        throw refusal(flagValue.place, "invalid value \(GoValue.quoted(flagValue.text)) for \(key): \(problem)")
       }
-      if let earlier = values[flag], earlier != given.text {
+      if let earlier = values[flag], earlier != flagValue.text {  // Differently spelled keys can name the same flag.
         throw refusal(member.place, "\(key) is given twice")
       }
-      values.set(flag, to: given.text, from: .configFile)
+      values.set(flag, to: flagValue.text, from: .configFile)
     }
     return values
   }
@@ -64,9 +64,9 @@ enum ConfigFileReader {
   private static func decode(_ bytes: [UInt8]) -> String? {
     let byteOrderMark = bytes.prefix(2)
     if byteOrderMark == [0xff, 0xfe] || byteOrderMark == [0xfe, 0xff] {
-      let isLittleEndian = byteOrderMark[0] == 0xff
+      let (highOffset, lowOffset) = byteOrderMark[0] == 0xff ? (1, 0) : (0, 1)  // FF FE means little-endian.
       let units = stride(from: 2, to: bytes.count - 1, by: 2).map { index in
-        UInt16(bytes[index + (isLittleEndian ? 1 : 0)]) << 8 | UInt16(bytes[index + (isLittleEndian ? 0 : 1)])
+        UInt16(bytes[index + highOffset]) << 8 | UInt16(bytes[index + lowOffset])
       }
       return String(validating: units, as: UTF16.self)
     }
@@ -81,10 +81,8 @@ enum ConfigFileReader {
     for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
       let word = line.trimmingWhitespace().prefix { $0 != "=" }
       guard word.hasPrefix("ETCD_") || word.hasPrefix("export ETCD_"), word.count < line.count else { continue }
-      return refusal(
-        Document.Place(line: number + 1, column: 1), "the file has environment variables instead of YAML"
-      )
-      .explained(
+      let place = Document.Place(line: number + 1, column: 1)
+      return refusal(place, "the file has environment variables instead of YAML").explained(
         remedy: """
           change each ETCD_NAME=VALUE line to `name: VALUE`, or pass the file to systemd's EnvironmentFile= or \
           docker's --env-file instead of --config-file
@@ -99,10 +97,10 @@ enum ConfigFileReader {
     of node: Document, _ refusal: (Document.Place?, String) -> EtcdError, _ warnOfRepeat: (Document.Member) -> Void
   ) throws(EtcdError) -> [(key: String, member: Document.Member)] {
     /// As in etcd, the last of two equal keys counts.
-    func distinct(_ members: [Document.Member]) -> [Document.Member] {
-      let last = Dictionary(zip(members.map(\.key), members.indices), uniquingKeysWith: max)
-      for (index, member) in members.enumerated() where last[member.key] != index { warnOfRepeat(member) }
-      return last.values.sorted().map { members[$0] }
+    func droppingRepeats(_ members: [Document.Member]) -> [Document.Member] {
+      let lastIndexByKey = Dictionary(zip(members.map(\.key), members.indices), uniquingKeysWith: max)
+      for (index, member) in members.enumerated() where lastIndexByKey[member.key] != index { warnOfRepeat(member) }
+      return lastIndexByKey.values.sorted().map { members[$0] }
     }
     if node.meaning == .null { return [] }
     guard let members = node.members else {
@@ -113,11 +111,11 @@ enum ConfigFileReader {
       throw refusal(node.place, "expected a YAML mapping of settings")
     }
     var all: [(String, Document.Member)] = []
-    for member in distinct(members) {
+    for member in droppingRepeats(members) {
       if sections[member.name.lowercased()] == nil {
         all.append((member.name, member))
       } else if let inner = member.value.members {
-        all += distinct(inner).map { ("\(member.name).\($0.name)", $0) }
+        all += droppingRepeats(inner).map { ("\(member.name).\($0.name)", $0) }
       } else if member.value.meaning != .null {
         throw refusal(
           member.value.place, "\(member.name) must be a mapping; indent its settings on the following lines")
@@ -142,9 +140,9 @@ enum ConfigFileReader {
     let key = key.lowercased()
     let parts = key.split(separator: ".", maxSplits: 1)
     guard parts.count == 2, let prefix = sections[String(parts[0])] else { return key }
-    guard let name = parts[0].hasSuffix("tlsinfo") ? tlsInfoKeys[String(parts[1])] : String(parts[1]) else {
-      return key
-    }
+    let (section, innerKey) = (parts[0], String(parts[1]))
+    let name = section.hasSuffix("tlsinfo") ? tlsInfoKeys[innerKey] : innerKey
+    guard let name else { return key }
     let side = prefix.isEmpty ? "client-" : prefix
     switch name {
     case "allowed-cn", "allowed-hostname": return "\(side)cert-\(name)"
@@ -154,7 +152,7 @@ enum ConfigFileReader {
   }
 
   /// A value in the form that the flag takes; nil for null, which leaves the default.
-  private static func plainText(
+  private static func flagText(
     _ member: Document.Member, _ flag: ServerFlag, _ refusal: (Document.Place?, String) -> EtcdError
   ) throws(EtcdError) -> (text: String, place: Document.Place?)? {
     if member.value.meaning == .null { return nil }
@@ -172,7 +170,7 @@ enum ConfigFileReader {
         }
         words.append(word)
       }
-      return (words.joined(separator: flag.kind == .names ? "\n" : ","), place)
+      return (words.joined(separator: flag.kind == .names ? "\n" : ","), place)  // A name may contain a comma.
     case .plain, .text:
       let text = member.value.string ?? ""
       switch flag.kind {
@@ -181,7 +179,7 @@ enum ConfigFileReader {
           place,
           "the value of \(member.name) has a line break; to remove a trailing line break, use >- instead of > or |")
       case .bool: return (truthValues[text.lowercased()] ?? text, place)
-      // etcd's config file accepts durations only in nanoseconds. The notation of the flags works here as well.
+      // Add the unit to a bare number, which means nanoseconds in etcd's config file.
       case .duration where Int64(text) != nil: return (text == "0" ? text : "\(text)ns", place)
       case .unsigned, .integer:
         if flag.problem(with: text) == nil { return (text, place) }

@@ -26,7 +26,7 @@ extension Document {
     // The anchor names: `name` in `key: &name` or `- &name`.
     let anchors = lines.compactMap { $0.firstMatch(of: /^[^'"#]*[:-][ \t]+&([^\s,\[\]{}]+)/)?.1 }
     return lines.map { line in
-      // Files that were joined have several byte-order marks.
+      // Remove byte-order marks, which concatenated files can have at the start of any line.
       let line = line.drop { $0 == "\u{feff}" }
       // Blank out directives, comments and lines of whitespace, in which libyaml rejects tabs.
       let content = line.drop(while: \.isWhitespace)

@@ -49,7 +49,7 @@ enum EnvironmentReader {
     if value.count > 1, let quote = value.first, quote == "\"" || quote == "'", value.last == quote {
       value = value.dropFirst().dropLast()
     }
-    if value.endIndex != text.endIndex {
+    if value.endIndex != text.endIndex {  // Both kinds of removal shorten the end.
       log(
         .warning, "ignoring quotes or a line break around the value of an environment variable",
         ["environment-variable": "\(variable)"])

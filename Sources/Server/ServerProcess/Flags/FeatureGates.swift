@@ -5,8 +5,8 @@ import Metrics
 /// experimental flag before, which has the same effect.
 enum FeatureGates {
   private enum Feature {
-    case flag(String)
-    case fixed(because: String)
+    case flag(String)  // Equivalent to the experimental flag of this name.
+    case fixed(because: String)  // Accepted, but without effect.
   }
 
   private static let features: [String: Feature] = [
@@ -35,7 +35,7 @@ enum FeatureGates {
       labels: ["name", "stage"])
     for (name, feature) in features {
       var isEnabled = builtIn.contains(name)
-      if case .flag(let name) = feature, let flag = FlagTable.flag(name), flag.effect == .used {
+      if case .flag(let flagName) = feature, let flag = FlagTable.flag(flagName), flag.effect == .used {
         isEnabled = GoValue.bool(values[flag] ?? flag.standard)!
       }
       gauges[name, beta.contains(name) ? "BETA" : "ALPHA"].set(isEnabled ? 1 : 0)

@@ -43,7 +43,7 @@ extension FlagFormat where Value: AdditiveArithmetic & Comparable {
     }
   }
 
-  /// This format for an optional setting: 0 sets it to nil, which turns the feature off.
+  /// This format for an optional setting: 0 reads as `.some(nil)`, which replaces the default with "off".
   fileprivate var optional: FlagFormat<Value?> {
     .init(kind: kind, write: { write($0 ?? .zero) }) { text, source in .some(try positive.read(text, source)) }
   }
@@ -87,7 +87,8 @@ extension FlagFormat<[EtcdURL]> {
 }
 
 extension FlagFormat<[String]?> {
-  /// As in etcd, spaces are part of the names. Only on the command line does an empty text count as given.
+  /// Names in certificates. As in etcd, spaces are kept, and an empty value is ignored except on the command line.
+  /// The list in a config file arrives joined by line breaks, so that its names may contain commas.
   static let names = Self(kind: .names, write: { _ in "" }) { text, source in
     if text.isEmpty && source != .commandLine { return nil }
     return text.split(separator: source == .configFile ? "\n" : ",").map(String.init)

@@ -20,8 +20,7 @@ enum FlagTable {
 
   static let all = sections.flatMap(\.flags)
 
-  private static let byName = Dictionary(
-    uniqueKeysWithValues: all.flatMap { flag in flag.names.map { ($0, flag) } })
+  private static let byName = Dictionary(uniqueKeysWithValues: all.flatMap { flag in flag.names.map { ($0, flag) } })
   private static let byVariable = Dictionary(
     uniqueKeysWithValues: byName.map { (ServerFlag.variable(of: $0.key), $0.value) })
 
@@ -36,7 +35,7 @@ enum FlagTable {
 
   // MARK: Why a flag has no effect
 
-  private static let fixed = ServerFlag.Effect.none(because: "etch always uses etcd's default value")
+  private static let alwaysDefault = ServerFlag.Effect.none(because: "etch always uses etcd's default value")
   private static let noDowngrade = ServerFlag.Effect.none(because: "downgrades are not supported")
   private static let noBackend = ServerFlag.Effect.none(
     because: "the store is in memory; there is no bbolt backend to tune")
@@ -51,6 +50,7 @@ enum FlagTable {
 
   // MARK: Sections
 
+  // These two flags have names of their own, because other code refers to them.
   static let listenClientURLs = ServerFlag(
     "listen-client-urls", \.listenClientURLs, .urls, "comma-separated URLs to listen on for client traffic")
   static let advertiseClientURLs = ServerFlag(
@@ -72,7 +72,7 @@ enum FlagTable {
     ServerFlag(
       "election-timeout", \.node.electionTimeout, .milliseconds,
       "how long to wait for a heartbeat before starting an election, in milliseconds"),
-    ServerFlag("initial-election-tick-advance", .bool, "true", "start the first election earlier", fixed),
+    ServerFlag("initial-election-tick-advance", .bool, "true", "start the first election earlier", alwaysDefault),
     ServerFlag("listen-peer-urls", \.listenPeerURLs, .urls, "comma-separated URLs to listen on for peer traffic"),
     listenClientURLs,
     ServerFlag(
@@ -226,8 +226,7 @@ enum FlagTable {
       only in its configuration file
       """
     ),
-    ServerFlag(
-      "trusted-ca-file", \.clients.caFile, .path, "the CA bundle for verifying client certificates (PEM)"),
+    ServerFlag("trusted-ca-file", \.clients.caFile, .path, "the CA bundle for verifying client certificates (PEM)"),
     ServerFlag(
       "auto-tls", \.clients.isGenerated, .bool,
       "generate a self-signed certificate for client connections if --cert-file is not set"),
@@ -238,8 +237,7 @@ enum FlagTable {
       "a separate certificate for outgoing connections to peers"),
     ServerFlag("peer-client-key-file", \.peers.clientKeyFile, .path, "the private key for --peer-client-cert-file"),
     ServerFlag("peer-client-cert-auth", \.peers.requiresCertificate, .bool, "require a certificate from peers"),
-    ServerFlag(
-      "peer-trusted-ca-file", \.peers.caFile, .path, "the CA bundle for verifying peer certificates (PEM)"),
+    ServerFlag("peer-trusted-ca-file", \.peers.caFile, .path, "the CA bundle for verifying peer certificates (PEM)"),
     ServerFlag(
       "peer-cert-allowed-cn", \.peers.allowedCommonNames, .names,
       "accept only peer certificates with one of these common names (CN)"),
@@ -297,8 +295,7 @@ enum FlagTable {
       "the log rotation options, as JSON; the compress option has no effect"),
     ServerFlag(
       "experimental-enable-distributed-tracing", since36: "enable-distributed-tracing", .bool, "false",
-      "enable distributed tracing",
-      noTracing),
+      "enable distributed tracing", noTracing),
     ServerFlag(
       "experimental-distributed-tracing-address", since36: "distributed-tracing-address", .text, "localhost:4317",
       "the address of the trace collector", noTracing),
@@ -375,7 +372,7 @@ enum FlagTable {
       .none(because: "defragmentation doesn't block requests in etch")),
     ServerFlag(
       "experimental-snapshot-catchup-entries", since36: "snapshot-catchup-entries", .unsigned, "5000",
-      "the number of Raft entries to keep so that slow followers can catch up", fixed),
+      "the number of Raft entries to keep so that slow followers can catch up", alwaysDefault),
   ]
 
   private static let unsafe = [

@@ -4,31 +4,31 @@ struct FlagValues: Sendable, Equatable {
     case commandLine, environment, configFile
   }
 
-  private struct Given: Equatable {
+  private struct Entry: Equatable {
     var text: String
     var source: Source
   }
 
-  private var given: [String: Given] = [:]
+  private var entries: [String: Entry] = [:]
 
   /// - Precondition: the text is a valid value of the flag.
   mutating func set(_ flag: ServerFlag, to text: String, from source: Source) {
     precondition(flag.problem(with: text) == nil)
-    given[flag.name] = Given(text: text, source: source)
-    if flag.kind == .features {
-      for (flag, text) in FeatureGates.flags(in: text) { given[flag.name] = Given(text: text, source: source) }
+    entries[flag.name] = Entry(text: text, source: source)
+    if flag.kind == .features {  // A feature gate also sets its equivalent experimental flag.
+      for (flag, text) in FeatureGates.flags(in: text) { entries[flag.name] = Entry(text: text, source: source) }
     }
   }
 
-  mutating func remove(_ flag: ServerFlag) { given[flag.name] = nil }
+  mutating func remove(_ flag: ServerFlag) { entries[flag.name] = nil }
 
   /// Nil for a flag that isn't set.
-  subscript(flag: ServerFlag) -> String? { given[flag.name]?.text }
-  func source(of flag: ServerFlag) -> Source? { given[flag.name]?.source }
+  subscript(flag: ServerFlag) -> String? { entries[flag.name]?.text }
+  func source(of flag: ServerFlag) -> Source? { entries[flag.name]?.source }
 
   /// The flags that were given, in the order of the table.
   var flags: [(flag: ServerFlag, text: String)] {
-    FlagTable.all.compactMap { flag in given[flag.name].map { (flag, $0.text) } }
+    FlagTable.all.compactMap { flag in entries[flag.name].map { (flag, $0.text) } }
   }
 
   /// The settings with these values, not yet checked against each other.

@@ -52,6 +52,7 @@ package struct ServerFlag: Sendable {
     ([FlagTable.configFile, FlagTable.version] + FlagTable.all).filter { $0.effect == .used }
   }
 
+  /// Creates a flag that sets `property`. Values are validated before they are assigned, so reading them can't fail.
   init<Value>(
     _ name: String, since36 laterName: String? = nil, _ property: any WritableKeyPath<ServerSettings, Value> & Sendable,
     _ format: FlagFormat<Value>, _ summary: String, _ effect: Effect = .used

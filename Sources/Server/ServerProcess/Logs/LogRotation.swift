@@ -34,15 +34,17 @@ struct LogRotation: Decodable, Sendable {
     let folder = PosixDisk.folder(of: path)
     let name = path.split(separator: "/").last ?? ""
     let dot = name.lastIndex(of: ".") ?? name.endIndex
+    let (stem, fileExtension) = (name[..<dot], name[dot...])
     func rotatedName(_ time: WallTime) -> String {
-      "\(name[..<dot])-\(time.inFileName(isLocal: usesLocalTime ?? false))\(name[dot...])"
+      "\(stem)-\(time.inFileName(isLocal: usesLocalTime ?? false))\(fileExtension)"
     }
     func maskingDigits(_ name: String) -> [Character] { name.map { $0.isNumber ? "0" : $0 } }
     let newest = rotatedName(time)
     guard (try? disk.rename(path, to: "\(folder)/\(newest)")) != nil else { return false }
 
+    // Rotated names differ only in the digits of their timestamps, so the sorted listing has the oldest first.
     let rotated = ((try? disk.list(folder)) ?? []).filter {
-      $0.hasPrefix(name[..<dot]) && $0.hasSuffix(name[dot...]) && maskingDigits($0) == maskingDigits(newest)
+      $0.hasPrefix(stem) && $0.hasSuffix(fileExtension) && maskingDigits($0) == maskingDigits(newest)
     }
     var kept = rotated[...]
     if let fileCount, fileCount > 0 { kept = kept.suffix(Int(fileCount)) }

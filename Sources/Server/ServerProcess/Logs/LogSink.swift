@@ -53,11 +53,11 @@ final class LogSink: Sendable {
   private func rotate(_ output: inout Output, toFit count: Int) {
     var status = stat()
     // Rotate only regular files: a device, or a link such as /dev/stderr, must not be renamed.
-    guard let rotation, let path = output.path, lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
-      Int(status.st_size) + count > rotation.maxSize, rotation.setAside(path, at: .now)
-    else { return }
+    guard let rotation, let path = output.path else { return }
+    guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return }
+    guard Int(status.st_size) + count > rotation.maxSize, rotation.setAside(path, at: .now) else { return }
     let next = Self.openFile(path, mode: status.st_mode & 0o777)
-    if next < 0 { return }
+    if next < 0 { return }  // Keep writing to the renamed file.
     close(output.descriptor)
     output.descriptor = next
   }

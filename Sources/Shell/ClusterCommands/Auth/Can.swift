@@ -32,10 +32,10 @@ extension Command {
     let range = invocation.permittedRange(at: 2, scope)
     let question = AccessQuestion(right: invocation.words[1].text == "read" ? .read : .write, range: range)
     let etcd = invocation.etcd
-    let names = try await etcd.userGet(.with { $0.name = user }).roles
+    let roleNames = try await etcd.userGet(.with { $0.name = user }).roles
     var roles: [AuthRole] = []
-    // The root role permits everything by its name, and need not exist.
-    for name in names where name != "root" {
+    // Don't fetch the root role: it always permits everything, and need not exist.
+    for name in roleNames where name != "root" {
       let permissions = try await etcd.roleGet(.with { $0.role = name }).perm
       roles.append(
         .with {
@@ -44,7 +44,7 @@ extension Command {
         })
     }
     await invocation.informIfAuthenticationIsDisabled()
-    let answer = question.answer(for: user, with: names, roles)
+    let answer = question.answer(for: user, with: roleNames, roles)
     invocation.report(answer.text, ["permitted": .flag(answer.isYes)])
     if !answer.isYes { throw ExitAfterReport(status: ExitStatus.error) }
   }
@@ -56,19 +56,20 @@ struct AccessQuestion {
   var range: KeyRange
 
   /// - Parameters:
-  ///   - names: all roles of the user.
+  ///   - roleNames: all roles of the user.
   ///   - roles: the user's roles that have permissions.
-  func answer(for user: String, with names: [String], _ roles: [AuthRole]) -> (isYes: Bool, text: String) {
-    if names.contains("root") { return (true, "yes: the role root permits everything") }
+  func answer(for user: String, with roleNames: [String], _ roles: [AuthRole]) -> (isYes: Bool, text: String) {
+    if roleNames.contains("root") { return (true, "yes: the role root permits everything") }
     for role in roles where isPermitted([role]) {
       return (true, "yes: the role \(String(decoding: role.name, as: UTF8.self)) permits it")
     }
-    let list = names.joined(separator: ", ")
+    let list = roleNames.joined(separator: ", ")
     if isPermitted(roles) { return (true, "yes: the roles \(list) permit it together") }
-    if names.isEmpty { return (false, "no: \(user) has no role") }
-    return (false, "no: \(names.count == 1 ? "the role \(list) does" : "the roles \(list) do") not permit it")
+    if roleNames.isEmpty { return (false, "no: \(user) has no role") }
+    return (false, "no: \(roleNames.count == 1 ? "the role \(list) does" : "the roles \(list) do") not permit it")
   }
 
+  /// Runs the server's own access check for a placeholder user who has exactly these roles.
   private func isPermitted(_ roles: [AuthRole]) -> Bool {
     let user = AuthUser.with {
       $0.name = Data("user".utf8)

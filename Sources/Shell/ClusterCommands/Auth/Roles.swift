@@ -109,13 +109,13 @@ extension Command {
     // As in etcdctl, the message shows the key as typed, even an empty one that stands for a zero byte.
     let key = invocation.shown(Data(invocation.words[1].bytes))
     let end = invocation.shown(range.end)
-    let what =
+    let keys =
       switch range.end {
       case Data(): "key \(key)"
       case Data([0]): "range [\(key), <open ended>"
       default: "range [\(key), \(end))"
       }
-    try await invocation.show(.accessChange("Permission of \(what) is revoked from role \(name)", response.header))
+    try await invocation.show(.accessChange("Permission of \(keys) is revoked from role \(name)", response.header))
   }
 }
 

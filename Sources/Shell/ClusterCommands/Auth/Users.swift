@@ -29,7 +29,7 @@ extension Command {
   ) { options, invocation in
     var request = options.request
     if options.needsPassword {
-      request.password = try await NewPassword(invocation: invocation).read(for: request.name)
+      request.password = try await PasswordReader(invocation: invocation).read(for: request.name)
     }
     do {
       let response = try await invocation.etcd.userAdd(request)
@@ -96,11 +96,11 @@ extension Command {
   ) { invocation in
     let name = invocation.words[0].text
     let password: String
-    if let given = invocation.given(newPassword) {
-      if given.isEmpty { throw ShellError.badArguments("empty password", at: invocation.word(of: newPassword)) }
-      password = given
+    if let flagValue = invocation.given(newPassword) {
+      if flagValue.isEmpty { throw ShellError.badArguments("empty password", at: invocation.word(of: newPassword)) }
+      password = flagValue
     } else {
-      password = try await NewPassword(invocation: invocation).read(for: name)
+      password = try await PasswordReader(invocation: invocation).read(for: name)
     }
     let response = try await invocation.etcd.userChangePassword(
       .with {
@@ -172,7 +172,7 @@ private struct UserAddOptions: CommandOptions {
 }
 
 /// Gets a new password from the terminal or the input.
-private struct NewPassword {
+private struct PasswordReader {
   let invocation: Invocation
   private var session: Session { invocation.session }
   private var userArgument: Word { invocation.words[0] }
@@ -180,34 +180,36 @@ private struct NewPassword {
 
   /// Asks for a password twice, or reads the next word of the input with `--interactive=false`.
   func read(for user: String) async throws -> String {
-    if !invocation[Command.isInteractive] {
-      let input = try await session.input.data()
-      if input.isTyped { return try await input.nextSecret(prompt: "") ?? "" }
-      // Missing input must not create an account with an empty password.
-      guard let line = try await input.nextLine(prompt: "") else {
-        throw ShellError.badArguments(
-          "empty password", cause: "standard input is empty",
-          remedy: isAddingUser ? "to create a user without a password, pass --no-password" : nil, at: userArgument)
-      }
-      let parts = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace)
-      if parts.count > 1 {
-        try session.warn(
-          Warning(
-            "only the first word of the line becomes the password, as in etcdctl",
-            remedy: "to use a password with spaces, omit --interactive=false and give the line twice"))
-      }
-      let text = parts.first ?? ""
-      var word = Word(String(text), line: input.lineNumber)
-      // In a script, variables in the password are expanded.
-      if input.scriptName != nil { word.template = .text }
-      guard let password = try? session.filled(word) else {
-        // The original error is discarded, because it would reveal the password.
-        throw ShellError.badArguments(
-          "the password refers to an undefined variable", remedy: "write \\$ to include a literal $ in the password",
-          at: word)
-      }
-      return password.text
+    if invocation[Command.isInteractive] { return try await promptTwice(for: user) }
+    let input = try await session.input.data()
+    if input.isTyped { return try await input.nextSecret(prompt: "") ?? "" }
+    // Missing input must not create an account with an empty password.
+    guard let line = try await input.nextLine(prompt: "") else {
+      throw ShellError.badArguments(
+        "empty password", cause: "standard input is empty",
+        remedy: isAddingUser ? "to create a user without a password, pass --no-password" : nil, at: userArgument)
     }
+    let parts = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace)
+    if parts.count > 1 {
+      try session.warn(
+        Warning(
+          "only the first word of the line becomes the password, as in etcdctl",
+          remedy: "to use a password with spaces, omit --interactive=false and give the line twice"))
+    }
+    let text = parts.first ?? ""
+    var word = Word(String(text), line: input.lineNumber)
+    // In a script, mark the word as a template, so that `filled` expands its variables.
+    if input.scriptName != nil { word.template = .text }
+    guard let password = try? session.filled(word) else {
+      // The original error is discarded, because it would reveal the password.
+      throw ShellError.badArguments(
+        "the password refers to an undefined variable", remedy: "write \\$ to include a literal $ in the password",
+        at: word)
+    }
+    return password.text
+  }
+
+  private func promptTwice(for user: String) async throws -> String {
     guard let password = try await session.input.nextSecret(prompt: "Password of \(user): "), !password.isEmpty else {
       throw ShellError.badArguments(
         "empty password",

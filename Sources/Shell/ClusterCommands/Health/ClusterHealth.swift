@@ -60,11 +60,10 @@ extension Diagnosis {
     let reportedState: MemberCheck.State = verdict == .unknown ? .unchecked : .unhealthy
     let count = checks.count { $0.state == reportedState }
     if count == 0 {
-      // The members' lines don't explain the verdict.
+      // No member is at fault, so explain the verdict with the first finding.
       return ShellError(
         findings.first?.message ?? verdict.sentence, plainly: findings.first?.text,
-        remedy: "use `status` to see the details",
-        status: ExitStatus.unhealthy)
+        remedy: "use `status` to see the details", status: ExitStatus.unhealthy)
     }
     let verb = count == 1 ? "is" : "are"
     let state = verdict == .unknown ? "could not be checked" : "\(verb) not healthy"
@@ -103,8 +102,9 @@ extension Observation {
       }
     var address = addresses.first
     // For a healthy member, report the endpoint that responded, in its advertised spelling if there is one.
-    // A member that has just started may serve requests before it has published any client URL.
-    if state == .healthy, !isEmbedded || address == nil, let endpoint = probe(of: member)?.endpoint {
+    // An embedded node's endpoint is only its name, so prefer its client URL if it has published one.
+    let prefersEndpoint = !isEmbedded || addresses.isEmpty
+    if state == .healthy, prefersEndpoint, let endpoint = probe(of: member)?.endpoint {
       address = addresses.first { ClusterIdentity.address($0) == ClusterIdentity.address(endpoint) } ?? endpoint
     }
     return MemberCheck(member: member, state: state, address: address)

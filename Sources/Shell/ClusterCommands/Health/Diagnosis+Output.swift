@@ -37,17 +37,16 @@ extension Diagnosis {
       for line in lines { console.writeLine(console.fitted(line)) }
     }
     // Fault tolerance is not reported for a single embedded node, or to a script for a single member on localhost.
-    let isAskedByPerson = invocation.personReadsResults && !invocation.session.node.isEmbedded
-    if let tolerance = faultToleranceText,
-      observation.members.count > 1 || observation.isLoneMemberOnNetwork || isAskedByPerson
-    {
+    let personChecksServer = invocation.personReadsResults && !invocation.session.node.isEmbedded
+    let showsTolerance = observation.members.count > 1 || observation.isLoneMemberOnNetwork || personChecksServer
+    if let tolerance = faultToleranceText, showsTolerance {
       invocation.writeLine(tolerance, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
-    if let limit = scopeText { console.writeLine(console.fitted(limit)) }
+    if let scopeText { console.writeLine(console.fitted(scopeText)) }
     let report = text(withEndpoints: !invocation.personReadsResults, formatter: invocation.session.formatted)
-    let parts = report.split(separator: "\n", maxSplits: 1).map(String.init)
-    invocation.writeLine(parts[0], style: verdictStyle)
-    if parts.count > 1 { console.writeLine(console.fitted(parts[1])) }
+    let verdictAndDetails = report.split(separator: "\n", maxSplits: 1).map(String.init)
+    invocation.writeLine(verdictAndDetails[0], style: verdictStyle)
+    if verdictAndDetails.count > 1 { console.writeLine(console.fitted(verdictAndDetails[1])) }
   }
 
   private var verdictStyle: String {
@@ -99,7 +98,7 @@ extension Diagnosis {
       if let name = probe.member.flatMap(observation.knownName) { fields["name"] = .text(name) }
       let condition = observation.condition(of: probe)
       if condition != .serving { fields["leader"] = condition.leaderField(isLeader: observation.isLeading(probe)) }
-      // An embedded node's endpoint is its name, and an unstarted member has only a peer URL.
+      // Hide an endpoint that repeats the name (an embedded node) or is only a peer URL (an unstarted member).
       if fields["name"] == fields["endpoint"] || condition == .unstarted {
         fields["endpoint"] = nil
       } else if probe.endpoint.hasPrefix("http") {
@@ -186,7 +185,7 @@ extension Records {
       rows: omissions.map { [.text($0.check.rawValue), $0.member.map { .text($0) } ?? .nothing, .text($0.reason)] })
   }
 
-  /// The table of members up to the version column. Scripts depend on exactly these columns.
+  /// The table of members without `name` and the columns after it. Scripts depend on exactly the remaining columns.
   fileprivate var forPipe: Records {
     let end = names.firstIndex(of: "name")!
     return Records(Array(names[..<end]), rows: rows.map { Array($0[..<end]) })

@@ -26,9 +26,9 @@ extension Command {
     }
     try await invocation.show(.endpointHealth(results))
     if results.allSatisfy(\.isHealthy) { return }
-    if results.allSatisfy({ $0.error == missingAlarmList }), let list = try? await etcd.memberList(MemberListRequest()),
-      Kine.isListed(in: list.members)
-    {
+    // Kine, which emulates etcd on an SQL database, always fails the alarm check. Name it as the cause.
+    let lacksOnlyAlarms = results.allSatisfy { $0.error == missingAlarmList }
+    if lacksOnlyAlarms, let list = try? await etcd.memberList(MemberListRequest()), Kine.isListed(in: list.members) {
       throw ShellError("unhealthy cluster", cause: "reads work, but there is no alarm list: \(Kine.description)")
     }
     throw ShellError("unhealthy cluster")
@@ -134,7 +134,7 @@ extension Etcd {
     } catch {
       // A member that denies permission is still responding.
       guard error.code == .permissionDenied else {
-        // etcd's own messages name their cause, but "cannot reach etcd" doesn't.
+        // Append the cause to a client-side message such as "cannot reach etcd". The server's messages need none.
         var text = error.message
         if let cause = error.cause, !text.hasPrefix("etcdserver:") { text += ": \(cause)" }
         return EndpointHealth(endpoint: endpoint, took: .now - start, error: text)

@@ -57,14 +57,14 @@ struct LoadView: ScreenView {
     case .size(let columns, let rows): size = (columns, rows)
     case .answer(let answer):
       isWaiting = false
-      take(answer)
+      addSample(answer)
     }
-    if isWaiting { return [] }
+    if isWaiting { return [] }  // Keep exactly one request in flight.
     isWaiting = true
     return [Request(last: last)]
   }
 
-  private mutating func take(_ answer: Answer) {
+  private mutating func addSample(_ answer: Answer) {
     switch answer {
     case .success(let next):
       problem = nil
@@ -73,8 +73,8 @@ struct LoadView: ScreenView {
       last = next
       for curve in Curve.allCases {
         let values = activities.compactMap { value(curve, of: $0) }
-        guard let most = values.max() else { continue }
-        history[curve, default: []].append(most)
+        guard let highest = values.max() else { continue }
+        history[curve, default: []].append(highest)
         if history[curve]!.count > Self.historyMax { history[curve]!.removeFirst() }
       }
     case .failure(let error): problem = [error.message, error.cause].compactMap(\.self).joined(separator: ": ")
@@ -132,13 +132,13 @@ struct LoadView: ScreenView {
 
   private var curves: [ScreenLine] {
     Curve.allCases.compactMap { curve in
-      guard let values = history[curve], let now = values.last else { return nil }
-      let text = { (value: Double) in curve == .size ? sizeText(Int64(value)) : Self.text(value) }
+      guard let values = history[curve], let latest = values.last else { return nil }
+      let format = { (value: Double) in curve == .size ? sizeText(Int64(value)) : Self.text(value) }
       let shown = values.suffix(max(1, size.columns - 2 * Self.captionWidth - Self.maximumWidth))
       return ScreenLine(curve.rawValue).fitted(to: Self.captionWidth)
-        + ScreenLine(text(now)).fitted(to: Self.captionWidth)
+        + ScreenLine(format(latest)).fitted(to: Self.captionWidth)
         + ScreenLine(Self.curve(shown), TerminalStyle.key)
-        + ScreenLine("  max \(text(shown.max() ?? now))", TerminalStyle.dim)
+        + ScreenLine("  max \(format(shown.max() ?? latest))", TerminalStyle.dim)
     }
   }
 

@@ -39,9 +39,10 @@ extension Records {
   fileprivate init(raftOf etcd: any Etcd) async throws {
     let members = try await etcd.memberList(MemberListRequest()).members
     // Members may advertise addresses that cannot be reached from here, so prefer the endpoints in use.
-    let known = await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0) }.compactMap { $0 }
+    let endpointStatuses = await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0) }
+      .compactMap { $0 }
     let statuses = await askAll(members) { member -> StatusResponse? in
-      if let status = known.first(where: { $0.header.memberID == member.id }) { return status }
+      if let status = endpointStatuses.first(where: { $0.header.memberID == member.id }) { return status }
       for address in etcd.addresses(of: member, among: members) {
         if let status = try? await etcd.status(StatusRequest(), at: address), status.header.memberID == member.id {
           return status

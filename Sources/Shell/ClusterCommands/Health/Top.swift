@@ -28,6 +28,7 @@ extension Command {
       If a member's metrics are unavailable, only its writes, lag and database size are shown.
       """,
     examples: ["top 0.2 --count 1"], effects: .keepsRunning,
+    // With --count, the command ends by itself.
     except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }, output: .records
   ) { invocation in
     let interval = invocation.words.isEmpty ? .seconds(2) : invocation.duration(at: 0)
@@ -47,7 +48,7 @@ extension Command {
 private func showTables(every interval: Duration, times count: Int64, _ invocation: Invocation) async throws {
   var last = try await invocation.examiner.sampleLoad(after: nil)
   let isForPerson = invocation.personReadsResults && invocation.format == .simple
-  var remarks: [String] = []
+  var shownRemarks: [String] = []
   for _ in 0..<count {
     try await Task.sleep(for: interval)
     let next = try await invocation.examiner.sampleLoad(after: last)
@@ -59,11 +60,11 @@ private func showTables(every interval: Duration, times count: Int64, _ invocati
         invocation.console.writeLine(invocation.console.fitted(line))
       }
     }
-    let current = Diagnosis(next).remarks
-    for remark in current where !remarks.contains(remark) { invocation.console.writeErrorLine(remark) }
+    let currentRemarks = Diagnosis(next).remarks
+    for remark in currentRemarks where !shownRemarks.contains(remark) { invocation.console.writeErrorLine(remark) }
     invocation.console.flush()
     last = next
-    remarks = current
+    shownRemarks = currentRemarks
   }
 }
 

@@ -27,8 +27,7 @@ extension Command {
       let raftStatus = member.raftStatus
       records.rows.append([
         .text(member.name.isEmpty ? memberText(member.id) : member.name), member.condition.field,
-        raftStatus?.role.field ?? .nothing, .number(raftStatus?.term),
-        .number(raftStatus?.committed),
+        raftStatus?.role.field ?? .nothing, .number(raftStatus?.term), .number(raftStatus?.committed),
         .number(hash.map { UInt64($0.header.revision) }), hash.map { .text(String($0.hash, radix: 16)) } ?? .nothing,
       ])
     }
@@ -49,10 +48,10 @@ extension Command {
     }
   }
 
-  package static let labStop = onNodes(
+  package static let labStop = nodeCommand(
     "stop", "Shuts nodes down cleanly, as SIGTERM does", examples: ["lab stop node-2"], action: LabAction.stop)
 
-  package static let labStart = onNodes(
+  package static let labStart = nodeCommand(
     "start", "Starts stopped nodes or newly added members",
     details: """
       `lab start all` starts every node that is not running.
@@ -64,21 +63,21 @@ extension Command {
       """,
     examples: ["lab stop node-2", "lab start node-2"], action: LabAction.start)
 
-  package static let labKill = onNodes(
+  package static let labKill = nodeCommand(
     "kill", "Kills nodes immediately, as SIGKILL does",
     details: "Simulates a crash. Writes that were already acknowledged are not lost.",
     examples: ["lab kill leader"], action: LabAction.kill)
 
-  package static let labPause = onNodes(
+  package static let labPause = nodeCommand(
     "pause", "Freezes nodes, as SIGSTOP does",
     details: "A paused node keeps its connections open, but does not respond until you run `lab resume`.",
     examples: ["lab pause node-2"],
     action: LabAction.pause)
 
-  package static let labResume = onNodes(
+  package static let labResume = nodeCommand(
     "resume", "Resumes paused nodes", examples: ["lab pause node-2", "lab resume node-2"], action: LabAction.resume)
 
-  private static func onNodes(
+  private static func nodeCommand(
     _ verb: String, _ summary: String, details: String = "", examples: [String],
     action: @escaping @Sendable (String) -> LabAction
   ) -> Command {
@@ -237,12 +236,11 @@ private struct LabControl {
         at: word)
       // For an unknown node, the default remedy is `member add`. Replace it if the name looks like a mistake.
       let names = lab.members.map(\.name).filter { !$0.isEmpty }
-      if error.code == .notFound, let name = word?.text, name == "all" || Int(name) != nil {
+      guard error.code == .notFound, let name = word?.text else { throw failure }
+      if name == "all" || Int(name) != nil {
         failure.remedy = "specify the nodes by name: \(names.joined(separator: ", "))"
         failure.commands = []
-      } else if error.code == .notFound, let name = word?.text,
-        let meant = NearMiss.best(for: name, among: try namesToStart())
-      {
+      } else if let meant = NearMiss.best(for: name, among: try namesToStart()) {
         failure.remedy = "did you mean \(meant)? For a new node, use `member add` first"
         failure.commands = []
       }
@@ -255,7 +253,9 @@ private struct LabControl {
   var meansAllNodes: Bool {
     get throws(ShellError) {
       guard words.map(\.text) == ["all"] else { return false }
-      return try !lab.members.contains { $0.name == "all" || ($0.name.isEmpty && !invocation.isTypedAtPrompt) }
+      let names = try lab.members.map(\.name)
+      let mayNameNewMember = names.contains("") && !invocation.isTypedAtPrompt
+      return !names.contains("all") && !mayNameNewMember
     }
   }
 
@@ -278,12 +278,14 @@ private struct LabControl {
     for action in try [.heal] + names(.paused).map(LabAction.resume) + namesToStart().map(LabAction.start) {
       try await lab.perform(action)
     }
-    let end = ContinuousClock.now + (CommandTimeout.current ?? .seconds(30))
+    let deadline = ContinuousClock.now + (CommandTimeout.current ?? .seconds(30))
     let nodes = try names(.up)
     // Each attempt is short, because a read that was sent to the old leader is never answered.
     for name in nodes {
       while await CommandTimeout.$current.withValue(.seconds(1), operation: { await !isServing(name) }) {
-        guard ContinuousClock.now < end else { throw ShellError("\(name) is not healthy yet", cause: "\(lab.quorum)") }
+        guard ContinuousClock.now < deadline else {
+          throw ShellError("\(name) is not healthy yet", cause: "\(lab.quorum)")
+        }
         try await Task.sleep(for: .milliseconds(20))
       }
     }
@@ -297,11 +299,12 @@ private struct LabControl {
 
   private func isServing(_ name: String) async -> Bool {
     var request = RangeRequest(KeyRange(key: Data([0]))) { $0.countOnly = true }
-    request.serializable = (try? lab)?.members.first { $0.name == name }?.raftStatus?.role == .learner
+    let member = (try? lab)?.members.first { $0.name == name }
+    request.serializable = member?.raftStatus?.role == .learner  // A learner serves only serializable reads.
     return (try? await invocation.etcd.call(RPCs.range, request, at: name)) != nil
   }
 
-  /// Checks that a word names a node, and returns the name. `leader` stands for the current leader.
+  /// Resolves `word`, or `name` if that is a part of it, to a node's name. `leader` stands for the current leader.
   func node(_ word: Word, _ name: String? = nil) async throws -> String {
     let name = name ?? word.text
     let names = try lab.members.map(\.name).filter { !$0.isEmpty }
@@ -316,11 +319,11 @@ private struct LabControl {
 
   /// Returns the leader's name. If an election is in progress, waits for its result.
   private func leader(at word: Word) async throws -> String {
-    let end = ContinuousClock.now + (CommandTimeout.current ?? .seconds(5))
+    let deadline = ContinuousClock.now + (CommandTimeout.current ?? .seconds(5))
     while true {
       let quorum = try lab.quorum
       if let leader = quorum.leader { return leader }
-      guard quorum.isReached, ContinuousClock.now < end else {
+      guard quorum.isReached, ContinuousClock.now < deadline else {
         throw ShellError("there is no leader", cause: "\(quorum)", at: word)
       }
       try await Task.sleep(for: .milliseconds(10))
@@ -338,7 +341,8 @@ private struct LabControl {
     return (from, to)
   }
 
-  /// Reads the groups of a partition. Spaces separate nodes, unless they were evidently meant to separate groups.
+  /// Reads the groups of a partition. Without a `|`, spaces separate groups if all nodes are listed, or if a line at
+  /// the prompt also has commas. Otherwise, spaces separate nodes.
   func groups() async throws -> [[String]] {
     var groups = try await groupsBetweenBars()
     guard groups.count == 1 else { return groups }
@@ -360,8 +364,8 @@ private struct LabControl {
 
   /// The sizes of the space-separated groups: `[2, 3]` for `a,b c,d,e`, and also for `a, b c, d, e`.
   private var groupSizesBetweenSpaces: [Int] {
-    let text = words.flatMap { $0.text.split(separator: " ") }.joined(separator: " ")
-    let groups = text.replacing(", ", with: ",").replacing(" ,", with: ",").split(separator: " ")
+    let singleSpaced = words.flatMap { $0.text.split(separator: " ") }.joined(separator: " ")
+    let groups = singleSpaced.replacing(", ", with: ",").replacing(" ,", with: ",").split(separator: " ")
     return groups.map { $0.split(separator: ",").count }
   }
 

@@ -34,6 +34,6 @@ extension Invocation {
   /// The deadline for acquiring a lock, or nil for no limit. Without `--timeout`, etch waits only when run as etcdutl.
   var lockDeadline: ContinuousClock.Instant? {
     guard let limit = given(GlobalFlags.lockTimeout) ?? session.conventions.lockTimeout else { return .now }
-    return limit == .zero ? nil : .now + limit
+    return limit == .zero ? nil : .now + limit  // A timeout of 0 means no limit.
   }
 }

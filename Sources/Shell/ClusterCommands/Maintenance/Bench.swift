@@ -65,8 +65,8 @@ extension Command {
     let bench = Benchmark(options: options, invocation: invocation)
     try await bench.run("transactions") { prefix in
       return { etcd, number async throws(EtcdError) in
-        let one = prefix.key(number)
-        let other = prefix.key(number + 1)
+        let firstKey = prefix.key(number)
+        let nextKey = prefix.key(number + 1)
         func operations(writing key: Data) -> [RequestOp] {
           [
             .with {
@@ -75,14 +75,15 @@ extension Command {
                 $0.value = options.value
               }
             },
-            .with { $0.requestRange = .with { $0.key = one } }, .with { $0.requestRange = .with { $0.key = other } },
+            .with { $0.requestRange = .with { $0.key = firstKey } },
+            .with { $0.requestRange = .with { $0.key = nextKey } },
           ]
         }
         _ = try await etcd.txn(
           .with {
-            $0.compare = [WriteCondition.modified(0).compare(one)]
-            $0.success = operations(writing: one)
-            $0.failure = operations(writing: other)
+            $0.compare = [WriteCondition.modified(0).compare(firstKey)]  // True if the key doesn't exist yet.
+            $0.success = operations(writing: firstKey)
+            $0.failure = operations(writing: nextKey)
           })
       }
     }
@@ -97,7 +98,7 @@ extension Command {
   ) { options, invocation in
     let bench = Benchmark(options: options, invocation: invocation)
     try await bench.run("events") { prefix in
-      let watches = WatchedKeys()
+      let watches = WatchedKeys()  // A pool with one watch per client. Each request borrows one.
       for number in 0..<options.clients { watches.add(try await WatchedKey(prefix.key(number), on: invocation.etcd)) }
       return { _, _ async throws(EtcdError) in
         let watch = watches.take()

@@ -25,13 +25,14 @@ extension Command {
       """,
     examples: ["check perf --load m"], effects: .administers
   ) { invocation in
-    let limit = invocation[CheckFlags.load].size.writesPerSecond
+    let targetRate = invocation[CheckFlags.load].size.writesPerSecond
     let clients = invocation[CheckFlags.load].size.clients
     let test = try await LoadTest(invocation, under: CheckFlags.performancePrefix)
     let seconds = 60
-    try await test.confirm("\(limit * seconds) writes within \(seconds) seconds")
+    try await test.confirm("\(targetRate * seconds) writes within \(seconds) seconds")
     let check = LoadCheck(
-      clients: clients, rate: limit, duration: .seconds(seconds), prefix: test.prefix, keySize: 256, valueSize: 1024)
+      clients: clients, rate: targetRate, duration: .seconds(seconds), prefix: test.prefix, keySize: 256,
+      valueSize: 1024)
     let etcd = invocation.etcd
     try await test.run {
       let bar = ProgressBar(on: invocation.console, total: seconds)
@@ -47,7 +48,7 @@ extension Command {
       }
       return try await check.run(on: etcd)
     } then: { figures in
-      try test.evaluate(figures, limit: limit)
+      try test.evaluate(figures, targetRate: targetRate)
     }
   }
 
@@ -126,15 +127,16 @@ struct LoadTest: Sendable {
   let prefix: Data
   private var etcd: any Etcd { invocation.etcd }
 
-  /// Throws if any key already has the flag's prefix. `quote` encloses the command that the error message suggests.
+  /// Throws if any key already has the flag's prefix. `quote` encloses the command in the error message, because
+  /// etcdctl quotes it for `check perf` but not for `check datascale`.
   init(_ invocation: Invocation, under flag: TypedFlag<Data>, quote: String = "'") async throws {
     self.invocation = invocation
     prefix = invocation[flag]
     let range = KeyRange(prefix: prefix)
-    let found = try await etcd.range(RangeRequest(range) { $0.limit = 1 })
-    if !found.kvs.isEmpty {
+    let existing = try await etcd.range(RangeRequest(range) { $0.limit = 1 })
+    if !existing.kvs.isEmpty {
       let shown = String(decoding: prefix, as: UTF8.self)
-      // Only the default prefix is known to hold nothing but the keys of an earlier run.
+      // Suggest deleting the keys only under the default prefix, where they must be left over from an earlier run.
       guard prefix == flag.fallback else {
         throw ShellError(
           "prefix \"\(shown)\" has keys",
@@ -161,12 +163,12 @@ struct LoadTest: Sendable {
   func run<Result: Sendable>(
     _ check: @escaping @Sendable () async throws -> Result, then evaluate: (Result) throws -> Void
   ) async throws {
-    let found = Mutex<Result?>(nil)
+    let checkResult = Mutex<Result?>(nil)
     var failure: (any Error)?
     do {
       try await invocation.untilInterrupted {
         let result = try await check()
-        found.withLock { $0 = result }
+        checkResult.withLock { $0 = result }
       }
     } catch {
       failure = error
@@ -174,7 +176,7 @@ struct LoadTest: Sendable {
     // Runs in a new task, because this one may have been cancelled.
     try await Task { try await cleanUp() }.value
     if let failure { throw failure }
-    guard let result = found.withLock({ $0 }) else { throw CancellationError() }
+    guard let result = checkResult.withLock({ $0 }) else { throw CancellationError() }
     try evaluate(result)
   }
 
@@ -214,17 +216,17 @@ struct LoadTest: Sendable {
     return ExitAfterReport(status: ExitStatus.error)
   }
 
-  fileprivate func evaluate(_ figures: LoadCheck.Figures, limit: Int) throws {
+  fileprivate func evaluate(_ figures: LoadCheck.Figures, targetRate: Int) throws {
     var passes = figures.errors.isEmpty
     if !passes { _ = printErrors(figures) }
     func reportCriterion(_ isGood: Bool, _ good: String, _ bad: String) {
       invocation.reportRow(isGood ? "PASS: \(good)" : bad)
       passes = passes && isGood
     }
-    // The rounding and the thresholds are etcdctl's.
+    // The rounding, the thresholds and the wording are etcdctl's, which prefixes only some failures with "FAIL".
     let rate = Int(figures.perSecond) + 1
     reportCriterion(
-      figures.perSecond / Double(limit) > 0.9, "Throughput is \(rate) writes/s",
+      figures.perSecond / Double(targetRate) > 0.9, "Throughput is \(rate) writes/s",
       "FAIL: Throughput too low: \(rate) writes/s")
     let slowest = decimal(figures.slowest, places: 6)
     reportCriterion(

@@ -46,7 +46,9 @@ extension Command {
       do {
         let backend = try await OfflineBackend(directory: directory, until: invocation.lockDeadline)
         let (before, after) = try await invocation.accountingForSignals { try backend.rewrite() }
-        invocation.reportRow(["folder": .text(directory), "size_before": .count(before), "size": .count(after)]) {}
+        invocation.reportRow(["folder": .text(directory), "size_before": .count(before), "size": .count(after)]) {
+          // As text, the result goes to standard error instead.
+        }
         return invocation.console.writeErrorLine(
           "finished defragmenting directory \(directory) from \(sizeText(Int64(before))) to \(sizeText(Int64(after)))")
       } catch {
@@ -60,7 +62,7 @@ extension Command {
     if try await isRolling(options.mode, on: invocation.etcd) {
       return try await RollingDefragmentation.run(for: invocation)
     }
-    if options.isDryRun { throw DefragOptions.dryRunRefusal(invocation) }
+    if options.isDryRun { throw DefragOptions.dryRunRefusal(invocation) }  // The cluster has only one member.
     try await EndpointDefragmentation(endpoints: invocation.endpoints(), invocation: invocation).run()
   }
 

@@ -63,7 +63,7 @@ private func downgrade(_ action: DowngradeRequest.DowngradeAction, _ invocation:
 private func checkMembers(forDowngradeTo version: String, _ invocation: Invocation) async throws {
   let etcd = invocation.etcd
   let members = try await etcd.memberList(MemberListRequest()).members
-  guard members.count > 1 else { return }
+  guard members.count > 1 else { return }  // A single member checks the real request itself.
   let request = DowngradeRequest.with {
     $0.action = .validate
     $0.version = version
@@ -83,6 +83,7 @@ private func checkMembers(forDowngradeTo version: String, _ invocation: Invocati
       failure.plainMessage = "cannot downgrade the cluster, because \(name) runs the etch server instead of etcd"
       throw failure
     }
+    // A learner rejects this request in any case. Other errors are left for the real request to report.
     if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {
       try invocation.warn("could not check whether \(name) can be downgraded: \(refusal.message)")
     }

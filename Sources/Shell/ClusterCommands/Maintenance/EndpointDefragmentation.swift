@@ -52,6 +52,7 @@ struct EndpointDefragmentation {
   }
 
   private func summary(of failures: [(endpoint: String, error: EtcdError)]) -> ShellError {
+    // Take the cause and remedy from the first error about permissions, the login or the connection settings.
     let problem = failures.map(\.error).first {
       $0.isDenial || $0.isLoginTimeout || $0.connectionProblem?.serverMayBeRunning == true
     }
@@ -59,7 +60,7 @@ struct EndpointDefragmentation {
       message(failed: failures.count), cause: problem?.cause, remedy: problem?.remedy, run: problem?.commands ?? [])
     let timedOut = failures.filter(\.error.isTimeoutAfterDelivery).map(\.endpoint).joined(separator: ", ")
     if timedOut.isEmpty { return error }
-    // etch's own server responds while it defragments, so a response doesn't show that the work has ended.
+    // Don't claim success even after a response, because etch's own server responds while it defragments.
     let timeout =
       waitsAfterTimeout
       ? "\(timedOut) responded again after the timeout, but the result is unknown" : Self.mayStillRun(at: timedOut)

@@ -30,7 +30,7 @@ extension Command {
   ) { try await SpaceFix(invocation: $0).run() }
 }
 
-/// Carries out a ``SpaceRepair``.
+/// Implements `fix nospace`: compacts, defragments and disarms the alarm, as planned by ``SpaceRepair``.
 private struct SpaceFix {
   private static let disarming = PlanStep(
     "disarm the alarm, to allow writes again", plainly: "disarm the NOSPACE alarm to allow writes again")
@@ -58,18 +58,18 @@ private struct SpaceFix {
       refusal.plainMessage = "cannot safely free database space now"
       throw refusal
     }
-    let pauses = objection != nil
-    let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: pauses)
+    let interruptsQuorum = objection != nil
+    let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: interruptsQuorum)
     var plan = RollingOperation.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
     plan.steps = [PlanStep("compact the history up to revision \(repair.revision)")] + defragmentation.steps(cluster)
     if cluster.isRaised(.nospace) { plan.steps.append(Self.disarming) }
-    if pauses, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
+    if interruptsQuorum, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
     plan.stoppedMembers = repair.defragmentation.members
     plan.loss = undoWarning
     try await RollingOperation.run(plan, for: invocation, after: cluster) { [cluster] operation in
       try await reclaimSpace(repair, defragmentation, on: operation)
-      operation.resumePoint = nil
-      try await finish(after: cluster, on: operation)
+      operation.resumePoint = nil  // The rolling part is done, so a later error must not suggest resuming it.
+      try await finish(from: cluster, on: operation)
     }
   }
 
@@ -89,10 +89,11 @@ private struct SpaceFix {
   private func onlyDisarm(_ cluster: Observation) async throws {
     console.writeErrorLine("every database is below its quota, so no compaction is needed")
     let plan = RollingOperation.Plan(steps: [Self.disarming], fields: ["needed": .flag(true)])
-    try await RollingOperation.run(plan, for: invocation, after: cluster) { try await finish(after: cluster, on: $0) }
+    try await RollingOperation.run(plan, for: invocation, after: cluster) { try await finish(from: cluster, on: $0) }
   }
 
-  private func finish(after before: Observation, on operation: RollingOperation) async throws {
+  /// Checks that enough space is free, disarms the alarm, tests a write, and reports the result.
+  private func finish(from before: Observation, on operation: RollingOperation) async throws {
     var after = await examiner.observe()
     after.contents = before.contents
     let oldSize = sizeText(before.largestDatabase)
@@ -113,9 +114,9 @@ private struct SpaceFix {
     if let advice = before.compactionAdvice, !invocation.session.node.isEmbedded {
       invocation.inform("note: \(advice)")
     }
-    var last = try await observeUntilDisarmed()
-    last.contents = before.contents
-    let diagnosis = Diagnosis(last)
+    var disarmed = try await observeUntilDisarmed()
+    disarmed.contents = before.contents
+    let diagnosis = Diagnosis(disarmed)
     invocation.report(
       diagnosis.text(withEndpoints: false, formatter: invocation.session.formatted),
       [
@@ -141,10 +142,8 @@ private struct SpaceFix {
 
   private func reclaimSpace(
     _ repair: SpaceRepair, _ defragmentation: RollingDefragmentation, on operation: RollingOperation
-  )
-    async throws
-  {
-    // The cluster may have changed while the user was being asked for confirmation.
+  ) async throws {
+    // Check again, because the cluster may have changed while the user was being asked for confirmation.
     let cluster = try await operation.prepare(for: .compact)
     try SpaceRepair.checkSafety(Diagnosis(cluster))
     try await compact(to: repair.revision, at: cluster.serving.first?.endpoint, on: operation)
@@ -153,7 +152,7 @@ private struct SpaceFix {
     try await defragmentation.run(on: operation, resumedBy: command, after: "compacted the history") {
       endpoint, cluster in
       try SpaceRepair.checkSafety(Diagnosis(cluster))
-      // Each member deletes the old revisions at its own pace. A second compaction waits for that.
+      // Before defragmenting a member, repeat the compaction there, to wait until it has deleted the old revisions.
       try await compact(to: repair.revision, at: endpoint, on: operation)
     }
   }

@@ -9,14 +9,16 @@ extension GuidedRestore {
   func replaceOldData() async throws {
     try data.checkIsControllable(advice: \.restoreAdvice)
     try checkOwner()
-    let done = "\(restore.name) has already been restored from this snapshot"
+    let restoredText = "\(restore.name) has already been restored from this snapshot"
     if hasBeenUsed {
       throw data.refusal(
-        "\(done), and clients have written since", remedy: "to discard those writes on every member, ask for new steps",
+        "\(restoredText), and clients have written since",
+        remedy: "to discard those writes on every member, ask for new steps",
         run: [commandToRestoreAgain])
     }
     if isAlreadyRestored, let header = data.header {
-      return invocation.report(restore, as: (header.memberID, header.clusterID), saying: "nothing to do: \(done)")
+      return invocation.report(
+        restore, as: (header.memberID, header.clusterID), saying: "nothing to do: \(restoredText)")
     }
     if let installation = data.installation, installation.isKeptRunning {
       throw data.refusal(
@@ -54,8 +56,11 @@ extension GuidedRestore {
       // A matching peer URL proves ownership, unless it is a loopback address, which every machine has.
       if !sharedURLs.allSatisfy(ClusterIdentity.isLocal) { return }
       let hasCompatibleName = owner.name == restore.name || owner.name.isEmpty
-      if hasCompatibleName, !sharedURLs.isEmpty || inSnapshot?.name == restore.name { return }
+      // A name alone proves nothing. It needs a matching loopback URL, or the snapshot's record of the same ID.
+      let isCorroborated = !sharedURLs.isEmpty || inSnapshot?.name == restore.name
+      if hasCompatibleName, isCorroborated { return }
     }
+    // The ID is inconclusive. Trust this machine's configuration, unless the data has another member's URLs.
     let isOfOtherMember = restore.initialMembers.contains { $0 != ownMember && $0.peerURLs == owner?.peerUrls }
     if !isOfOtherMember, let configured = data.installation, configured.hasAddress(among: urls) { return }
     if missingSettings != nil {

@@ -11,26 +11,27 @@ extension GuidedRestore {
   func warnOfRunningMembers() async throws(ShellError) {
     guard let installation, missingSettings == nil else { return }
     let session = invocation.session
-    var stored = session.localNodes.storedMembers(in: restore.snapshot)
-    // The snapshot may come from an unrelated cluster, which must not be contacted.
-    if !installation.hasAddress(among: stored.flatMap(\.peerUrls)) { stored = [] }
-    let servers = await session.connection.serversOfThisMachine(including: stored, reportingTo: invocation.console)
-    // Comparing the optional header with nil here crashes the optimiser of Swift 6.3.
+    var snapshotMembers = session.localNodes.storedMembers(in: restore.snapshot)
+    // Contact the snapshot's members only if this machine is one of them. It may be from an unrelated cluster.
+    if !installation.hasAddress(among: snapshotMembers.flatMap(\.peerUrls)) { snapshotMembers = [] }
+    let servers = await session.connection.serversOfThisMachine(
+      including: snapshotMembers, reportingTo: invocation.console)
     let restoredID = clusterID
-    let old = servers.filter { server in
+    let oldServers = servers.filter { server in
+      // Unwrap the ID instead of comparing `header` with nil, which crashes the optimiser of Swift 6.3.
       guard let id = server.header?.clusterID else { return false }
       return id != restoredID
     }
-    guard let newest = old.compactMap(\.header?.revision).max() else { return }
-    let hasQuorum = old.contains(where: \.hasLeader)
-    let lost = max(0, newest - snapshotRevision)
-    guard hasQuorum || lost > 0 else { return }
-    let addresses = old.map(\.address).sorted().joined(separator: ", ")
+    guard let newest = oldServers.compactMap(\.header?.revision).max() else { return }
+    let hasQuorum = oldServers.contains(where: \.hasLeader)
+    let lostRevisions = max(0, newest - snapshotRevision)
+    guard hasQuorum || lostRevisions > 0 else { return }
+    let addresses = oldServers.map(\.address).sorted().joined(separator: ", ")
     let state = hasQuorum ? "still serves" : "has no quorum, but answers"
     var remedy = "first save a snapshot of its present data"
-    if hasQuorum, old.count > 1 { remedy = "to repair just one member, use `member replace NAME` instead" }
-    let note = Warning(
-      "the cluster \(state) at \(addresses); revisions that a restore would discard: \(lost)", remedy: remedy)
-    try session.warn(invocation[RestoreFlags.dryRun] ? note.asNote : note.asPossibleMistake)
+    if hasQuorum, oldServers.count > 1 { remedy = "to repair just one member, use `member replace NAME` instead" }
+    let warning = Warning(
+      "the cluster \(state) at \(addresses); revisions that a restore would discard: \(lostRevisions)", remedy: remedy)
+    try session.warn(invocation[RestoreFlags.dryRun] ? warning.asNote : warning.asPossibleMistake)
   }
 }

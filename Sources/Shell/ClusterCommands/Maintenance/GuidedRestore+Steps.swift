@@ -8,7 +8,7 @@ import Platform
 extension GuidedRestore {
   /// - Parameter isRestored: false in a dry run, or if this member's old data has prevented its restore.
   func showProcedure(isRestored: Bool, hasAlarm: Bool) {
-    if installation?.distribution != nil { return }
+    if installation?.distribution != nil { return }  // A distribution such as k3s has its own procedure.
     if hasBeenUsed {
       // The usual steps would mislead: the cluster already has the restored ID, so their final check would always pass.
       return invocation.inform(
@@ -31,6 +31,7 @@ extension GuidedRestore {
       "\(command(restoring: restore.name, into: configuredData.path)) \(arguments: flagsToRestoreAgain) --dry-run")
   }
 
+  /// The data directory in this machine's etcd configuration; nil if there is none, or if `--wal-dir` is specified.
   private var installedDirectory: String? {
     invocation[RestoreFlags.walDirectory].isEmpty ? installation?.dataDirectory : nil
   }
@@ -44,6 +45,7 @@ extension GuidedRestore {
     return JoinSettings(forRestored: ownMember, from: oldMembers, on: installation)
   }
 
+  private var hasExplicitMemberList: Bool { members == nil }  // Specified with `--initial-cluster`.
   private var otherMembers: [InitialMember] { restore.initialMembers.filter { $0 != ownMember } }
   private var everyMachine: String { otherMembers.isEmpty ? restore.name : "every member's machine" }
   private var startControlPlane: [SuggestedCommand] { installation?.startControlPlaneCommands ?? [] }
@@ -56,7 +58,7 @@ extension GuidedRestore {
     if restore.revisionBump > 0 {
       return notes + ["The revision jumps to \(revision), so that clients reload their caches."]
     }
-    // The snapshot doesn't show whether it was restored before. A second restore would get the same cluster ID.
+    // Advise a new token, because an earlier restore of this snapshot can't be detected and has the same cluster ID.
     if installation == nil, !invocation.isGiven(RestoreFlags.clusterToken) {
       notes.append(
         "If a cluster has already run from this snapshot, keep its members out with a new --initial-cluster-token.")
@@ -76,7 +78,7 @@ extension GuidedRestore {
       let urls = member.peerUrls.joined(separator: ",")
       return "\(subject) at \(urls) is not in the new cluster. If you still need it, use `member add` afterwards."
     }
-    // etcd 3.5.1 to 3.5.19 don't record a changed peer URL in their snapshots.
+    // Ask the user to check the URLs, because etcd 3.5.1 to 3.5.19 don't record a changed peer URL in their snapshots.
     return omitted + ["If a member below is lost or its URL is out of date, use --initial-cluster."]
   }
 
@@ -88,13 +90,14 @@ extension GuidedRestore {
     if !otherMembers.isEmpty { steps.append(ManualStep(text: "Copy \(restore.snapshot) to every member's machine.")) }
     var programs = hasKubernetesData ? "etcd, after stopping all Kubernetes API servers" : "etcd"
     if !startControlPlane.isEmpty { programs = "the control plane" }
-    let others = members == nil ? " Stop all other old members too." : ""
+    let others = hasExplicitMemberList ? " Stop all other old members too." : ""
     steps.append(
       ManualStep(
         text: "On \(everyMachine), stop \(programs).\(others)", commands: installation?.stopCommandsForRestore ?? []))
     for member in restore.initialMembers {
       let directory = installedDirectory == nil ? path(restore.folder, for: member.name) : ""
       var line = command(restoring: member.name, into: directory, movesOldData: true)
+      // Pass `--local` on only if it has a value.
       if let local = invocation.session.connection.localArgument, local != "--local" { line = "\(local) \(line)" }
       steps.append(ManualStep(text: "On \(member.text), restore.", commands: [invocation.etchAsRoot(line)]))
     }
@@ -160,7 +163,7 @@ extension GuidedRestore {
   /// - Parameter directory: empty for the default.
   private func command(restoring name: String, into directory: String, movesOldData: Bool = false) -> SuggestedCommand {
     // To keep the command short, omit --member if --initial-cluster lists only this member.
-    let isNameImplied = movesOldData && members == nil && otherMembers.isEmpty
+    let isNameImplied = movesOldData && hasExplicitMemberList && otherMembers.isEmpty
     var arguments = isNameImplied ? [] : ["--member", name]
     let wal = path(invocation[RestoreFlags.walDirectory], for: name)
     for (flag, value) in [(RestoreFlags.dataDirectory, directory), (RestoreFlags.walDirectory, wal)]
@@ -168,13 +171,12 @@ extension GuidedRestore {
       arguments += [flag.spelling, value]
     }
     let isClusterImplied = members?.areSameEverywhere ?? false
-    if !isClusterImplied {
-      arguments += [RestoreFlags.cluster.spelling, restore.initialMembers.flagValue]
-    }
+    if !isClusterImplied { arguments += [RestoreFlags.cluster.spelling, restore.initialMembers.flagValue] }
     if let token = invocation.given(RestoreFlags.clusterToken) {
       arguments += [RestoreFlags.clusterToken.spelling, token]
     }
-    if restore.revisionBump != (hasKubernetesData ? Self.kubernetesRevisionBump : 0) {
+    let defaultBump = hasKubernetesData ? Self.kubernetesRevisionBump : 0
+    if restore.revisionBump != defaultBump {
       arguments += [RestoreFlags.revisionBump.spelling, "\(restore.revisionBump)"]
       if restore.revisionBump > 0 { arguments.append(RestoreFlags.marksCompacted.spelling) }
     }

@@ -21,31 +21,33 @@ struct GuidedRestore {
   let data: MemberData
 
   /// - Parameters:
-  ///   - given: the settings from the flags.
+  ///   - requested: the settings from the flags.
   ///   - configured: the member that is installed on this machine.
-  init(completing given: SnapshotRestore, on configured: Installation?, for invocation: Invocation) throws {
-    let file = SnapshotFile(path: given.snapshot)
+  init(completing requested: SnapshotRestore, on configured: Installation?, for invocation: Invocation) throws {
+    let file = SnapshotFile(path: requested.snapshot)
     self.invocation = invocation
-    restore = given
-    data = MemberData(at: given.folder, on: configured)
+    restore = requested
+    data = MemberData(at: requested.folder, on: configured)
     snapshotRevision = try file.revision()
     contents = try file.kubernetesContents()
     if !invocation.isGiven(RestoreFlags.cluster) {
-      let found = try RestoredMembers(invocation.session.localNodes.members(file.path), for: given, on: configured)
-      members = found
-      restore.initialMembers = found.voters
+      let snapshotMembers = try RestoredMembers(
+        invocation.session.localNodes.members(file.path), for: requested, on: configured)
+      members = snapshotMembers
+      restore.initialMembers = snapshotMembers.voters
     }
     if let configured, try appliesToMember(configured) { installation = configured }
     let fingerprint = try file.fingerprint()
     guard hasKubernetesData, !invocation.isGiven(RestoreFlags.revisionBump) else {
-      setRevisionBump(given.revisionBump, fingerprint)
+      setRevisionBump(requested.revisionBump, fingerprint)
       return
     }
     setRevisionBump(Self.kubernetesRevisionBump, fingerprint)
-    // All members need the same bump. A larger one is chosen only for the printed steps, which pass it to every
-    // member. A run that writes data keeps the default, which other members may already have used.
-    guard data.hasEverExisted, !invocation[RestoreFlags.movesOldData] || invocation[RestoreFlags.dryRun] else { return }
-    // Try the previous bump first. If this member was restored with it, the remaining members must use it too.
+    // After an earlier restore, the default bump may be too small. But all members need the same one, so raise it
+    // only in printed steps, which pass it to every member, and never while replacing this member's data.
+    let replacesData = invocation[RestoreFlags.movesOldData] && !invocation[RestoreFlags.dryRun]
+    guard data.hasEverExisted, !replacesData else { return }
+    // Try one step less first. If this member was just restored with that bump, the others must use it too.
     let required = requiredRevisionBump
     setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)
     if !isAlreadyRestored { setRevisionBump(required, fingerprint) }
@@ -66,25 +68,28 @@ struct GuidedRestore {
   /// The data that the member uses, which may not be the directory to restore into.
   var configuredData: MemberData { MemberData(at: installation?.dataDirectory ?? data.path, on: nil) }
 
-  var isAlreadyRestored: Bool { hasChangedSinceRestore(data) != nil }
+  var isAlreadyRestored: Bool { state(of: data) != .notRestored }
 
   /// True if an identical restore was made before, and its cluster has accepted writes. Repeating the restore would
   /// create members with the same IDs but different data.
   var hasBeenUsed: Bool {
-    ([data, configuredData] + configuredData.oldCopies).contains { hasChangedSinceRestore($0) == true }
+    ([data, configuredData] + configuredData.oldCopies).contains { state(of: $0) == .changedSinceRestore }
   }
 
-  /// Whether keys, users or roles have changed since the restore; nil if `data` is not from an identical restore.
-  private func hasChangedSinceRestore(_ data: MemberData) -> Bool? {
+  private enum DataState { case notRestored, restored, changedSinceRestore }
+
+  /// Whether `data` is from an identical restore, and if so, whether keys, users or roles have changed since.
+  private func state(of data: MemberData) -> DataState {
     let database = SnapshotFile(path: data.databasePath)
     guard data.header?.clusterID == clusterID, !invocation.session.localNodes.reusesIDs(restore),
       let current = try? database.revision(), current >= revision
-    else { return nil }
-    return current > revision
-      || (try? database.authRevision()) != (try? SnapshotFile(path: restore.snapshot).authRevision())
+    else { return .notRestored }
+    if current > revision { return .changedSinceRestore }
+    let hasSameAuth = (try? database.authRevision()) == (try? SnapshotFile(path: restore.snapshot).authRevision())
+    return hasSameAuth ? .restored : .changedSinceRestore
   }
 
-  /// The flags that make a second restore of the snapshot differ from the first.
+  /// The flags that make a second restore of the snapshot differ from the first: a new bump, or else a new token.
   var flagsToRestoreAgain: [String] {
     if restore.revisionBump == 0 || restore.revisionBump == requiredRevisionBump {
       return [RestoreFlags.clusterToken.spelling, "after-\(memberText(clusterID).prefix(8))"]
@@ -134,19 +139,18 @@ struct GuidedRestore {
         "\(restore.folder) is the data directory of \(other.name), not of \(restore.name)",
         remedy: "run this command on the machine of \(restore.name), or use `--member \(other.name)` here")
     }
+    // Assume that a Kubernetes snapshot belongs to this machine's distribution, such as k3s, whatever the name.
     return configured.distribution != nil && hasKubernetesData
   }
 
   /// The revision of the data that the member has now.
-  private var configuredRevision: Int64? {
-    try? SnapshotFile(path: configuredData.databasePath).revision()
-  }
+  private var configuredRevision: Int64? { try? SnapshotFile(path: configuredData.databasePath).revision() }
 
   /// A bump that exceeds the bumps of all earlier restores since the snapshot by `kubernetesRevisionBump`.
   private var requiredRevisionBump: Int64 {
     let step = Self.kubernetesRevisionBump
     let revisionsSinceSnapshot = max(0, (configuredRevision ?? 0) - snapshotRevision)
-    let earlierBumpCount = (revisionsSinceSnapshot + step / 2) / step
+    let earlierBumpCount = (revisionsSinceSnapshot + step / 2) / step  // Rounded to the nearest step.
     return (earlierBumpCount + 1) * step
   }
 }

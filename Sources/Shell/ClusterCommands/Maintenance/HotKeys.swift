@@ -7,8 +7,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let revisionCount = Flag.integer(
-    "revisions", default: 10_000, "number of recent revisions to scan")
+  private static let revisionCount = Flag.integer("revisions", default: 10_000, "number of recent revisions to scan")
   private static let levels = Flag.integer(
     "depth", short: "L", "group the keys by directory, up to this many levels deep")
   private static let order = Flag.choice(
@@ -71,6 +70,7 @@ struct RecentChanges {
     let firstWriteRevision: Int64 = 2
     // Reads at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.
     var history = RecentChanges(first: max(firstWriteRevision, last - max(2, revisionCount) + 1), last: last)
+    // If the start has been compacted, retry from the oldest remaining revision.
     while history.first <= history.last, let oldest = try await history.replay(from: etcd) {
       history.first = oldest
       if oldest >= history.last { break }

@@ -14,7 +14,7 @@ struct LatencyReport {
   /// The latencies in seconds, in ascending order.
   private let sorted: [Double]
 
-  private static let width = 40
+  private static let maxBarWidth = 40
 
   init(_ figures: Load.Figures) {
     self.figures = figures
@@ -41,10 +41,10 @@ struct LatencyReport {
     let largest = bars.map(\.count).max() ?? 1
     for (limit, count) in bars {
       let label = Timing.text(.seconds(limit))
-      let bar = String(repeating: "=", count: (count * Self.width + largest - 1) / largest)
+      let bar = String(repeating: "=", count: (count * Self.maxBarWidth + largest - 1) / largest)  // Rounded up.
       let number = String(count)
       text += String(repeating: " ", count: max(0, 9 - label.columnCount)) + label + "  " + bar
-      text += String(repeating: " ", count: Self.width - bar.count + max(0, 8 - number.count)) + number + "\n"
+      text += String(repeating: " ", count: Self.maxBarWidth - bar.count + max(0, 8 - number.count)) + number + "\n"
     }
     return text
   }

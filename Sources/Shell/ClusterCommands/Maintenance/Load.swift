@@ -39,22 +39,22 @@ struct Load: Sendable {
   }
 
   /// Numbers the calls of all clients.
-  private final class Numbers: Sendable {
-    private let given = Atomic<Int>(0)
+  private final class CallCounter: Sendable {
+    private let count = Atomic<Int>(0)
 
-    func next() -> Int { given.wrappingAdd(1, ordering: .relaxed).oldValue }
+    func next() -> Int { count.wrappingAdd(1, ordering: .relaxed).oldValue }
   }
 
   /// - Parameter answered: called after each call, from any thread.
   /// - Throws: `CancellationError` when the caller is cancelled.
   func run(on etcd: any Etcd, answered: @escaping @Sendable () -> Void = {}) async throws -> Figures {
-    let numbers = Numbers()
+    let counter = CallCounter()
     let start = ContinuousClock.now
     var figures = Figures()
     await withTaskGroup(of: Figures.self) { group in
       for _ in 0..<clients {
         group.addTask {
-          await makeCalls(to: etcd, from: start, numbers, answered)
+          await makeCalls(to: etcd, from: start, counter, answered)
         }
       }
       for await part in group {
@@ -69,11 +69,11 @@ struct Load: Sendable {
 
   /// Runs one client, which makes the next call as soon as it is due.
   private func makeCalls(
-    to etcd: any Etcd, from start: ContinuousClock.Instant, _ numbers: Numbers, _ answered: @Sendable () -> Void
+    to etcd: any Etcd, from start: ContinuousClock.Instant, _ counter: CallCounter, _ answered: @Sendable () -> Void
   ) async -> Figures {
     var figures = Figures()
     while !Task.isCancelled {
-      let number = numbers.next()
+      let number = counter.next()
       if let count, number >= count { break }
       if let rate {
         let due = Duration.seconds(1) * number / rate

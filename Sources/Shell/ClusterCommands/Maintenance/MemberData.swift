@@ -107,42 +107,42 @@ struct MemberData {
   func replace(for invocation: Invocation, with write: ((String) throws -> Void)? = nil) async throws {
     try await waitUntilUnused(for: invocation)
     try create(path)
-    let lock = try await BackendLock(path, until: .now)
+    let lock = try await BackendLock(path, until: .now)  // Keeps a second etch from replacing the same data.
     let staging = "\(path)/restoring"
     defer { withExtendedLifetime(lock) { _ = rmdir(staging) } }
     if let write {
       try? FileManager.default.removeItem(atPath: "\(staging)/member")
       try create(staging)
       try write(staging)
-      try await waitUntilUnused(for: invocation)
+      try await waitUntilUnused(for: invocation)  // The member may have restarted in the meantime.
     }
     try Task.checkCancellation()
     let disk = PosixDisk(keepingOwnerOf: path)
-    var old: String?
-    if exists { old = (1...).lazy.map(oldPath).first { access($0, F_OK) != 0 } }
-    if let old {
-      try disk.createDirectory(old)
-      try disk.rename(memberPath, to: "\(old)/member")
+    var backup: String?
+    if exists { backup = (1...).lazy.map(oldPath).first { access($0, F_OK) != 0 } }  // The first unused name.
+    if let backup {
+      try disk.createDirectory(backup)
+      try disk.rename(memberPath, to: "\(backup)/member")
     }
-    defer {
-      if let old {
-        invocation.inform("moved the old data to \(old); keep it until you have checked that no keys are missing")
+    defer {  // Say where the old data is, even if a later step fails.
+      if let backup {
+        invocation.inform("moved the old data to \(backup); keep it until you have checked that no keys are missing")
       }
     }
     if write != nil { try disk.rename("\(staging)/member", to: memberPath) }
-    if let old { try disk.syncDirectory(old) }
+    if let backup { try disk.syncDirectory(backup) }
     try disk.syncDirectory(path)
   }
 
   /// Creates a directory if necessary, and gives it to the user that runs etcd. New files get their directory's owner.
   func create(_ directory: String) throws {
-    // Unlike the directory itself, its parents must be open to that user.
+    // Create the parents separately, with default permissions, so that etcd's user can traverse them.
     try FileManager.default.createDirectory(atPath: PosixDisk.folder(of: directory), withIntermediateDirectories: true)
     try PosixDisk(keepingOwnerOf: path).createDirectory(directory)
     guard geteuid() == 0, let name = installation?.user,
       let user = (getpwnam(name) ?? uid_t(name).flatMap(getpwuid))?.pointee
     else { return }
-    // The data directory may be a link, but nothing in it is followed.
+    // Follow a symbolic link only for the data directory itself. One inside it could redirect root's `chown`.
     let target = directory == path ? PosixDisk.withoutLinks(path) : directory
     if lchown(target, user.pw_uid, user.pw_gid) != 0 { throw DiskError(.create, directory, errno: errno) }
   }

@@ -8,8 +8,7 @@ extension Command {
   fileprivate static let directory = Flag.file("data-dir", "the data directory of a stopped member")
   fileprivate static let targetVersion = Flag.text(
     "target-version", "the etcd version to migrate to, such as 3.6; must be 3.5 or later")
-  private static let isForced = Flag.bool(
-    "force", "set the storage version even if the target version is unknown")
+  private static let isForced = Flag.bool("force", "set the storage version even if the target version is unknown")
 
   package static let migrate = Command(
     "migrate", group: .maintenance, summary: "Migrates a data directory to another etcd version",
@@ -73,7 +72,7 @@ private struct StorageMigration {
 
   /// The contents of the `meta` bucket after a migration to `target`, or nil if the data already has that version.
   func meta(of target: MinorVersion, isForced: Bool) throws(ShellError) -> [String: [UInt8]]? {
-    if try release() == target { return nil }
+    if try currentVersion() == target { return nil }
     guard target <= Self.newest || isForced else {
       throw ShellError(
         "version \"\(target.text)\" is not supported",
@@ -85,11 +84,11 @@ private struct StorageMigration {
     return changed
   }
 
-  private func release() throws(ShellError) -> MinorVersion {
+  private func currentVersion() throws(ShellError) -> MinorVersion {
     if let version = meta[Self.versionKey].flatMap({ MinorVersion(String(decoding: $0, as: UTF8.self)) }) {
       return version
     }
-    guard meta["term"] != nil else {
+    guard meta["term"] != nil else {  // etcd has stored the term since 3.5.
       throw ShellError(
         "cannot detect the storage version: missing term information",
         cause: "the data was written by etcd 3.4 or older",

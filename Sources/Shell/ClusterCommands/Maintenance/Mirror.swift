@@ -36,7 +36,8 @@ final class Mirror: Sendable {
     var resumeRevision: Int64?
     /// The newest revision that the destination has reported.
     var destinationRevision: Int64 = 0
-    /// An upper bound for the destination's revision before the current write, derived from its responses.
+    /// An upper bound for the destination's revision before the current write. If it is less than
+    /// `destinationRevision`, the destination was wiped or restored.
     var revisionBeforeWrite = Int64.max
     /// The batches of the current write that the destination has confirmed.
     var confirmed: [[ChangeSet.Step]] = []
@@ -66,9 +67,11 @@ final class Mirror: Sendable {
   /// The revision from which another mirror can continue; nil if all keys must be copied again.
   var resumeRevision: Int64? { progress.withLock { $0.resumeRevision } }
 
+  private var isResuming: Bool { start > 1 }
+
   /// Runs until the caller is cancelled.
   func run() async throws {
-    if start > 1 { progress.withLock { $0.resumeRevision = start } }
+    if isResuming { progress.withLock { $0.resumeRevision = start } }
     try await checkDestination()
     var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
       // A put always makes a new revision, but a deletion may find nothing to delete.
@@ -80,7 +83,7 @@ final class Mirror: Sendable {
     }
     writer.waitsForUploads = true
     do {
-      let first = start > 1 ? start : try await copyAll(by: &writer) + 1
+      let first = isResuming ? start : try await copyAll(by: &writer) + 1
       try await copyChanges(from: first, by: &writer)
     } catch let error as EtcdError where error.is(.compacted, .historyWentBack, .destinationWentBack) {
       progress.withLock { $0.resumeRevision = nil }
@@ -90,27 +93,26 @@ final class Mirror: Sendable {
 
   /// Throws if the destination's revision has decreased, which means that it was wiped or restored.
   func checkDestination() async throws(EtcdError) {
-    // `write` makes the same check. A request queued behind a large write could time out and close the connection.
+    // Skip this during a write, which has its own check. A request behind it could time out and close the connection.
     if progress.withLock({ $0.isWriting }) { return }
-    let known = progress.withLock { $0.destinationRevision }
+    let knownRevision = progress.withLock { $0.destinationRevision }
     guard let revision = try? await destination.currentRevision() else { return }
     progress.withLock { progress in
-      if revision < known { progress.resumeRevision = nil }
-      if known == 0 { progress.destinationRevision = revision }
+      if revision < knownRevision { progress.resumeRevision = nil }
+      if knownRevision == 0 { progress.destinationRevision = revision }
     }
-    if revision < known { throw .destinationWentBack }
+    if revision < knownRevision { throw .destinationWentBack }
   }
 
-  /// Copies the existing keys.
-  ///
-  /// - Returns: the revision that was copied.
+  /// Copies the existing keys, and returns the revision at which they were read.
   private func copyAll(by writer: inout ChangeWriter) async throws -> Int64 {
-    // A page has keys from many revisions, so nothing is lost by splitting it.
+    // Unlike the changes of one revision, a page of keys may be split across transactions.
     writer.keepsStepsTogether = false
     defer { writer.keepsStepsTogether = true }
     var scan = KeyScan(KeyRange(prefix: prefix), on: source)
     do {
-      while let page = try await retrying(if: scan.header != nil, reportingTo: sourceOutage, { try await scan.next() })
+      while let page = try await retrying(
+        hasAnswered: scan.header != nil, reportingTo: sourceOutage, { try await scan.next() })
       {
         try await write(page.map { step($0.key, $0.value) }, by: &writer)
       }
@@ -122,13 +124,15 @@ final class Mirror: Sendable {
   }
 
   private func copyChanges(from first: Int64, by writer: inout ChangeWriter) async throws {
-    let watch = try await retrying(if: start <= 1, reportingTo: sourceOutage) {
+    let watch = try await retrying(hasAnswered: !isResuming, reportingTo: sourceOutage) {
       try await source.watchInParts(WatchCreateRequest(KeyRange(prefix: prefix), from: first))
     }
     defer { watch.cancel() }
-    // The source may have been restored during the initial copy, which a new watch cannot detect by itself.
+    // Check that the source wasn't restored during the initial copy. Confirm a low revision with a read, because
+    // the watch may be on a member that lags behind.
+    let lastCopied = first - 1
     let revision = try await watch.next().header.revision
-    if start <= 1, revision < first - 1, try await source.currentRevision() < first - 1 {
+    if !isResuming, revision < lastCopied, try await source.currentRevision() < lastCopied {
       throw EtcdError.historyWentBack
     }
     while true {
@@ -151,11 +155,11 @@ final class Mirror: Sendable {
 
   /// Writes steps without conditions, so that they can be written again after a failure.
   private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
-    let known = progress.withLock { $0.destinationRevision }
+    let knownRevision = progress.withLock { $0.destinationRevision }
     progress.withLock { $0.isWriting = true }
     defer { progress.withLock { $0.isWriting = false } }
     do {
-      try await retrying(if: known > 0, reportingTo: destinationOutage) {
+      try await retrying(hasAnswered: knownRevision > 0, reportingTo: destinationOutage) {
         for step in unconfirmed(among: steps) { try await writer.add(step) }
         try await writer.flush()
       }
@@ -163,7 +167,7 @@ final class Mirror: Sendable {
       throw DestinationError(reason: error)
     }
     try progress.withLock { progress in
-      if progress.revisionBeforeWrite < known { throw EtcdError.destinationWentBack }
+      if progress.revisionBeforeWrite < knownRevision { throw EtcdError.destinationWentBack }
       progress.destinationRevision = max(progress.destinationRevision, writer.revisions?.upperBound ?? 0)
       progress.revisionBeforeWrite = .max
       progress.confirmed = []
@@ -186,9 +190,9 @@ final class Mirror: Sendable {
 
   /// Retries `call` while the cluster is unavailable. Fails at once unless `hasAnswered`, as the address may be wrong.
   private func retrying<Value>(
-    if hasAnswered: Bool, reportingTo outage: Outage, _ call: () async throws -> Value
+    hasAnswered: Bool, reportingTo outage: Outage, _ call: () async throws -> Value
   ) async throws -> Value {
-    defer { outage.end(hasRecovered: false) }
+    defer { outage.end(hasRecovered: false) }  // Has no effect if a success has already ended the outage.
     while true {
       do {
         let value = try await call()

@@ -10,7 +10,7 @@ struct MirrorEnding {
 
   /// - Parameter failure: nil if a signal has stopped the mirror.
   func report(_ failure: (any Error)?) throws {
-    // The error of an interrupted command isn't shown, so it can't carry the advice.
+    // Attach the advice to the error. After an interruption no error is shown, so print the advice instead.
     if let failure, !Task.isCancelled { throw explained(failure) }
     if let advice {
       // Start a new line after the ^C that the terminal has echoed.
@@ -38,12 +38,14 @@ struct MirrorEnding {
     let problem = "cannot write to the destination \(invocation.words[0].shown)"
     error.cause = [problem, reason.cause].compactMap(\.self).joined(separator: ": ")
     let namesFlagOrCommand = !error.commands.isEmpty || error.remedy?.contains(/--|`/) == true
+    // A suggested flag or command would apply to the source. Advice on the size limit holds for either cluster.
+    let remedyFitsDestination = !namesFlagOrCommand || reason.isTooLarge
     error.commands = []
     if reason.is(.noSpace) {
       error.remedy = "connect to the destination, and free space there with `fix nospace`"
     } else if reason.is(.userEmpty, .authFailed, .permissionDenied) {
       error.remedy = "check --dest-user and --dest-password, and that this user may write the keys in the destination"
-    } else if !namesFlagOrCommand || reason.isTooLarge {
+    } else if remedyFitsDestination {
       return error
     } else if reason.connectionProblem == .certificate || reason.connectionProblem == .protocolMismatch {
       error.remedy = "check the destination's scheme, host name and port, and --dest-cacert, --dest-cert and --dest-key"

@@ -10,7 +10,7 @@ struct RestoredMembers {
   private(set) var voters: [InitialMember] = []
   /// The learners and unstarted members, which the new cluster doesn't have.
   private(set) var omitted: [Member] = []
-  /// True if the snapshot lacks the name of one of the voters.
+  /// True if `voters` includes members that have no name in the snapshot, under guessed names.
   private var hasAssumedNames = false
   /// True if restoring any member from this snapshot selects the same voters, though perhaps under other assumed names.
   private(set) var areSameEverywhere = true
@@ -25,6 +25,7 @@ struct RestoredMembers {
     // An unnamed member has normally never started, and is omitted. But if the list is outdated, or the user is
     // restoring an unnamed member, a missing name proves nothing, so all voters are included.
     hasAssumedNames = !unnamed.isEmpty && (list.isOutdated || unnamed.contains { $0.name == restore.name })
+    // With a current list, only the restore of an unnamed member includes the unnamed voters.
     areSameEverywhere = list.isOutdated || !hasAssumedNames
     let included = candidates.filter { hasAssumedNames || !$0.member.name.isEmpty }
     voters = Self.initialMembers(included)
@@ -38,20 +39,15 @@ struct RestoredMembers {
   private static func name(
     of member: Member, among members: [Member], restoring restoredName: String, _ installation: Installation?
   ) -> String {
-    if let installation, installation.name == restoredName, installation.hasAddress(among: member.peerUrls),
-      !members.contains(where: { $0.name == restoredName })
-    {
-      return restoredName
-    }
+    func isUnused(_ name: String) -> Bool { !members.contains { $0.name == name } }
+    let isOnThisMachine = installation?.hasAddress(among: member.peerUrls) ?? false
+    if isOnThisMachine, installation?.name == restoredName, isUnused(restoredName) { return restoredName }
     if !member.name.isEmpty { return member.name }
     // Use the name from the configured initial cluster, unless the user referred to this member by its host.
-    if member.host != restoredName,
-      let listed = installation?.initialMembers.first(where: { $0.peerURLs == member.peerUrls.sorted() }),
-      !members.contains(where: { $0.name == listed.name })
-    {
-      return listed.name
-    }
-    return members.count { $0.host == member.host } == 1 ? member.host : memberText(member.id)
+    let listed = installation?.initialMembers.first { $0.peerURLs == member.peerUrls.sorted() }
+    if member.host != restoredName, let listed, isUnused(listed.name) { return listed.name }
+    let hasUniqueHost = members.count { $0.host == member.host } == 1
+    return hasUniqueHost ? member.host : memberText(member.id)
   }
 
   /// Sorts the members and removes duplicates. After a restore by etcdctl 3.4, each is listed under two IDs.

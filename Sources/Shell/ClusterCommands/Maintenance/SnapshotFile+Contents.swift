@@ -76,14 +76,16 @@ extension SnapshotFile {
       try Task.checkCancellation()
       let kv = try KeyValue(serializedBytes: Array(value))
       if kv.key.suffix(systemNamespace.count) == systemNamespace { hasSystemNamespace = true }
-      guard kv.key.split(separator: DirectoryPath.separator).dropLast().last == Data("namespaces".utf8) else { return }
+      let parentName = kv.key.split(separator: DirectoryPath.separator).dropLast().last
+      guard parentName == Data("namespaces".utf8) else { return }
+      // Records are in revision order. A version without a deletion mark cancels any earlier mark.
       guard var deletion = PendingDeletion(kv) else {
         deletions[kv.key] = nil
         unmarkedKeys.insert(kv.key)
         return
       }
       if unmarkedKeys.contains(kv.key) { deletion.lastRevisionWithoutMark = kv.modRevision - 1 }
-      deletions[kv.key] = deletions[kv.key] ?? deletion
+      deletions[kv.key] = deletions[kv.key] ?? deletion  // Keep the first marked version.
     }
     guard hasSystemNamespace else { return nil }
     return KubernetesContents(deletions: deletions.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })

@@ -100,18 +100,19 @@ extension SnapshotFile {
     let version = try Self.storageVersion(of: reader)
     var status = SnapshotStatus(
       hash: 0, revision: 0, totalKeys: 0, totalSize: Int64(reader.size), storageVersion: version)
-    var keys: KeySet = []
+    // Before etcd 3.6, the total counts all records. Since then, it counts only the keys that currently exist.
+    let countsLiveKeys = !version.isEmpty
+    var liveKeys: KeySet = []
     status.hash = try reader.checksum { bucket, key, value in
       status.totalKeys += 1
       // Keys in the key bucket start with their revision, so the last one is the newest.
       guard bucket == "key", key.count >= 8 else { return }
       status.revision = Int64(bigEndian: key.loadUnaligned(as: Int64.self))
-      // Before etcd 3.6, the total counts all records. Since then, it counts only the keys that currently exist.
-      if version.isEmpty { return }
-      let name = try KeyValue(serializedBytes: Array(value)).key
-      if key.count == Self.tombstoneKeySize { keys.remove(HashedKey(name)) } else { keys.insert(HashedKey(name)) }
+      guard countsLiveKeys else { return }
+      let userKey = HashedKey(try KeyValue(serializedBytes: Array(value)).key)
+      if key.count == Self.tombstoneKeySize { liveKeys.remove(userKey) } else { liveKeys.insert(userKey) }
     }
-    if !version.isEmpty { status.totalKeys = keys.count }
+    if countsLiveKeys { status.totalKeys = liveKeys.count }
     return status
   }
 
@@ -160,13 +161,14 @@ extension SnapshotFile {
       remedy: "to restore it anyway, pass --skip-hash-check; recent writes that are only in the WAL will be missing")
   }
 
-  /// Throws if the file holds something other than a database.
+  /// Throws if the path is a pipe or a directory, or if the file is empty or has a known format other than a database.
   private func checkKind(of file: any DiskFile) throws {
     let head: [UInt8]
     do {
       head = try file.read(ForeignFile.headSize, at: 0)
     } catch {
-      if !PeekedFile.isDirectory(path), (try? PeekedFile(path))?.size == nil {
+      let isPipe = !PeekedFile.isDirectory(path) && (try? PeekedFile(path))?.size == nil
+      if isPipe {
         throw ShellError(
           "\(error)", cause: "this command reads the snapshot twice, which a pipe does not allow",
           remedy: "save the snapshot to a file first, or open the pipe with `etch --from-snapshot`")
@@ -179,7 +181,7 @@ extension SnapshotFile {
         remedy: "create a snapshot from it first, with `etch --from-snapshot DATA-DIR snapshot save NEW-FILE`")
     }
     if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a new snapshot") }
-    if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }
+    if let foreign = ForeignFile(head: head) { throw ShellError("\(path) \(foreign.kind)", remedy: foreign.remedy) }
   }
 
   /// Whether the file ends with a SHA-256, which a copy from a data directory doesn't. Throws if the SHA-256 is wrong.

@@ -95,7 +95,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
       guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
     }
     if let guide { restoration = guide.restore }
-    if let warning = warning(about: restoration, invocation) { try invocation.warn(warning) }
+    if let warning = warningAboutDefaults(in: restoration, invocation) { try invocation.warn(warning) }
     try guide?.warn()
     // An unreadable alarm must not prevent the restore.
     let alarms = (try? file.alarms()) ?? []
@@ -109,11 +109,13 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     if let guide, options.movesOldData { return try await guide.replaceOldData() }
     let data = MemberData(at: restoration.folder, on: installation)
     try checkNoMemberUses(data)
+    // If etcd runs as its own user, create the directory first, so that it belongs to that user.
     if guide != nil, data.installation?.user != nil, !data.exists { try data.create(data.path) }
     do {
       invocation.report(restoration, as: try invocation.session.localNodes.restore(restoration))
     } catch {
-      // If old data is in the way, print the steps that move it aside.
+      // If old data is in the way, print the steps that move it aside. They support neither --wal-dir nor
+      // distributions such as k3s.
       guard let guide, data.hasEverExisted || guide.configuredData.isInside(data.path),
         guide.installation?.distribution == nil, !invocation.isGiven(RestoreFlags.walDirectory)
       else { throw error }
@@ -172,8 +174,8 @@ private func warnings(about alarms: Set<AlarmType>) -> [String] {
   return warnings
 }
 
-/// A warning if etcdutl's defaults give an unreachable peer URL or reuse the old IDs. Scripts rely on these defaults.
-private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -> String? {
+/// A warning if etcdutl's defaults give an unreachable peer URL or reuse the old IDs.
+private func warningAboutDefaults(in restore: SnapshotRestore, _ invocation: Invocation) -> String? {
   let defaultURL = RestoreFlags.defaultPeerURL
   if restore.initialMembers.flatMap(\.peerURLs) == [defaultURL] {
     let oldMembers = (try? invocation.session.localNodes.members(restore.snapshot).members) ?? []
@@ -198,6 +200,7 @@ private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -
 
 private struct RestoreOptions: CommandOptions {
   let restoration: SnapshotRestore
+  /// Whether a member was selected, as with `--member`. etch then completes the settings and prints the next steps.
   let isGuided: Bool
   let movesOldData: Bool
 
@@ -249,13 +252,13 @@ private func initialMembers(_ name: String, _ arguments: some Arguments) throws(
   var flagBeingChecked = RestoreFlags.peerURLs
   do throws(EtcdError) {
     let advertised = arguments[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
-    var own = try EtcdURL.ofMember(advertised)
+    var ownURLs = try EtcdURL.ofMember(advertised)
     flagBeingChecked = RestoreFlags.cluster
     let cluster = try InitialCluster(arguments[RestoreFlags.cluster])
     if isGuided, let member = cluster.initialMembers.first(where: { $0.name == name }) {
-      own = try EtcdURL.ofMember(member.peerURLs)
+      ownURLs = try EtcdURL.ofMember(member.peerURLs)
     }
-    try cluster.check(name, advertising: own)
+    try cluster.check(name, advertising: ownURLs)
     return cluster.initialMembers
   } catch {
     throw ShellError(

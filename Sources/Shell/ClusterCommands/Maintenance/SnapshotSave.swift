@@ -35,15 +35,15 @@ extension Command {
     let revision = invocation.viewpoint.revision
     if revision != 0, try await revision != invocation.etcd.currentRevision() {
       // Suggest reverting all keys only for an in-memory node, never for a live cluster.
-      let isCopy = invocation.session.node.isInMemory
+      let isInMemory = invocation.session.node.isInMemory
       let remedy =
-        isCopy
+        isInMemory
         ? "to save the keys as of that revision, first revert to it"
         : "run `at now` first, or use `export '' keys.ndjson` to save the keys as of the earlier revision"
       throw ShellError(
         "a snapshot has the newest revision, and this session reads revision \(revision)",
         plainly: "cannot save a snapshot while the session is viewing the earlier revision \(revision)", remedy: remedy,
-        run: isCopy ? ["at now", "revert --prefix '' --rev \(revision)"] : [], status: ExitStatus.unsupported)
+        run: isInMemory ? ["at now", "revert --prefix '' --rev \(revision)"] : [], status: ExitStatus.unsupported)
     }
     var endpoints = invocation.etcd.endpoints
     // An embedded cluster has one set of data, so any node will do.
@@ -61,7 +61,7 @@ extension Command {
     }
     if invocation.session.conventions.helpsWithMembers { try await invocation.checkSnapshotSource(endpoints[0]) }
     let version: String
-    var saved: SnapshotFile?
+    var savedFile: SnapshotFile?
     do {
       let stream = try await invocation.etcd.snapshot(SnapshotRequest(), at: endpoints[0])
       defer { stream.cancel() }
@@ -73,7 +73,7 @@ extension Command {
       } else {
         let file = SnapshotFile(path: path)
         version = try await invocation.accountingForSignals { try await file.write(stream) }
-        saved = file
+        savedFile = file
       }
     } catch {
       throw await invocation.downloadFailure(error)
@@ -81,7 +81,7 @@ extension Command {
     if isStandardOutput { return }
     // Computing the fields reads the whole file again. `report` evaluates them only for formats that print them.
     func fields() -> Record {
-      let status = try? saved?.status()
+      let status = try? savedFile?.status()
       return [
         "file": .text(path), "revision": status.map { .count($0.revision) } ?? .nothing,
         "size": status.map { .size($0.totalSize) } ?? .nothing,
@@ -106,12 +106,13 @@ extension Invocation {
     do throws(EtcdError) {
       status = try await etcd.status(StatusRequest(), at: endpoint)
     } catch {
-      // The download would only wait for the same error a second time.
+      // Fail now if the endpoint is unreachable, because the download would only wait for the same error again.
       if error.connectionProblem != nil { throw await downloadFailure(error) }
       return
     }
-    // kine has neither a cluster ID nor a leader, and refuses the download.
+    // Skip the checks for kine (etcd's API on SQL), which has no cluster ID or leader and refuses the download.
     if status.header.clusterID == 0 { return }
+    // A cluster's only member has all writes, even if it is not the leader.
     if status.leader == 0, (try? await etcd.memberList(MemberListRequest()))?.members.count != 1 {
       try session.warn(
         Warning(

@@ -23,7 +23,7 @@ struct MemberAddition {
     let isSecondVoter = !options.isLearner && members.count { !$0.isLearner } == 1
     let isInteractiveLab = session.isTypedAtPrompt && session.node.lab != nil
     if session.canGrow || isInteractiveLab { try checkIsNewName(name, among: members) }
-    if isSecondVoter, session.canGrow {
+    if isSecondVoter, session.canGrow {  // A standalone embedded node is about to become a cluster.
       if !session.jobs.all.isEmpty {
         invocation.note(
           "locks and leases end if the cluster has no quorum for longer than their TTL; --wait avoids that")
@@ -49,8 +49,8 @@ struct MemberAddition {
 
   /// The members to check the addition against. Empty if no checks apply, or if the member list is unavailable.
   private func currentMembers() async throws(EtcdError) -> [Member] {
-    let takesMembers = !session.node.isEmbedded || session.node.lab != nil || session.canGrow
-    guard session.conventions.helpsWithMembers, takesMembers else { return [] }
+    let canAddMembers = !session.node.isEmbedded || session.node.lab != nil || session.canGrow
+    guard session.conventions.helpsWithMembers, canAddMembers else { return [] }
     do {
       return try await invocation.etcd.memberList(MemberListRequest()).members
     } catch {
@@ -69,7 +69,7 @@ struct MemberAddition {
   }
 
   private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {
-    let isV2Style = !invocation.isGiven(Command.peerURLs)
+    let isV2Style = !invocation.isGiven(Command.peerURLs)  // `member add NAME URL` is the syntax of etcdctl v2.
     if isV2Style {
       console.writeLine("Added member named \(name) with ID \(memberText(response.member.id)) to cluster")
     } else {
@@ -87,10 +87,10 @@ struct MemberAddition {
   }
 
   /// Adds a member. Retries while etcd refuses because another member was just added, so that scripts don't need to
-  /// sleep. Under the name etcdctl, there are no retries.
+  /// sleep. There are no retries when etch is invoked as `etcdctl`.
   private func addWhenHealthy(_ request: MemberAddRequest) async throws -> MemberAddResponse {
     var deadline: ContinuousClock.Instant?
-    var explained: Set<String> = []
+    var announcedReasons: Set<String> = []
     while true {
       do throws(EtcdError) {
         return try await invocation.etcd.memberAdd(request)
@@ -102,9 +102,9 @@ struct MemberAddition {
         }
         guard let reason = reasonToWait(after: error) else { throw error }
         // Each reason extends the wait once, so that alternating reasons can't make it endless.
-        if !explained.contains(reason) {
+        if !announcedReasons.contains(reason) {
           console.writeErrorLine("waiting until \(reason)")
-          explained.insert(reason)
+          announcedReasons.insert(reason)
           deadline = .now + .seconds(10)
         }
         if let deadline, deadline < .now { throw await withCause(error) }

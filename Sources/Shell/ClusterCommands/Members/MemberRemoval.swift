@@ -37,7 +37,8 @@ struct MemberRemoval {
         plainly: "the cluster would lose quorum if \(cluster.name(of: id)) were removed", cause: loss,
         remedy: "repair or remove the failed members first, or pass --yes to remove this member anyway")
     }
-    if cluster.members.filter({ !$0.isLearner }).map(\.id) == [id] {
+    let isOnlyVoter = cluster.members.filter { !$0.isLearner }.map(\.id) == [id]
+    if isOnlyVoter {
       throw EtcdError.memberNotEnoughStarted.explained(
         cause: "\(cluster.name(of: id)) is the only voting member", remedy: "add another member first")
     }

@@ -33,11 +33,12 @@ extension Command {
     if invocation.personReadsResults { response.members = invocation.withTrueAddresses(response.members) }
     if invocation.personReadsResults, invocation.format == .simple, !invocation.isHex {
       let session = invocation.session
-      let isNearMembers =
+      // An endpoint that no member advertises may be a forwarded port, unless etch connects from a member's machine.
+      let isOnMemberMachine =
         session.node.isEmbedded || session.connection.sshDestination != nil || session.connection.localArgument != nil
       let isAdvertised = response.members.contains { etcd.endpoints.contains(where: $0.hasAddress) }
       let cluster = await invocation.examiner(through: etcd).observeBriefly(
-        mayBeForwarded: !isNearMembers && !isAdvertised)
+        mayBeForwarded: !isOnMemberMachine && !isAdvertised)
       try Task.checkCancellation()
       return try invocation.show(cluster.table(of: response.members))
     }
@@ -185,7 +186,7 @@ extension Etcd {
     }
   }
 
-  /// Under the name etcdctl, `move-leader` fails unless one of the endpoints is the leader. Scripts depend on that.
+  /// Throws unless one of the endpoints is the leader, as etcdctl's `move-leader` does. Scripts depend on that.
   fileprivate func checkLeaderIsGiven() async throws {
     for endpoint in endpoints {
       let status = try? await status(StatusRequest(), at: endpoint)
@@ -242,7 +243,7 @@ extension Invocation {
         "\(named.count) members are named \(word.shown)",
         remedy: "specify the member by ID: \(named.map { memberText($0.id) }.joined(separator: ", "))", at: word)
     }
-    if let id { return id }
+    if let id { return id }  // Let the server reject the unknown ID.
     var error = ShellError.badArguments(
       "bad member ID arg (strconv.ParseUint: parsing \"\(word.shown)\": invalid syntax), expecting ID in Hex",
       plainly: "\(word.shown) is not a valid member ID", at: word)
@@ -265,20 +266,20 @@ extension Arguments {
   /// The addresses from `--peer-urls`, or from the second word.
   func peerURLs() throws(ShellError) -> [String] {
     let argument = words.count > 1 ? words[1].text : ""
-    let given = given(Command.peerURLs) ?? argument
+    let urlList = given(Command.peerURLs) ?? argument
     if isGiven(Command.peerURLs), words.count > 1 {
       throw .badArguments(
         "too many arguments: the peer URL was specified both as an argument and with --peer-urls", at: words[1])
     }
-    if given.isEmpty {
+    if urlList.isEmpty {
       throw .badArguments("member peer urls not provided", usage: command.usage, at: words[0])
     }
-    return try peerURLs(given, from: word(of: Command.peerURLs) ?? words[1])
+    return try peerURLs(urlList, from: word(of: Command.peerURLs) ?? words[1])
   }
 
   /// Checks a member's addresses, and returns them as typed.
-  package func peerURLs(_ given: String, from word: Word) throws(ShellError) -> [String] {
-    let urls = given.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+  package func peerURLs(_ urlList: String, from word: Word) throws(ShellError) -> [String] {
+    let urls = urlList.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     do throws(EtcdError) { _ = try EtcdURL.ofMember(urls) } catch {
       throw ShellError(error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands, at: word)
     }

@@ -51,7 +51,7 @@ struct CallPrinter: Sendable {
   private func line(for call: ClientCall) -> String {
     let milliseconds = Int(call.time.timeIntervalSince1970 * 1000)
     let zeroPaddedFraction = String(1000 + milliseconds % 1000).dropFirst()
-    // Most clients are local, and without their host most lines fit in 80 columns.
+    // At a terminal, omit the host of local clients, so that most lines fit in 80 columns.
     let client = invocation.personReadsResults ? call.client.replacing("127.0.0.1:", with: ":") : call.client
     var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(zeroPaddedFraction)", client]
     if invocation.session.node.lab != nil { words.append(call.node) }

@@ -58,7 +58,8 @@ extension Command {
 }
 
 extension Invocation {
-  /// - Parameter waits: whether the command would wait forever if no client can connect.
+  /// Returns the embedded node's monitor. If no client can connect, warns and returns an idle monitor, or throws if the
+  /// command `waits` for calls, because it would wait forever.
   fileprivate func callMonitor(for prefix: Data, waits: Bool) throws(ShellError) -> CallMonitor {
     guard session.node.isEmbedded else {
       throw ShellError(

@@ -40,7 +40,7 @@ struct ConfigurationLocation {
     Self(
       distribution: "kubeadm, stopped", path: "\(stoppedManifests)/kube-apiserver.yaml",
       runningPath: "\(manifests)/kube-apiserver.yaml"),
-    // People move the manifests away to stop the control plane.
+    // Also recognize kubeadm by its certificates, because operators move the manifests away to stop the control plane.
     Self(
       distribution: "kubeadm without manifests", path: "\(kubeadmCertificates)/healthcheck-client.crt",
       fixedFlags: [

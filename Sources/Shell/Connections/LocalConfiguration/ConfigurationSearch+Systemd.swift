@@ -38,6 +38,7 @@ extension ConfigurationSearch {
     return names.contains(ConfigurationLocation.etchUnit) && !names.contains(ConfigurationLocation.etcdUnit)
   }
 
+  /// Combines a unit with its drop-ins and environment files.
   mutating func configuration(of unit: SystemdUnit, at path: String) async throws -> ConfigurationFile {
     var unit = unit
     unit.name = Self.fileName(of: path)
@@ -48,7 +49,7 @@ extension ConfigurationSearch {
     var commandSource = path
     for dropIn in try await dropIns(ofUnitAt: path) {
       let file = try await reader.read([dropIn])[0]
-      if case .special = file { continue }
+      if case .special = file { continue }  // For example, masked by a link to /dev/null.
       let command = unit.command
       unit.add(String(decoding: try reader.trustedContents(of: file, at: dropIn, remedy: "remove it"), as: UTF8.self))
       sources.append(dropIn)
@@ -66,6 +67,7 @@ extension ConfigurationSearch {
     }
     var file = try unit.configuration(with: environments)
     file.sources = sources
+    // The file to edit is the one with the cluster flags, or else the last one that is not shared by all services.
     file.settingsPath =
       unit.command.contains("-initial-cluster") ? commandSource : sources.last { !$0.contains("/service.d/") }
     return file

@@ -16,34 +16,35 @@ struct ConfigurationSearch {
     guard case .file(let path) = source else { return try await onlyCluster(among: locations) }
     let location = locations.first { $0.path == path } ?? ConfigurationLocation(path: path)
     let file = try await reader.read([path])[0]
-    let named = try? await cluster(at: location, in: file)
-    if let named, let manager = named.installation?.manager, manager != .plain { return named }
+    // The file is sufficient if it shows what runs etcd, as a pod manifest or a unit does.
+    let fromFile = try? await cluster(at: location, in: file)
+    if let fromFile, let manager = fromFile.installation?.manager, manager != .plain { return fromFile }
     // If the service reads this file, the unit has the rest of the settings, and systemd's syntax applies.
     if let service = try? await service(in: reader.read(unitLocations.map(\.path))), service.files.contains(path) {
       return service
     }
-    return try await cluster(at: location, in: file)
+    return try await cluster(at: location, in: file)  // Unlike the first attempt, this one reports errors.
   }
 
   private mutating func onlyCluster(among locations: [ConfigurationLocation]) async throws -> ConfiguredCluster {
     let files = try await reader.read((locations + unitLocations).map(\.path))
-    let found = zip(locations, files).filter { !$1.isMissing }
+    let existingFiles = zip(locations, files).filter { !$1.isMissing }
     var service: ConfiguredCluster?
     var unitFailure: (any Error)?
     do { service = try await self.service(in: files.suffix(unitLocations.count)) } catch { unitFailure = error }
     let runsEtch = service?.installation?.manager == .systemd(unit: ConfigurationLocation.etchUnit)
     var clusters: [ConfiguredCluster] = []
-    for (location, file) in found {
-      let hasRunningManifest = found.contains { other, _ in other.path == location.runningPath }
+    for (location, file) in existingFiles {
+      let hasRunningManifest = existingFiles.contains { other, _ in other.path == location.runningPath }
       if hasRunningManifest { continue }
-      if runsEtch, location.isEnvironmentFile { continue }
+      if runsEtch, location.isEnvironmentFile { continue }  // The file belongs to the unused etcd.service.
       let isReadBySystemd = location.isEnvironmentFile && service?.files.contains(location.path) == true
       clusters.append(try await cluster(at: location, in: file, isReadBySystemd: isReadBySystemd))
     }
     // An unreadable unit is an error only if no other file describes a cluster.
     if let unitFailure, clusters.allSatisfy(\.isFallback) { throw unitFailure }
     service?.add(to: &clusters)
-    if !clusters.allSatisfy(\.isFallback) { clusters.removeAll(where: \.isFallback) }
+    if clusters.contains(where: { !$0.isFallback }) { clusters.removeAll(where: \.isFallback) }
     clusters = ConfiguredCluster.merging(clusters)
     if clusters.isEmpty {
       let places = locations.map(\.path) + ["etcd.service or an enabled etch.service, in any of systemd's directories"]
@@ -77,17 +78,17 @@ struct ConfigurationSearch {
     return duplicates
   }
 
-  mutating func cluster(at location: ConfigurationLocation, in found: HostFile, isReadBySystemd: Bool = false)
+  mutating func cluster(at location: ConfigurationLocation, in hostFile: HostFile, isReadBySystemd: Bool = false)
     async throws -> ConfiguredCluster
   {
     var path = location.path
     do {
       var file: ConfigurationFile
-      if let flags = location.fixedFlags, !found.isMissing {
+      if let flags = location.fixedFlags, !hostFile.isMissing {
         file = ConfigurationFile(flags: flags)
       } else {
         let remedy = "pass a pod manifest, etcd's YAML file or an environment file to --local"
-        let bytes = try reader.trustedContents(of: found, at: path, remedy: remedy)
+        let bytes = try reader.trustedContents(of: hostFile, at: path, remedy: remedy)
         if isReadBySystemd {
           file = ConfigurationFile(variables: SystemdEnvironment(String(decoding: bytes, as: UTF8.self)).variables)
         } else {

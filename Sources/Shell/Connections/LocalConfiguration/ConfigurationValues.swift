@@ -62,6 +62,7 @@ struct ConfigurationValues {
     return root + "/" + components.joined(separator: "/")
   }
 
+  /// Returns the value, or nil if it is empty. Throws if it still contains a shell substitution.
   func literal(_ value: String?) throws(Document.Flaw) -> String? {
     guard let value, !value.isEmpty else { return nil }
     if value.contains(where: "$`".contains) {

@@ -60,6 +60,7 @@ struct ConfiguredCluster {
     if caFile == nil { caFile = serverCertificateFile }
     clientKeyPairs = try values.keyPairs(file[etcdctl: "CERT", "CERT_FILE"], file[etcdctl: "KEY", "KEY_FILE"])
     clientKeyPairs += try values.keyPairs(file.flags["etcd-certfile"], file.flags["etcd-keyfile"])
+    // If the server verifies clients, its own key pairs may be accepted. The peer pair qualifies only with the same CA.
     guard trustedCA != nil else { return }
     let prefixes = ["client-", ""] + (file[etcdFlag: "peer-trusted-ca-file"] == trustedCA ? ["peer-"] : [])
     for prefix in prefixes {
@@ -71,22 +72,23 @@ struct ConfiguredCluster {
 
   /// Adds this systemd service's configuration to `clusters`, and removes the environment files that it supersedes.
   func add(to clusters: inout [Self]) {
-    func isReplaced(_ other: Self) -> Bool {
+    func isSuperseded(_ other: Self) -> Bool {
       let isUnused = other.isFallback || (other.installation != nil && !memberURLs.isEmpty)
       return other.location.isEnvironmentFile && (files.contains(other.location.path) || isUnused)
     }
     let inUse = clusters.filter { !$0.isFallback }
-    clusters.removeAll(where: isReplaced)
+    clusters.removeAll(where: isSuperseded)
     var service = self
     if inUse.isEmpty {
       // A service without client URLs may be unused, because people install etcd's package just to get etcdctl.
       service.isFallback = memberURLs.isEmpty
     } else if let apiServer = inUse.first(where: { $0.isAPIServer && $0.isClient(of: self) }) {
-      if !inUse.contains(where: isReplaced) { service.clientEndpoints = apiServer.clientEndpoints }
-      // An environment file for etcdctl may describe this cluster already.
+      if !inUse.contains(where: isSuperseded) { service.clientEndpoints = apiServer.clientEndpoints }
+      // Prefer any remaining configuration, such as an environment file for etcdctl, which may describe this cluster.
       service.isFallback = clusters.contains { !$0.isFallback && !$0.isAPIServer }
     } else {
-      service.isFallback = !inUse.contains(where: isReplaced)
+      // Another configuration is in use, so the service counts only if it supersedes that one.
+      service.isFallback = !inUse.contains(where: isSuperseded)
     }
     clusters.append(service)
   }

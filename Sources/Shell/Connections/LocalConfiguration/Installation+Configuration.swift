@@ -22,6 +22,7 @@ extension Installation {
     user = file.unit?.user
     settingsFile = Self.settingsFile(of: file, at: file.settingsPath ?? values.path)
     settings = file.flags.merging(file.flagsFromVariables) { flag, _ in flag }
+    // If the settings file holds variables, any flags must come from another file, and vice versa.
     let takesVariables = [.variables, .unitVariables].contains(settingsFile?.syntax)
     settingsElsewhere = Set(takesVariables ? file.flags.keys : file.flagsFromVariables.keys)
     joinsExistingCluster = file[etcdFlag: "initial-cluster-state"] == "existing"
@@ -31,6 +32,7 @@ extension Installation {
     name = try? values.literal(file[etcdFlag: "name"])
     // Assume the default name only for etch's own unit. Any other unit may run a wrapper script that passes --name.
     if file.unit?.name == ConfigurationLocation.etchUnit, settings["name"] == nil { name = "default" }
+    // Leave the data directory unknown if the WAL is kept outside it, or if a relative path can't be resolved.
     if var path = file[etcdFlag: "data-dir"], file[etcdFlag: "wal-dir"] == nil {
       if !path.hasPrefix("/"), let unit = file.unit { path = "\(unit.workingDirectory)/\(path)" }
       if path.hasPrefix("/") { dataDirectory = try? values.hostPath(path) }
@@ -55,7 +57,7 @@ extension Installation {
     let components = path.split(separator: "/")
     if let name = components.last, name.hasSuffix(".service") { return .systemd(unit: String(name)) }
     guard file.isPod else { return .plain }
-    let isInUse = path.hasPrefix("/") && components.dropLast().last == "manifests"
-    return .staticPod(manifest: isInUse ? path : nil)
+    let isInManifestsDirectory = path.hasPrefix("/") && components.dropLast().last == "manifests"
+    return .staticPod(manifest: isInManifestsDirectory ? path : nil)
   }
 }

@@ -54,16 +54,16 @@ package struct LocalConfiguration: Sendable, Equatable {
 
   /// Guesses the other members' client URLs from their peer hosts and this member's port. Callers must verify them.
   func otherMemberURLs(including known: [Member] = []) -> [String] {
-    guard let own = try? EtcdURL(urls.last ?? ""), let port = own.port else { return [] }
-    var others: [String] = []
+    guard let ownURL = try? EtcdURL(urls.last ?? ""), let port = ownURL.port else { return [] }
+    var guesses: [String] = []
     for member in otherMembers(including: known) {
-      guard let peer = try? EtcdURL(member.peerURLs.first ?? ""), peer.port != nil, peer.host != own.host,
+      guard let peer = try? EtcdURL(member.peerURLs.first ?? ""), peer.port != nil, peer.host != ownURL.host,
         peer.host != "localhost", let colon = peer.address.lastIndex(of: ":")
       else { continue }
-      let url = "\(own.scheme.rawValue)://\(peer.address[..<colon]):\(port)"
-      if !others.contains(url) { others.append(url) }
+      let url = "\(ownURL.scheme.rawValue)://\(peer.address[..<colon]):\(port)"
+      if !guesses.contains(url) { guesses.append(url) }
     }
-    return others
+    return guesses
   }
 
   /// The CA certificates in DER.
@@ -95,16 +95,19 @@ package struct LocalConfiguration: Sendable, Equatable {
 
     if let caFile { ca = try await files.file(at: caFile, replacedBy: "--cacert") }
     if let serverFile, let server = try? await files.file(at: serverFile, replacedBy: "--endpoints").certificate {
+      // Prefer the first URL for which the server's certificate is valid or not needed.
       let url = cluster.memberURLs.first { Self.isPlaintext($0) || server.names((try? EtcdURL($0).host) ?? "") }
       if let url { endpoints = [url] }
     }
     // Select the first key pair that allows client authentication. If it has expired, look for a valid replacement.
     for pair in keyPairs {
       if let expired = certificate {
-        // If no other pair can be used, the connection's error explains the expiry.
-        guard let other = try? await files.keyPair(pair), other.certificate.isValidForClient else { continue }
+        // Keep the expired pair unless this one is usable. The connection's error then explains the expiry.
+        guard let replacement = try? await files.keyPair(pair), replacement.certificate.isValidForClient else {
+          continue
+        }
         expiredCertificate = expired
-        (certificate, key) = other
+        (certificate, key) = replacement
         return
       }
       let candidate = try await files.file(at: pair.certificateFile, replacedBy: "--cert and --key")

@@ -9,7 +9,7 @@ extension SocketMessage {
   package static func receive(from socket: Int32) -> Self? {
     var data = Data()
     while data.count <= SizeLimit.standard.bytes {
-      guard let bytes = SystemCalls.read(from: socket) else { continue }
+      guard let bytes = SystemCalls.read(from: socket) else { continue }  // Interrupted.
       if bytes.isEmpty { return try? JSONDecoder().decode(Self.self, from: data) }
       data += bytes
     }

@@ -40,15 +40,15 @@ extension Command {
       }
       return show(name.text, expansion)
     }
-    let isCommand = session.table.firstWords.contains(name.text) || session.table[name.text] != nil
-    if isCommand, !replaceable.contains(name.text) {
+    func isCommand(_ text: String) -> Bool { session.table.firstWords.contains(text) || session.table[text] != nil }
+    if isCommand(name.text), !replaceable.contains(name.text) {
       throw ShellError("\(name.shown) is already a command", remedy: "choose another name", at: name)
     }
     // Expanded right away, so that no alias can refer to itself.
     let expansion = session.settings.expanded(Array(words.dropFirst()))
-    guard session.table.firstWords.contains(expansion[0].text) || session.table[expansion[0].text] != nil else {
-      let place = invocation.words.prefix(2).last ?? name
-      throw session.table.unknownCommand(Word(expansion[0].bytes, line: place.line, column: place.column))
+    guard isCommand(expansion[0].text) else {
+      let typedWord = invocation.words.prefix(2).last ?? name  // COMMAND, or the whole NAME=COMMAND.
+      throw session.table.unknownCommand(Word(expansion[0].bytes, line: typedWord.line, column: typedWord.column))
     }
     session.change { $0.aliases[name.text] = expansion }
   }
@@ -66,7 +66,7 @@ extension Command {
 }
 
 extension Word {
-  /// The word as a user would type it, with its variables outside single quotes.
+  /// The word as a user would type it. A word with variables gets double quotes, in which they are still expanded.
   fileprivate var typed: String {
     if variableParts.isEmpty { return Quoting.quoted(bytes) }
     return "\"\(text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\""))\""

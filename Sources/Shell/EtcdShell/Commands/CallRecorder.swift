@@ -15,10 +15,10 @@ final class CallRecorder: Etcd {
     var text: String {
       let fields = MessageReader(schema: .etcd).text(of: wire, as: method.request)
       let lines = fields.split(separator: "\n").map { "\n  \($0)" }.joined()
-      let granted = "(the one just granted)"
-      return method.path.dropFirst()
-        + lines.replacing("\(CallRecorder.lease)", with: granted)
-        .replacing(String(CallRecorder.lease, radix: 16), with: granted)
+      let leaseText = "(the one just granted)"
+      let decimalID = String(CallRecorder.lease)
+      let hexID = String(CallRecorder.lease, radix: 16)
+      return method.path.dropFirst() + lines.replacing(decimalID, with: leaseText).replacing(hexID, with: leaseText)
     }
   }
 
@@ -57,7 +57,7 @@ final class CallRecorder: Etcd {
     let canceller = TaskCanceller<Void, any Error>()
     state.withLock { $0 = State(onEnd: canceller.cancel) }
     do {
-      // A detached task doesn't inherit a write ban, such as that of `every`. Recorded writes are never sent.
+      // Detach the task to escape a task-local write ban, as in `every`. This is safe because nothing is sent.
       try await canceller.start { Task.detached(operation: command) }.value
     } catch {
       if !canceller.isCancelled, all.isEmpty { throw error }

@@ -115,9 +115,9 @@ extension Invocation {
     guard connection.hasCredentials, areInherited, let current = etcd.unwrapped as? RemoteEtcd,
       current.givenEndpoints.allSatisfy(current.usesTLS),
       let next = try? session.open(connection).etcd.unwrapped as? RemoteEtcd,
-      let plain = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) })
+      let plaintextEndpoint = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) })
     else { return }
-    try withholdCredentials(of: &connection, because: "\(plain) does not use TLS")
+    try withholdCredentials(of: &connection, because: "\(plaintextEndpoint) does not use TLS")
   }
 
   private func withholdCredentials(of connection: inout Connection, because reason: String) throws(ShellError) {

@@ -71,7 +71,7 @@ private struct UseOptions: CommandOptions {
 
   init(_ arguments: some Arguments) throws {
     context = arguments.words.first
-    guard context == nil else { return }
+    guard context == nil else { return }  // Only the listing depends on the output format.
     do { try arguments.format.check(canWrite: .records) } catch { throw ShellError(error) }
   }
 }
@@ -87,7 +87,7 @@ private enum ContextFlags {
 }
 
 extension Connection {
-  /// Reads the flags of a `context` command.
+  /// Reads the flags of a `context` command. If they select no cluster, the error suggests saving `current`.
   init(context flags: FlagValues, at name: Word, suggesting current: Connection? = nil) throws(ShellError) {
     self.init()
     try apply(flags)

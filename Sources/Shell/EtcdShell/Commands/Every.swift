@@ -107,10 +107,9 @@ struct RefreshedOutput: ScreenView {
     if rows.last?.pieces.isEmpty == true { rows.removeLast() }
     let availableRows = max(2, size.rows - 2)
     if rows.count > availableRows {
-      rows =
-        rows.prefix(availableRows - 1) + [
-          ScreenLine("… \(rows.count - availableRows + 1) more lines", TerminalStyle.dim)
-        ]
+      let hiddenCount = rows.count - availableRows + 1
+      rows.removeLast(hiddenCount)
+      rows.append(ScreenLine("… \(hiddenCount) more lines", TerminalStyle.dim))
     }
     return ([header, ""] + rows).map { $0.fitted(to: size.columns) }
   }

@@ -24,9 +24,9 @@ extension Command {
       throw ShellError(
         "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
     }
-    let calls = CallRecorder(imitating: session.etcd)
+    let recorder = CallRecorder(imitating: session.etcd)
     var node = session.node
-    node.etcd = calls
+    node.etcd = recorder
     node.lab = nil
     node.growIntoCluster = nil
     let rehearsal = Session(
@@ -36,9 +36,11 @@ extension Command {
     rehearsal.viewpoint = invocation.viewpoint
     rehearsal.change { $0.aliases = session.settings.aliases }
     rehearsal.changeVariables { $0 = session.variables }
-    try await calls.rehearse { try await rehearsal.run(parsed) }
-    if calls.all.isEmpty { return invocation.reportRow("\(command.name) sends no requests to etcd") }
-    for call in calls.all { invocation.reportRow(call.text, ["method": .text(String(call.method.path.dropFirst()))]) }
+    try await recorder.rehearse { try await rehearsal.run(parsed) }
+    if recorder.all.isEmpty { return invocation.reportRow("\(command.name) sends no requests to etcd") }
+    for call in recorder.all {
+      invocation.reportRow(call.text, ["method": .text(String(call.method.path.dropFirst()))])
+    }
   }
 }
 

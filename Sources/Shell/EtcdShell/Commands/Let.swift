@@ -32,11 +32,11 @@ extension Command {
   ) { invocation in
     let session = invocation.session
     let words = invocation.words
-    func record(_ name: String, _ value: [UInt8]) -> Record { ["variable": .text(name), "value": .key(Data(value))] }
+    func fields(_ name: String, _ value: [UInt8]) -> Record { ["variable": .text(name), "value": .key(Data(value))] }
     guard let name = words.first else {
       invocation.willPrint(variables: Array(session.variables.traced.values))
       for (name, value) in session.variables.values.sorted(by: { $0.key < $1.key }) {
-        invocation.reportRow(record(name, value)) { invocation.console.writeLine("\(name) = \(Quoting.shown(value))") }
+        invocation.reportRow(fields(name, value)) { invocation.console.writeLine("\(name) = \(Quoting.shown(value))") }
       }
       return
     }
@@ -46,12 +46,12 @@ extension Command {
           "there is no variable \(name.shown)", remedy: "define it with `let NAME = COMMAND`", at: name)
       }
       if let traced = session.variables.traced[name.text] { invocation.willPrint(variables: [traced]) }
-      return invocation.report(record(name.text, value)) { invocation.console.write(value + [UInt8(ascii: "\n")]) }
+      return invocation.report(fields(name.text, value)) { invocation.console.write(value + [UInt8(ascii: "\n")]) }
     }
-    try await keepResult(of: invocation, as: name)
+    try await storeResult(of: invocation, as: name)
   }
 
-  private static func keepResult(of invocation: Invocation, as name: Word) async throws {
+  private static func storeResult(of invocation: Invocation, as name: Word) async throws {
     let session = invocation.session
     let result = KeptResult(errors: session.console)
     let output = Console(sink: result, to: .redirection())
@@ -74,7 +74,7 @@ extension Command {
       session.changeVariables {
         $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, trace: traced)
       }
-    } else if !session.variables.parameters.contains(name.text) {
+    } else if !session.variables.parameters.contains(name.text) {  // No -v flag supplies the value either.
       let hasSkippedProgram =
         invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.writes.runsKeptPrograms
       throw ShellError(

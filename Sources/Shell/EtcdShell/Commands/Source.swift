@@ -22,10 +22,10 @@ extension Command {
     let verdict = await FileReviewer().preflight([reader], in: session)
     if verdict != ExitStatus.success { throw ExitAfterReport(status: verdict, summary: session.script.lastFailure) }
     // The -w flag of `source` applies to the commands in the file.
-    let before = session.settings.format
+    let previousFormat = session.settings.format
     let format = invocation.given(GlobalFlags.format)
     if let format { session.change { $0.format = format } }
-    defer { if format != nil { session.change { $0.format = before } } }
+    defer { if format != nil { session.change { $0.format = previousFormat } } }
     let status = try await ScriptRunner(
       session: session, reader: reader, output: invocation.divertedOutput, isSourced: true
     ).run()
@@ -49,10 +49,10 @@ extension Session {
     }
     var path = file.text
     if access(path, F_OK) != 0, !path.hasPrefix("/"), let script = input.scriptName,
-      let slash = script.lastIndex(of: "/"),
-      access(script[...slash] + path, F_OK) == 0
+      let slash = script.lastIndex(of: "/")
     {
-      path = script[...slash] + path
+      let pathBesideScript = String(script[...slash]) + path
+      if access(pathBesideScript, F_OK) == 0 { path = pathBesideScript }
     }
     do {
       return try ScriptReader.file(path)

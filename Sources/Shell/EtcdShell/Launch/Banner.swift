@@ -13,9 +13,9 @@ enum Banner {
   }
 
   private static func text(_ node: Session.Node, _ launch: Launch) async -> String {
-    let place =
+    let subject =
       switch launch.node {
-      case _ where node.lab != nil: place(of: node, launch)
+      case _ where node.lab != nil: clusterDescription(of: node, launch)
       case .memory:
         """
         an in-memory node, whose data is lost at exit
@@ -36,7 +36,8 @@ enum Banner {
       case .remote, .cluster: node.name
       }
     let listening = node.urls.isEmpty ? "" : "Other clients can connect at \(node.urls.joined(separator: ", "))\n"
-    return "etch \(Version.etch) on \(place)\n\(listening)Type help to list the commands. Tab completes, Ctrl-D exits\n"
+    return
+      "etch \(Version.etch) on \(subject)\n\(listening)Type help to list the commands. Tab completes, Ctrl-D exits\n"
   }
 
   private static func connectAdvice(_ launch: Launch) -> String {
@@ -47,22 +48,21 @@ enum Banner {
   }
 
   /// Describes an embedded cluster, which comes from `--nodes` or from a data directory that contains one.
-  private static func place(of node: Session.Node, _ launch: Launch) -> String {
+  private static func clusterDescription(of node: Session.Node, _ launch: Launch) -> String {
     let count = node.lab?.members.count ?? 0
     let nodes = "a cluster of \(count) \(count == 1 ? "node" : "nodes") in this process"
-    let more = "Type help @lab to list the faults you can inject."
-    if let directory = launch.dataDirectory { return "\(nodes); its data is kept in \(directory)\n\(more)" }
-    return "\(nodes), whose data is lost at exit\nUse --data-dir DIR to keep it. \(more)"
+    let labHint = "Type help @lab to list the faults you can inject."
+    if let directory = launch.dataDirectory { return "\(nodes); its data is kept in \(directory)\n\(labHint)" }
+    return "\(nodes), whose data is lost at exit\nUse --data-dir DIR to keep it. \(labHint)"
   }
 
   private static func contents(of etcd: any Etcd) async -> String {
-    let all = KeyRange.all
-    let counted = try? await etcd.range(
+    let response = try? await etcd.range(
       .with {
-        $0.range = all
+        $0.range = KeyRange.all
         $0.countOnly = true
       })
-    guard let counted else { return "the keys could not be counted" }
-    return "\(keyCount(Int(counted.count))) at revision \(counted.header.revision)"
+    guard let response else { return "the keys could not be counted" }
+    return "\(keyCount(Int(response.count))) at revision \(response.header.revision)"
   }
 }

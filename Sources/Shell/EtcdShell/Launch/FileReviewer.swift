@@ -24,10 +24,11 @@ extension ScriptReader {
   func hasClientLines(_ table: CommandTable) async -> Bool {
     guard let copy = makeCopy() else { return false }
     while !Task.isCancelled {
-      copy.takeLinesAtHand { !Self.mayNameClient($0) }
+      copy.takeLinesAtHand { !Self.mayNameClient($0) }  // Quickly skips the buffered lines that can't match.
       guard let line = try? await copy.nextLine(prompt: "") else { break }
-      guard line.withUnsafeBytes(Self.mayNameClient), !"#!".utf8.contains(line.trimmed.first ?? 0) else { continue }
-      if LineKind.callsClient(line, table) { return true }
+      guard line.withUnsafeBytes(Self.mayNameClient) else { continue }
+      let isCommentOrShellLine = "#!".utf8.contains(line.trimmed.first ?? 0)
+      if !isCommentOrShellLine, LineKind.callsClient(line, table) { return true }
     }
     return false
   }
@@ -37,7 +38,7 @@ extension ScriptReader {
     guard let base = line.baseAddress else { return false }
     var position = 0
     while let found = memchr(base + position, Int32(UInt8(ascii: "c")), line.count - position) {
-      position = UnsafeRawPointer(found) - base + 1
+      position = UnsafeRawPointer(found) - base + 1  // Just past the `c`, so `etc` would start 3 bytes earlier.
       guard position >= 3, line[position - 2] == UInt8(ascii: "t") else { continue }
       let rest = line[(position - 3)...]
       if rest.starts(with: "etch".utf8) || rest.starts(with: "etcd".utf8) { return true }

@@ -6,22 +6,22 @@ import ShellLanguage
 extension Launch {
   /// Reads the flags before the first other word.
   ///
-  /// - Returns: the words from there on, with the command's own flags behind its name.
+  /// - Returns: the remaining words. Any leading flags that belong to the command are moved after its name.
   static func readLeadingFlags(
     _ words: [Word], _ known: [Flag], _ table: CommandTable, into flags: inout FlagValues
   ) throws(ShellError) -> [Word] {
     var position = words.startIndex
-    var early: [Word] = []
+    var earlyCommandFlags: [Word] = []
     while position < words.endIndex, words[position].looksLikeFlag {
-      try table.readEarlyFlag(words[...], &position, known, into: &flags, others: &early)
+      try table.readEarlyFlag(words[...], &position, known, into: &flags, others: &earlyCommandFlags)
     }
     var rest = Array(words[position...])
-    if rest.isEmpty, !early.isEmpty {
+    if rest.isEmpty, !earlyCommandFlags.isEmpty {
       // Reports the flag as unknown, because no command follows that could have it.
-      var start = early.startIndex
-      try FlagReader(flags: known, commandName: nil).read(early[...], &start, into: &flags)
+      var start = earlyCommandFlags.startIndex
+      try FlagReader(flags: known, commandName: nil).read(earlyCommandFlags[...], &start, into: &flags)
     }
-    rest.insert(contentsOf: early, at: min(1, rest.count))
+    rest.insert(contentsOf: earlyCommandFlags, at: min(1, rest.count))
     return rest
   }
 
@@ -39,36 +39,38 @@ extension Launch {
     if ownFlags.contains(where: { $0.role == .command }) { ownFlags = table.commands.flatMap(\.flags) }
     let sessionFlags =
       GlobalFlags.connection + launchFlags.filter { flag in !ownFlags.contains { $0.name == flag.name } }
-    let others = (command?.flags ?? []) + table.commonFlags
-    var kept: [Word] = []
+    let commandFlags = (command?.flags ?? []) + table.commonFlags
+    var commandWords: [Word] = []
     var position = words.startIndex
     while position < words.endIndex {
       let word = words[position]
       if word.bytes == [UInt8(ascii: "-"), UInt8(ascii: "-")] { break }
       guard word.looksLikeFlag else {
-        kept.append(word)
+        commandWords.append(word)
         position += 1
         continue
       }
       let start = position
       var ignored = FlagValues()
-      if (try? FlagReader(flags: others, commandName: nil).read(words[...], &position, into: &ignored)) != nil {
-        kept += words[start..<position]
+      if (try? FlagReader(flags: commandFlags, commandName: nil).read(words[...], &position, into: &ignored)) != nil {
+        commandWords += words[start..<position]
         continue
       }
       position = start
-      // In `lock NAME etcd --data-dir DIR`, the user has forgotten the `--` before the program.
-      let followsProgram = command?.group == .locks && (try? table.parse(kept))?.effects.contains(.runsPrograms) == true
+      // In `lock NAME etcd --data-dir DIR`, the flag is the program's, although the user has forgotten the `--`.
+      let followsProgram =
+        command?.group == .locks && (try? table.parse(commandWords))?.effects.contains(.runsPrograms) == true
       let isUnixFlag = command?.group == .navigation && lacksDomain(words[start...])
-      if isFlag(word, among: sessionFlags), !isUnixFlag, !(followsProgram && isFlag(word, among: GlobalFlags.launch)) {
+      var belongsToProgram: Bool { followsProgram && isFlag(word, among: GlobalFlags.launch) }
+      if isFlag(word, among: sessionFlags), !isUnixFlag, !belongsToProgram {
         try FlagReader(flags: sessionFlags, commandName: nil).read(words[...], &position, into: &flags)
       } else {
         // The command's own parser reports unknown and invalid flags.
-        kept.append(word)
+        commandWords.append(word)
         position = start + 1
       }
     }
-    words = kept + words[position...]
+    words = commandWords + words[position...]
   }
 
   /// True for the -d in `tree -d /app` and `du -d 2`, which can't stand for --discovery-srv.

@@ -53,7 +53,7 @@ extension Launch {
     return GlobalFlags.connection.contains { $0.variable == currentName }
   }
 
-  /// - Parameter program: the words after `--`.
+  /// Sets `followUp` from `--stay` or from `program` (the words after `--`), and rejects conflicting flags.
   mutating func chooseFollowUp(_ flags: FlagValues, program: [String]?) throws(ShellError) {
     switch mode {
     case .usage, .manual, .oneShot: return
@@ -118,10 +118,10 @@ extension Launch {
   /// The lab socket of the etch process that has started this one, unless the user has selected another cluster.
   func inheritedLabSocket(_ environment: [String: String]) -> String? {
     guard let path = environment[LabSocket.variable] else { return nil }
-    let cluster = Connection.endpoints(in: environment["ETCH_ENDPOINTS"] ?? "")
-    let usesCluster =
+    let labEndpoints = Connection.endpoints(in: environment["ETCH_ENDPOINTS"] ?? "")
+    let usesLab =
       !connection.endpoints.isEmpty && connection.sshDestination == nil
-      && connection.endpoints.allSatisfy { cluster.contains($0) || cluster.contains("http://\($0)") }
-    return (usesCluster || !connection.namesNodes) ? path : nil
+      && connection.endpoints.allSatisfy { labEndpoints.contains($0) || labEndpoints.contains("http://\($0)") }
+    return (usesLab || !connection.namesNodes) ? path : nil
   }
 }

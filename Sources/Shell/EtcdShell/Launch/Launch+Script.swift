@@ -76,7 +76,7 @@ extension Launch {
     }
   }
 
-  /// Reads `NAME=VALUE` or `NAME`.
+  /// Defines a script variable from `NAME=VALUE`, or from `NAME` alone, which takes the value from the environment.
   private mutating func define(_ text: [UInt8], _ environment: [String: String]) throws(ShellError) {
     let bytes = text.prefix { $0 != UInt8(ascii: "=") }
     let name = String(decoding: bytes, as: UTF8.self)
@@ -102,14 +102,14 @@ extension WarningsAsErrors {
       self = .all
       return
     }
-    let isOn = Flag.bool(GlobalFlags.warningsAsErrors.flag.name, "")
+    let boolFlag = Flag.bool(GlobalFlags.warningsAsErrors.flag.name, "")  // Only for its parser and error message.
     var values = FlagValues()
     do {
-      try values.set(isOn.flag, to: Array(text.utf8), word: Word(text))
+      try values.set(boolFlag.flag, to: Array(text.utf8), word: Word(text))
     } catch var error {
       error.remedy = "expected true, false or all"
       throw error
     }
-    self = values[isOn] ? .on : .off
+    self = values[boolFlag] ? .on : .off
   }
 }

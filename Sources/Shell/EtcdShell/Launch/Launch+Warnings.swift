@@ -31,16 +31,15 @@ extension Launch {
 
   /// A warning if the user may have expected `--config-file` to connect to the server that the file describes.
   func mistakenConfigFile(of local: LocalNodes.Node) -> Warning? {
-    guard let file = embedded.configFile, followUp == nil, clusterFlags.count == 1 else {
-      return nil
-    }
+    let isOnlyClusterFlag = clusterFlags.count == 1
+    guard let file = embedded.configFile, followUp == nil, isOnlyClusterFlag else { return nil }
     let warning = Warning(
       "--config-file has started a new, empty in-memory node",
       remedy:
         "to connect to the server that the file describes, use `--local=\(file)`; if you want a new node, add `--nodes 1`"
     )
     if local.hasFileOfRealServer { return warning }
-    // Only a short command that needs existing data gets a warning. In other cases, a new node may be intended.
+    // Only a short command that needs existing data gets a warning. Others get a note: a new node may be intended.
     guard local.hasFileWithClientURLs, let command,
       command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
       [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
@@ -63,7 +62,7 @@ extension Launch {
     // The prompt needs no warning, because its banner describes the node.
     if opensPrompt { return nil }
     let endpoints = GlobalFlags.endpoints.flag.variable
-    if environment[endpoints] != nil {
+    if environment[endpoints] != nil {  // It must be empty, or it would have selected a cluster.
       return Warning("\(endpoints) is empty, but \(problem)", remedy: remedy, refusal: .strict)
     }
     return Warning(
@@ -141,7 +140,7 @@ extension Launch {
     }
   }
 
-  /// Warns if a single command falls back to the default endpoint because a variable is set but empty.
+  /// Warns about empty variables. Call it only when no cluster is selected, so that any that are set must be empty.
   mutating func warnOfEmptyVariables(in environment: [String: String]) {
     guard program == .etch, !needsNoNode else { return }
     for flag in Flag.list(GlobalFlags.endpoints, GlobalFlags.context) where environment[flag.variable] != nil {

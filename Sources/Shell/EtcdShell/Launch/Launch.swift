@@ -88,7 +88,7 @@ struct Launch: Sendable {
     if program == .etch, words.contains(where: \.looksLikeEndpoint) { try Self.nameBareEndpoint(in: &words, table) }
     let externalProgram = program == .etch ? try Self.takeProgram(from: &words, table) : nil
 
-    // Flags before the command. Those after it are parsed with the command below.
+    // Read the flags before the command into `flags`. `rest` gets the command and everything after it.
     var flags = FlagValues()
     var rest: [Word]
     if isVersion2 {
@@ -107,26 +107,24 @@ struct Launch: Sendable {
     if program == .etch, rest.map(\.text) == ["-"] { rest = [] }
     let leadingFlags = flags
     if !rest.isEmpty, !isVersion2 { try Self.extractSessionFlags(&rest, self.table, &flags) }
-
     try Connection.rejectDetachedFile(rest.first, after: flags)
-
     try Self.addWatchedKey(&rest, environment, self.table)
 
     // An exported ETCDCTL_ENDPOINTS must not send the script that seeds an embedded node to a real cluster.
     let isSeeded = externalProgram != nil || flags[GlobalFlags.stay]
     let isIsolated = isSeeded && !GlobalFlags.remote.contains(where: flags.isGiven)
-    let variables = try readEnvironment(
+    let environmentFlags = try readEnvironment(
       isIsolated ? environment.filter { !Self.isConnectionVariable($0.key) } : environment, isVersion2: isVersion2)
-    credentials.takeCredentials(from: variables)
+    credentials.takeCredentials(from: environmentFlags)
 
     // Flags override environment variables. `--context` replaces the variables entirely, whereas ETCDCTL_CONTEXT only
     // supplies the settings that no other variable or flag sets.
     var defaultContext: Connection?
     if !flags.isGiven(GlobalFlags.context) {
-      try applyContext(variables)
+      try applyContext(environmentFlags)
       defaultContext = connection
       try connection.inherit(from: environment, matching: flags)
-      try connection.apply(variables)
+      try connection.apply(environmentFlags)
     } else {
       try applyContext(flags)
     }
@@ -134,7 +132,7 @@ struct Launch: Sendable {
     connection.takePassword(from: credentials)
     settings.staysReadOnly = flags[GlobalFlags.readOnly]
     settings.isReadOnly = settings.staysReadOnly || connection.readOnlyContext != nil
-    try apply(variables)
+    try apply(environmentFlags)
     try apply(flags)
     try chooseMode(flags, rest)
     try chooseFollowUp(flags, program: externalProgram)
@@ -144,7 +142,7 @@ struct Launch: Sendable {
     try rejectUnusedReplay()
     try applyScriptFlags(flags, environment)
     try rejectSavingContext(flags)
-    nodeWarning = warningAboutEmbeddedNode(flags, variables, environment)
+    nodeWarning = warningAboutEmbeddedNode(flags, environmentFlags, environment)
     warnOfIgnoredFlags(flags)
     addNoteForTrailingNodeFlag(flags, leadingFlags: leadingFlags)
     addNotesForUnreadVariables(in: environment)
@@ -225,12 +223,12 @@ struct Launch: Sendable {
   }
 
   private mutating func chooseNode(_ flags: FlagValues, _ environment: [String: String]) throws(ShellError) {
-    if let one = GlobalFlags.embedded.first(where: flags.isGiven),
-      let other = GlobalFlags.remote.first(where: flags.isGiven)
+    if let nodeFlag = GlobalFlags.embedded.first(where: flags.isGiven),
+      let remoteFlag = GlobalFlags.remote.first(where: flags.isGiven)
     {
       throw .badArguments(
-        "--\(one.name) and --\(other.name) cannot be combined",
-        cause: "--\(one.name) starts an embedded node, but --\(other.name) connects to an existing cluster")
+        "--\(nodeFlag.name) and --\(remoteFlag.name) cannot be combined",
+        cause: "--\(nodeFlag.name) starts an embedded node, but --\(remoteFlag.name) connects to an existing cluster")
     }
     let directory = flags.given(GlobalFlags.dataDirectory)
     if let directory, directory.isEmpty { throw .badArguments("--data-dir requires a path, but its value is empty") }
@@ -245,8 +243,7 @@ struct Launch: Sendable {
     if let count = flags.given(GlobalFlags.nodeCount) {
       guard [1, 3, 5, 7].contains(count) else {
         throw .badArguments(
-          "--nodes must be 1, 3, 5 or 7",
-          at: flags.word(of: GlobalFlags.nodeCount))
+          "--nodes must be 1, 3, 5 or 7", at: flags.word(of: GlobalFlags.nodeCount))
       }
       nodeCount = Int(count)
     }
@@ -267,7 +264,7 @@ struct Launch: Sendable {
       node = .durable(directory: directory)
       return
     }
-    if embedded.listens { return }
+    if embedded.listens { return }  // Keeps the default, an in-memory node.
     if connection.namesNodes {
       node = .remote
     } else if case .oneShot = mode {

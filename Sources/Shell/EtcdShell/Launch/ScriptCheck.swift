@@ -71,7 +71,7 @@ struct ScriptCheck {
         let row = error.line ?? statement?.line ?? 1
         let column = error.column ?? statement?.words.first?.column ?? 1
         console.writeErrorLine("\(reader.name):\(row):\(column): \(session.describe(error))")
-        // A file that can't be read has no next line.
+        // Stop after a read error, which would otherwise repeat forever.
         if statement == nil, error.status == ExitStatus.io { return status }
       }
     }
@@ -84,7 +84,7 @@ struct ScriptCheck {
     defer { session.keepPlaceholder(for: line) }
     var mistakes: [any Error] = []
     do { _ = try session.review(line) } catch { mistakes.append(error) }
-    // A refused command still reads its further lines, which must not be checked as commands.
+    // Simulate even a refused command, so that it consumes its input lines and they aren't checked as commands.
     do { try await check(try line.command.get(), line.statement, usesPlaceholders: !placeholderWords.isEmpty) } catch {
       mistakes.append(error)
     }
@@ -102,8 +102,8 @@ struct ScriptCheck {
     let effects = parsed.effects
     let skippedSteps = session.script.skippedSteps
     defer { for layer in layers { session.script.skippedSteps.add(layer, session.variables) } }
-    let isKept = layers.dropLast().contains { $0.command.syntax == .assignment }
-    for layer in layers { try Guards(of: session).checkForm(of: layer, isKept: isKept) }
+    let isAssigned = layers.dropLast().contains { $0.command.syntax == .assignment }
+    for layer in layers { try Guards(of: session).checkForm(of: layer, isKept: isAssigned) }
     // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.
     let files = layers.flatMap(\.filesToRead)
     let isFileUnknown =
@@ -112,6 +112,7 @@ struct ScriptCheck {
         || files.contains { skippedSteps.writes($0.text) || $0.text.hasPrefix("/dev/") })
     let isSourceCommand = effects.contains([.runsLines, .readsFiles])
     if isSourceCommand {
+      // Check an unknown file anyway if it already exists and its name has no placeholder.
       if isFileUnknown, (try? session.reader(sourcing: parsed.words[0])) == nil || usesPlaceholders { return }
       let status = await run(try session.reader(sourcing: parsed.words[0]))
       if status != ExitStatus.success { throw ExitAfterReport(status: status) }
@@ -127,7 +128,7 @@ struct ScriptCheck {
       // In `put /color #ff0000`, the value is read as a comment. Supply no input, so that the mistake is reported.
       session.push(CheckInput(script: session.input, hasData: !statement.hasGluedComment))
       defer { session.pop() }
-      let output = isKept ? Console(sink: KeptResult(errors: session.console), to: .redirection()) : nil
+      let output = isAssigned ? Console(sink: KeptResult(errors: session.console), to: .redirection()) : nil
       do {
         try await etcd.rehearse { [session, parsed] in try await session.run(parsed, on: output) }
       } catch is ExitAfterReport {}
@@ -187,6 +188,7 @@ private struct CheckInput: LineInput {
   func nextSecret(prompt: String) async throws -> String? { "secret" }
   func remainingBytes() async throws -> [UInt8]? { hasData ? Array("data".utf8) : nil }
 
+  /// Data comes from the script's own lines if the script can supply it, and is made up otherwise.
   func data() async throws -> any LineInput {
     (try? await script?.data()) == nil ? CheckInput() : self
   }

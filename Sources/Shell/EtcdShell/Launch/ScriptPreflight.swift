@@ -8,7 +8,7 @@ import ShellTerminal
 ///
 /// Unlike `--check`, it runs automatically. So it reports only certain errors, and stops at unpredictable lines.
 struct ScriptPreflight {
-  private let real: Session
+  private let real: Session  // The session in which the script will run.
   /// Follows the script's aliases, settings and variables, without a cluster.
   private let session: Session
   /// False after a line that may change the connection or the members, or wait for them.
@@ -74,21 +74,22 @@ struct ScriptPreflight {
       return
     }
     let (line, kind) = runbook.read(statement)
-    if kind.pasted != nil { mayBeData = false }
+    let isPastedClientLine = kind.pasted != nil  // Such as `etcdctl put a b`, whose keys `cd` doesn't affect.
+    if isPastedClientLine { mayBeData = false }
     let usesResults = !session.wordsWithResults(in: statement).isEmpty
     if usesResults {
       isConnectionKnown = false
       runbook.connected = nil
     }
     defer { session.keepPlaceholder(for: line) }
-    // The placeholder for a result of `let` may be what makes the line invalid.
+    // Stop without an error if the placeholder for a `let` result may be what makes the line invalid.
     if usesResults, case .failure(let error) = line.command, !line.isCertain(error) { return stop() }
     guard try await runbook.admit(line, of: kind) else { return }
     do {
       let parsed = try session.review(line)
       try Guards(of: session).checkForm(of: parsed, isKept: false)
-      for layer in parsed.layers { try await follow(layer, isOwn: kind.pasted == nil, usesResults: usesResults) }
-      if !usesResults, kind.pasted != nil || isAtTopLevel { try checkOptions(of: parsed) }
+      for layer in parsed.layers { try await follow(layer, isPasted: isPastedClientLine, usesResults: usesResults) }
+      if !usesResults, isPastedClientLine || isAtTopLevel { try checkOptions(of: parsed) }
     } catch {
       throw line.masked(error, in: session)
     }
@@ -101,10 +102,10 @@ struct ScriptPreflight {
   }
 
   /// Updates the simulated state with the command's effects on later lines.
-  private mutating func follow(_ parsed: CommandTable.Parsed, isOwn: Bool, usesResults: Bool) async throws {
+  private mutating func follow(_ parsed: CommandTable.Parsed, isPasted: Bool, usesResults: Bool) async throws {
     let effects = parsed.effects
     let command = parsed.command
-    let isHarmless = !isOwn || effects.writes || effects.contains(.configures) || command === Command.echo
+    let isHarmless = isPasted || effects.writes || effects.contains(.configures) || command === Command.echo
     if !isHarmless || command.group == .members || effects.contains(.connects) { isConnectionKnown = false }
     if parsed.mayReadNextLines {
       mayBeData = true
@@ -117,7 +118,7 @@ struct ScriptPreflight {
     } else if effects.contains(.configures), parsed.redirection == nil {
       if usesResults { stop() } else { try await session.run(parsed) }
     } else if command === Command.source {
-      // An earlier line may write the file.
+      // Stop if the file's contents are unpredictable, as when an earlier line may write it.
       let skipped = session.script.skippedSteps
       let file = parsed.words[0]
       guard !usesResults, !skipped.hasPrograms, !skipped.writes(file.text),

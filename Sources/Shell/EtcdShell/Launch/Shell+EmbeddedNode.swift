@@ -7,7 +7,7 @@ import ShellTerminal
 extension Shell {
   /// A note about ETCD_ variables, as Docker Compose files set them. Only `etch serve` reads those.
   func noteOnServerVariables(in environment: [String: String]) -> Warning? {
-    // ETCD_CONFIG_FILE has its own warning, and CI jobs use ETCD_VERSION for downloads.
+    // Skip ETCD_CONFIG_FILE, which has its own warning, and ETCD_VERSION, which CI jobs use for downloads.
     let ignored = environment.keys.filter {
       $0.hasPrefix("ETCD_") && !["ETCD_CONFIG_FILE", "ETCD_VERSION"].contains($0)
     }.filter { variable in
@@ -28,13 +28,11 @@ extension Shell {
     let isNewDirectory = dataDirectory?.isNew ?? false
     let start = isNewDirectory ? try launch.start(inNewDirectory: requested, console) : requested
     let local = try await localNodes.boot(start, launch.embedded)
-    // A copy always needs a new directory, so scripts aren't told about that one.
+    // For a copy, which always needs a new directory, print the note only at a terminal.
     if let directory = start.directory, isNewDirectory, console.isTerminal || !start.isCopy {
       console.writeErrorLine("note: created a new data directory in \(directory)")
     }
-    if launch.nodeWarning == nil {
-      launch.nodeWarning = launch.mistakenConfigFile(of: local)
-    }
+    if launch.nodeWarning == nil { launch.nodeWarning = launch.mistakenConfigFile(of: local) }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(
       etcd: local.etcd, name: name, kind: launch.usesDefaultMemoryNode ? .memoryByDefault : start.nodeKind)
@@ -85,14 +83,14 @@ extension Launch {
     let message = "there is no data directory at \(requested.directory ?? "")"
     guard case .directory = requested, onlyReads else {
       let remedy = "check the path; to create the directory, run etch once without `=all`"
-      try Warning(message, remedy: remedy).asPossibleMistake.enforce(settings)
+      try Warning(message, remedy: remedy).asPossibleMistake.enforce(settings)  // For --warnings-as-errors=all.
       return requested
     }
     if opensPrompt || command?.allEffects.contains(.judgesHealth) == true {
       throw ShellError(
         message, remedy: "check the path; read-only commands and dry runs never create a data directory")
     }
-    // A script may read before its first write, or be tried with --dry-run before its first run.
+    // Only warn, because a script may read before its first write, or be tried with --dry-run before its first run.
     try Warning("\(message), so etch is using an empty in-memory node").issue(on: console, with: settings)
     return .empty
   }

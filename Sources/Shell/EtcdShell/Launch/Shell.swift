@@ -58,7 +58,7 @@ public struct Shell: Sendable {
     guard var error = error as? ShellError,
       let name = error.message.wholeMatch(of: /unknown flag: --([a-z0-9-]+).*/)?.1
     else { return error }
-    let setting = ["tls": "auto-tls", "mtls": "client-cert-auth"][name] ?? String(name)
+    let setting = ["tls": "auto-tls", "mtls": "client-cert-auth"][name] ?? String(name)  // Maps guesses to real flags.
     if localNodes.serveFlags().contains(where: { $0.name == setting }) {
       error.remedy = LaunchAdvice.remedy(forServerFlag: setting)
     }
@@ -202,6 +202,7 @@ public struct Shell: Sendable {
       var source = try await BackupSource(snapshot, salvages: launch.salvages)
       source.replay = launch.replay
       if launch.replay?.lastTime != nil {
+        // Replay once into a temporary node, to convert the requested time to a revision.
         let history = try await localNodes.boot(.copy(of: source, directory: nil), EmbeddedOptions()).etcd
         if let note = try await launch.replay?.resolveTime(in: history) { console.writeErrorLine(note) }
         await history.close()

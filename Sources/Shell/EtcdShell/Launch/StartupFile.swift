@@ -16,6 +16,7 @@ struct StartupFile: Sendable {
   /// Nil if the file doesn't exist.
   func reader() throws(ShellError) -> ScriptReader? { try exists ? ScriptReader.file(path) : nil }
 
+  /// Parses the file's `context` lines without running anything. Errors in a line are collected in the result.
   func contexts(_ table: CommandTable) throws(ShellError) -> Contexts {
     var contexts = Contexts()
     guard try exists else { return contexts }

@@ -45,10 +45,10 @@ final class Differences: Sendable {
 
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
     let (old, new) = (change.old?.value, change.new?.value)
-    let needed = neededEvidence
+    let evidence = neededEvidence
     // The policy is read for each change, because an import marks keys as secret while it runs.
     let secretPolicy = hidesSecrets ? invocation.secretPolicy : SecretPolicy(showsSecrets: true)
-    let hidden = secretPolicy.hiddenSides(from: old, to: new, named: change.key, on: needed)
+    let hidden = secretPolicy.hiddenSides(from: old, to: new, named: change.key, on: evidence)
     let isSecret = hidden.old || hidden.new
     if isSecret { invocation.didHideValue() }
     invocation.willPrint([hidden.old ? nil : change.old, hidden.new ? nil : change.new].compactMap(\.self))
@@ -64,15 +64,16 @@ final class Differences: Sendable {
     ]) {
       for (kv, sign, name) in [(change.old, "--- ", names.old), (change.new, "+++ ", names.new)] {
         guard let kv else { continue }
-        let lease = change.old?.lease == change.new?.lease || kv.lease == 0 ? "" : " lease \(leaseText(kv.lease))"
+        let showsLease = change.old?.lease != change.new?.lease && kv.lease != 0
+        let lease = showsLease ? " lease \(leaseText(kv.lease))" : ""
         write(sign, name + Array(lease.utf8), TerminalStyle.heading)
       }
-      if isSecret, let fields = secretPolicy.changedFields(from: old, to: new, named: change.key, on: needed) {
+      if isSecret, let fields = secretPolicy.changedFields(from: old, to: new, named: change.key, on: evidence) {
         if old != new { write("@@ ", Data("\(fields.heading) @@".utf8), TerminalStyle.dim) }
         return write(fields.lines)
       }
       let (oldText, newText) = LineDifference.comparable(old, new, decodes: decodesValues)
-      guard hidden.old != hidden.new else {
+      if hidden.old == hidden.new {
         return write(LineDifference.lines(from: oldText, to: newText), isMasked: isSecret)
       }
       // Print the sides separately, because a common line would reveal a part of the hidden side.

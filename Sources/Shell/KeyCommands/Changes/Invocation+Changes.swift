@@ -14,15 +14,15 @@ enum WholeValues {
 }
 
 extension Invocation {
-  /// True if a person gets what has changed in each value. Pipes and the other formats get whole values.
+  /// Whether to print only the changed parts of values, as at a terminal. Pipes and the other formats get whole values.
   var showsChanges: Bool {
     personReadsResults && format == .simple && !isHex && !flags[WholeValues.flag]
   }
 
-  /// A key quoted for a list of changes. Scripts depend on their quoting, so it differs from that for a person.
+  /// Quotes a key for a list of changes: readably for a person, and in a stable format for scripts.
   func label(ofKey key: Data) -> String { personReadsMessages ? Quoting.name(key, isKey: true) : Quoting.quoted(key) }
 
-  /// A change in one line or a few, between a head and a tail that may have colours.
+  /// Formats a change as one or more lines, starting with `head` and ending with `tail`. Both may contain colours.
   func lines(of change: KeyChange, after head: String, before tail: String = "") -> [String] {
     guard let new = change.new else { return [head + tail] }
     return ValueChange(from: change.old?.value, to: new.value, isNew: new.version == 1, style: terminalStyle)

@@ -41,8 +41,8 @@ struct OwnerCheck {
   }
 
   func report(for invocation: Invocation) async {
-    let doubtful = dependents.filter { writtenUIDs.isDisjoint(with: $0.key.map(\.uid)) }
-    for (owners, key) in doubtful.sorted(by: { $0.value.lexicographicallyPrecedes($1.value) }).prefix(Self.lookupsMax) {
+    let suspects = dependents.filter { writtenUIDs.isDisjoint(with: $0.key.map(\.uid)) }
+    for (owners, key) in suspects.sorted(by: { $0.value.lexicographicallyPrecedes($1.value) }).prefix(Self.lookupsMax) {
       guard (try? await Self.areMissing(owners, of: key, in: invocation.etcd)) == true else { continue }
       let owner = "\(owners[0].kind) \(owners[0].name)".escapingControls
       invocation.session.note(
@@ -66,11 +66,11 @@ struct OwnerCheck {
       // Directories are plurals, so the last letter is dropped (policy, policies). Nodes are stored as "minions".
       let stem = owner.kind == "Node" ? "minions" : String(owner.kind.lowercased().dropLast())
       let ending = Data("/\(owner.name)".utf8)
-      for directory in [stem, "\(owner.group)/"] {
+      for directory in [stem, "\(owner.group)/"] {  // Custom resources are stored under their API group.
         var scan = KeyScan(KeyRange(prefix: root + Data(directory.utf8)), on: etcd, keysOnly: true)
         while let page = try await scan.next() {
           for kv in try await etcd.pairs(of: page.map(\.key).filter { $0.suffix(ending.count) == ending }).values {
-            // An encrypted object may be the owner too.
+            // If the UID is unreadable, as in an encrypted object, assume that this is the owner.
             let uid = KubernetesObject(kv.value)?.document["metadata"]?["uid"]?.string
             if uid == nil || uid == owner.uid { return false }
           }

@@ -42,16 +42,18 @@ extension Plan {
       try await showDryRun(of: preview)
       return false
     }
-    var agreed: Set<Int> = []
+    var confirmedChanges: Set<Int> = []
     do {
-      let survey = try await survey(preview) { for change in $0.changes { agreed.insert(change.fingerprint) } }
+      let survey = try await survey(preview) {
+        for change in $0.changes { confirmedChanges.insert(change.fingerprint) }
+      }
       try await invocation.confirm(await survey.question(question(survey.summary), by: invocation))
     } catch let error as EtcdError where error.code == .permissionDenied {
       try await confirmUnseen()
       return true
     }
     try await preview.walk { step in
-      for change in step.changes where !agreed.contains(change.fingerprint) {
+      for change in step.changes where !confirmedChanges.contains(change.fingerprint) {
         throw ShellError.changedMeanwhile(change.key)
       }
     }
@@ -86,7 +88,7 @@ extension Plan {
         return response
       }
     } catch {
-      // A full etcd may refuse every transaction, and still take a plain deletion.
+      // A full etcd may refuse transactions but accept a deletion, so check the keys here and send the plain request.
       let onlyDeletes = request.success.allSatisfy { !$0.requestDeleteRange.key.isEmpty }
       guard error.is(.noSpace), onlyDeletes else { throw error }
       if try await preview.changedKey() == nil { return try await send() }

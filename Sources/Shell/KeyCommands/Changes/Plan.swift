@@ -25,7 +25,7 @@ struct Plan: Sendable {
     case direct
   }
 
-  /// The changes that were made, and the last revision that they took.
+  /// The changes that were made, and the revision of the last write.
   struct Outcome {
     var summary: ChangeSet.Summary
     var revision: Int64?
@@ -62,8 +62,8 @@ struct Plan: Sendable {
   /// The revision to compute the changes from: a fixed one for a preview, otherwise 0.
   func baseRevision() async throws(EtcdError) -> Int64 { isPreviewed ? try await invocation.etcd.currentRevision() : 0 }
 
+  /// Lists, confirms or writes the changes, depending on ``mode``. Returns nil after a dry run.
   /// - Parameter done: the action in the past tense, such as `moved`.
-  /// - Returns: nil after a dry run.
   func carryOut(_ changes: ChangeSet, as done: String, afterConfirmation: () async throws -> Void = {}) async throws
     -> Outcome?
   {

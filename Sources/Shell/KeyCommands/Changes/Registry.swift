@@ -19,7 +19,7 @@ enum Registry {
     guard contains(key), EncryptedValue(value) == nil else { return nil }
     // An encrypted neighbour belongs to Kubernetes, but its kind is unknown and left empty.
     let kinds = neighbours.compactMap { EncryptedValue($0.value) == nil ? KubernetesObject($0.value)?.kind : "" }
-    // Other programs keep a /registry too.
+    // If no neighbour is a Kubernetes object, assume that this /registry belongs to another program.
     if kinds.isEmpty, !neighbours.isEmpty { return nil }
     let name = Quoting.quoted(key)
     let failure = "so the API server would fail to list objects of this resource"
@@ -29,9 +29,10 @@ enum Registry {
     if let usual = kinds.first(where: { !$0.isEmpty }), !kinds.contains(object.kind) {
       return "the new value of \(name) has the kind \(object.kind), not \(usual), \(failure)"
     }
-    guard let path = object.path, !key.reversed().starts(with: "/\(path)".utf8.reversed()) else { return nil }
-    return
-      """
+    guard let path = object.path else { return nil }
+    let keyEndsWithPath = key.reversed().starts(with: "/\(path)".utf8.reversed())
+    if keyEndsWithPath { return nil }
+    return """
       the key \(name) does not match its object's name, \(path); if you later delete this key, the API server \
       will stop listing the real \(path)
       """
@@ -54,7 +55,7 @@ extension Invocation {
       else { continue }
       if let history { await deletion.findLastRevisionWithoutMark(before: kv, in: history) }
       let warning = Warning(deletion.text, remedy: deletion.remedy, repetition: .once)
-      // Under another prefix, the object may be just a copy.
+      // Outside Kubernetes' prefix, print only a note, because the object may be just a copy.
       if Registry.contains(kv.key) { try session.warn(warning) } else { session.note(warning) }
     }
   }

@@ -23,20 +23,20 @@ struct Survey {
   init(of changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void) async throws {
     var tallies: [KeyChange.Kind: KeyTally] = [:]
     var undoSize = 0
-    var first, harmful: KeyValue?
+    var firstRegistryWrite, harmful: KeyValue?
     (summary, self.changes) = try await changes.surveyed { step in
       visit(step)
       for change in step.changes {
         undoSize += PreviousValues.size(of: change)
         tallies[change.kind, default: KeyTally()].add(change.key)
         guard harmful == nil, let kv = change.new, Registry.contains(kv.key) else { continue }
-        first = first ?? kv
+        firstRegistryWrite = firstRegistryWrite ?? kv
         if Registry.harm(of: kv.value, at: kv.key) != nil { harmful = kv }
       }
     }
     self.undoSize = undoSize
     self.tallies = tallies
-    suspect = harmful ?? first
+    suspect = harmful ?? firstRegistryWrite
   }
 
   var lines: [String] {

@@ -55,7 +55,7 @@ private struct Editing {
     file = try EditedFile(value.text, of: key.ending(in: value.suffix))
   }
 
-  /// - Returns: false if the user wants another try.
+  /// Runs the editor, and validates and writes the result. Returns false if the user wants to edit again.
   mutating func tryOnce() async throws -> Bool {
     let status = try await invocation.runInSystemShell(EditedFile.editor, file.path)
     let text = try file.read()
@@ -95,7 +95,7 @@ private struct Editing {
       invocation.console.writeErrorLine("your text is in \(file.path)")
       return true
     }
-    // The user may have emptied the file to cancel the edit, as one does in git.
+    // Ask first, because the user may have emptied the file to cancel the edit, as one does in git.
     if new.allSatisfy(" \n".utf8.contains) {
       try await invocation.confirm("the edited value is empty; write it anyway?")
     }
@@ -120,10 +120,10 @@ private struct Editing {
         Differences(invocation).show(change, between: (revision, response.header.revision))
       }
       return true
-    case .refused(let current, let now):
+    case .refused(let current, let currentRevision):
       try await offerMerge(of: text, with: current)
       old = current
-      revision = now
+      revision = currentRevision
       return false
     }
   }
@@ -201,7 +201,7 @@ extension Document.Place {
   fileprivate func excerpt(of text: Data) -> [String] {
     let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).prefix(line).suffix(2)
       .map { String(decoding: $0, as: UTF8.self).replacing("\t", with: " ") }
-    let skipped = Swift.max(0, column - 60)
+    let skipped = Swift.max(0, column - 60)  // Scrolls long lines, so that the error's column stays visible.
     let before = String((lines.last ?? "").prefix(column - 1).dropFirst(skipped)).escapingControls
     return lines.map { "  " + String($0.dropFirst(skipped)).escapingControls.truncated(to: 76) }
       + [String(repeating: " ", count: 2 + before.columnCount) + "^"]

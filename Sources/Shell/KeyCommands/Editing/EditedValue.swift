@@ -17,7 +17,7 @@ struct EditedValue {
   private let stored: Data
   private let form: Form
 
-  /// - Parameter decodes: false if a script's editor gets the value, and expects it as it is stored.
+  /// - Parameter decodes: whether to reformat and validate JSON and YAML. False in scripts, which expect stored bytes.
   init(_ stored: Data, of key: Word, decodes: Bool) throws(ShellError) {
     self.stored = stored
     let fragile = FragileForm(of: stored)
@@ -25,16 +25,17 @@ struct EditedValue {
       form = .kubernetes(object)
       text = Data(object.yaml())
     } else if fragile == .kubernetes {
-      let what =
+      let problem =
         EncryptedValue(stored).map { "is \($0.description)" }
         ?? "holds a Kubernetes object in a form that cannot be read here"
       throw ShellError(
-        "\(key.shown) \(what)", remedy: "use kubectl to change this object", status: ExitStatus.unsupported, at: key)
+        "\(key.shown) \(problem)", remedy: "use kubectl to change this object", status: ExitStatus.unsupported, at: key)
     } else if fragile == .json, decodes {
-      let laidOut = stored.dropLast().contains(.newline) ? nil : PrettyJSON.text(of: stored, spacing: .lines)
+      let isMultiline = stored.dropLast().contains(.newline)
+      let indented = isMultiline ? nil : PrettyJSON.text(of: stored, spacing: .lines)
       let spacing = Self.closestSpacing(to: stored)
-      form = .json(laidOut == nil ? nil : spacing)
-      text = laidOut.map { Data($0.utf8) } ?? stored
+      form = .json(indented == nil ? nil : spacing)
+      text = indented.map { Data($0.utf8) } ?? stored
     } else if decodes, case .yaml = StructuredValue(stored) {
       form = .yaml
       text = stored
@@ -69,7 +70,7 @@ struct EditedValue {
   /// True if the editor's text could be stored with `put`. A Kubernetes object has to be encoded again first.
   var isTextStorable: Bool { if case .kubernetes = form { false } else { true } }
 
-  /// The value to store; the old one if the text has the same data.
+  /// Validates the edited text, and returns the value to store: the old value if the data is unchanged.
   func value(afterEdit edited: Data) throws(Document.Flaw) -> Data {
     if edited == text { return stored }
     switch form {

@@ -13,27 +13,26 @@ enum LineMerge {
 
   static func merged(_ yours: Data, _ theirs: Data, from base: Data) -> Data {
     let base = lines(of: base)
-    let sides = [lines(of: yours), lines(of: theirs)]
-    let kept = sides.map { positions(of: base, in: $0) }
+    let yours = lines(of: yours)
+    let theirs = lines(of: theirs)
+    // The extra position at the end closes the last hunk.
+    let yourPositions: [Int?] = positions(of: base, in: yours) + [yours.count]
+    let theirPositions: [Int?] = positions(of: base, in: theirs) + [theirs.count]
     var result: [Data] = []
-    var baseStart = 0
-    var starts = [0, 0]
+    var start = (base: 0, yours: 0, theirs: 0)
     // A line that both sides kept ends a hunk.
     for index in 0...base.count {
-      let ends = index == base.count ? sides.map(\.count) : kept.compactMap { $0[index] }
-      guard ends.count == 2 else { continue }
-      let old = base[baseStart..<index]
-      let your = sides[0][starts[0]..<ends[0]]
-      let their = sides[1][starts[1]..<ends[1]]
-      result += joined(Array(your), Array(their), from: Array(old))
+      guard let yourEnd = yourPositions[index], let theirEnd = theirPositions[index] else { continue }
+      let yourHunk = Array(yours[start.yours..<yourEnd])
+      let theirHunk = Array(theirs[start.theirs..<theirEnd])
+      result += mergedHunk(yourHunk, theirHunk, from: Array(base[start.base..<index]))
       if index < base.count { result.append(base[index]) }
-      baseStart = index + 1
-      starts = ends.map { $0 + 1 }
+      start = (base: index + 1, yours: yourEnd + 1, theirs: theirEnd + 1)
     }
     return Data(result.joined(separator: [UInt8(ascii: "\n")]))
   }
 
-  private static func joined(_ yours: [Data], _ theirs: [Data], from base: [Data]) -> [Data] {
+  private static func mergedHunk(_ yours: [Data], _ theirs: [Data], from base: [Data]) -> [Data] {
     if yours == base || yours == theirs { return theirs }
     if theirs == base { return yours }
     // Unlike in git, edits to different but adjacent lines don't conflict.
@@ -55,8 +54,8 @@ enum LineMerge {
       case .insert(let offset, _, _): added.insert(offset)
       }
     }
-    var others = edited.indices.filter { !added.contains($0) }[...]
-    return base.indices.map { removed.contains($0) ? nil : others.popFirst() }
+    var survivorPositions = edited.indices.filter { !added.contains($0) }[...]
+    return base.indices.map { removed.contains($0) ? nil : survivorPositions.popFirst() }
   }
 
   private static func lines(of text: Data) -> [Data] {

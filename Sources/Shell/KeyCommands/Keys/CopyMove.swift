@@ -9,10 +9,10 @@ import ShellOutput
 extension Command {
   static let replacedRevision = Flag.integer(
     "if-rev", "overwrite a key only if it has not changed after this revision; use 0 to never overwrite")
-  private static let places = [Parameter("key", .key), Parameter("new_key", .key, .receives)]
+  private static let sourceAndDestination = [Parameter("key", .key), Parameter("new_key", .key, .receives)]
 
   package static let cp = Command(
-    "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
+    "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: sourceAndDestination,
     flags: Flag.list(Scope.prefix, Scope.exclusions, replacedRevision) + Plan.flags,
     details: """
       Copies the value to new_key, overwriting any existing value. If new_key ends with a slash, the key is copied
@@ -28,7 +28,7 @@ extension Command {
   }
 
   package static let mv = Command(
-    "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: places,
+    "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: sourceAndDestination,
     flags: Flag.list(Scope.prefix, Scope.exclusions, replacedRevision) + Plan.flags,
     details: """
       Renames the key to new_key, overwriting any existing value. If new_key ends with a slash, the key is moved into
@@ -58,17 +58,18 @@ private struct Transfer {
     let name = old.split(separator: DirectoryPath.separator, omittingEmptySubsequences: false).last ?? Data()
     let new = destination + (isIntoDirectory ? name : Data())
     // A copy from a past revision may overlap its source, because writing doesn't change that revision.
-    let past = isMove ? 0 : invocation.viewpoint.revision
-    if isPrefix, past == 0, old != new { try refuseOverlap(old, new) }
-    if old == new, past == 0 {
+    let pastRevision = isMove ? 0 : invocation.viewpoint.revision  // 0 means the current revision.
+    if isPrefix, pastRevision == 0, old != new { try refuseOverlap(old, new) }
+    if old == new, pastRevision == 0 {
       throw ShellError.badArguments("the source and the destination are the same key", at: destinationWord)
     }
     try refuseDotSegments()
-    try await invocation.refusePlaceholder(at: [past])
-    let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
-    let target =
-      isPrefix || !invocation.isTypedAtPrompt ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
-    if replaced == 0, target != nil {
+    try await invocation.refusePlaceholder(at: [pastRevision])
+    let maxModRevision =
+      try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
+    let isOneKeyAtPrompt = !isPrefix && invocation.isTypedAtPrompt
+    let target = isOneKeyAtPrompt ? try await existingTarget(new, isIntoDirectory: isIntoDirectory) : nil
+    if maxModRevision == 0, target != nil {
       throw ShellError("\(invocation.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
     }
     // Confirm overwriting a key inside a directory, since the command line doesn't name that key.
@@ -81,7 +82,7 @@ private struct Transfer {
       // The scan may continue at a later revision after a compaction, because each write checks its source key.
       var scan = FilteredScan(
         isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), invocation.filter, on: invocation.etcd,
-        at: past == 0 ? revision : past, afterCompaction: {})
+        at: pastRevision == 0 ? revision : pastRevision, afterCompaction: {})
       var trace = RenamingTrace(from: old, to: new, isCopy: true, by: invocation)
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
@@ -91,11 +92,11 @@ private struct Transfer {
           let source = KeyChange(key: kv.key, old: kv)
           let target = KeyChange(
             key: name, old: targets[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))
-          var conditions = past == 0 ? [source.condition] : []
-          if let replaced {
-            if plan.isPreviewed, target.old?.modRevision ?? 0 > replaced {
+          var conditions = pastRevision == 0 ? [source.condition] : []
+          if let maxModRevision {
+            if plan.isPreviewed, target.old?.modRevision ?? 0 > maxModRevision {
               throw ShellError(
-                "\(invocation.quoted(name)) was modified after revision \(replaced)",
+                "\(invocation.quoted(name)) was modified after revision \(maxModRevision)",
                 cause: "the --if-rev condition failed, so nothing was written")
             }
             conditions.append(
@@ -103,7 +104,7 @@ private struct Transfer {
                 $0.key = name
                 $0.target = .mod
                 $0.result = .less
-                $0.modRevision = min(replaced, .max - 1) + 1
+                $0.modRevision = min(maxModRevision, .max - 1) + 1  // etcd has no `<=`. `min` avoids overflow.
               })
           } else if plan.isPreviewed {
             // The target must still be as it was shown. Without a preview, it is overwritten unconditionally.
@@ -123,10 +124,10 @@ private struct Transfer {
     }
     guard var outcome else { return }
     if case .unknown = lookup { outcome.areOverwritesKnown = false }
-    let moved = outcome.summary.stepCount
-    let place =
+    let count = outcome.summary.stepCount
+    let destinationText =
       invocation.personTypesAndReads && !invocation.printsFields ? " to \(Quoting.name(new, isKey: !isPrefix))" : ""
-    invocation.report("\(keyCount(moved)) \(done)\(place)", ["keys": .count(moved)] + outcome.fields)
+    invocation.report("\(keyCount(count)) \(done)\(destinationText)", ["keys": .count(count)] + outcome.fields)
     // Skip the notes for a script that reads JSON: it has the counts, and may parse stdout and stderr together.
     if invocation.printsFields, !invocation.isTypedAtPrompt { return }
     if !plan.isPreviewed { reportOverwritten(outcome.summary[.overwrite]) }
@@ -143,7 +144,7 @@ private struct Transfer {
 
   /// The key that would be replaced. Refuses a directory that was typed without its slash.
   private func existingTarget(_ name: Data, isIntoDirectory: Bool) async throws -> KeyValue? {
-    // A user may write a key without the right to read it.
+    // Ignore read errors, because a user may write a key without the right to read it.
     if let found = try? await invocation.etcd.pair(name).kv { return found }
     guard !isIntoDirectory, !invocation.isGiven(Command.replacedRevision),
       (try? await invocation.etcd.isDirectoryEmpty(name)) == false

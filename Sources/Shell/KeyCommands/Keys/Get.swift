@@ -27,7 +27,7 @@ extension Command {
   ) { options, invocation in
     var request = options.request(for: invocation)
     var printer = try GetPrinter(for: request, options, invocation)
-    // A table shows sizes and leases. `keysOnly` omits the values, and in etcd 3.7 the leases too.
+    // Read the values anyway for a table. It shows their sizes, and the leases, which `keysOnly` omits in etcd 3.7.
     if printer.form == .table { request.keysOnly = false }
 
     // If the read fails midway, print the YAML that is still buffered, except after Ctrl-C.

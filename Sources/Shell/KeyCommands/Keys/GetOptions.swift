@@ -33,7 +33,7 @@ struct GetOptions: CommandOptions {
     allowsMissingKey = arguments[GetFlags.missingOK]
     isStreamed = arguments[GetFlags.stream]
     isSerializable = arguments[Consistency.flag] == .serializable
-    // etcdctl sends negative numbers, which etcd ignores.
+    // Reject a negative limit, except when imitating etcdctl, which sends it. etcd ignores it.
     limit = arguments.conventions.extendsArguments ? try arguments.count(GetFlags.limit) : arguments[GetFlags.limit]
     modified = try RevisionBounds(from: GetFlags.minModRevision, to: GetFlags.maxModRevision, in: arguments)
     created = try RevisionBounds(from: GetFlags.minCreateRevision, to: GetFlags.maxCreateRevision, in: arguments)

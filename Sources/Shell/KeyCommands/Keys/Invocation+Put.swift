@@ -17,7 +17,7 @@ extension Invocation {
     try await checkObjectStays(in: request)
     let isDryRun = self[DryRun.flag]
     let isPlain = condition == nil && timeToLive == nil && !isDryRun
-    // `asks` and `isTypedAtPrompt` are tested here, so that a script's puts avoid the cost of two async calls.
+    // Test for the prompt here instead of in the callees, so that a script's puts avoid two async calls.
     if asksForConfirmation, !isDryRun { try await confirmValue(of: request) }
     if isTypedAtPrompt, let response = try await overwriteOrCheckName(with: isPlain ? request : nil) {
       return .done(response)
@@ -37,9 +37,9 @@ extension Invocation {
   }
 
   /// Sends the put. If etch itself added `prevKv` and etcd denies it to a write-only user, retries without it.
-  private func send(_ request: PutRequest, when condition: WriteCondition?) async throws(EtcdError) -> WriteOutcome<
-    PutResponse
-  > {
+  private func send(
+    _ request: PutRequest, when condition: WriteCondition?
+  ) async throws(EtcdError) -> WriteOutcome<PutResponse> {
     do throws(EtcdError) {
       return try await etcd.put(request, when: condition)
     } catch {
@@ -52,9 +52,9 @@ extension Invocation {
 
   private func revoke(_ lease: Int64) async { _ = try? await etcd.leaseRevoke(.with { $0.id = lease }) }
 
-  private func preview(_ request: PutRequest, when condition: WriteCondition?) async throws -> WriteOutcome<
-    PutResponse
-  >? {
+  private func preview(
+    _ request: PutRequest, when condition: WriteCondition?
+  ) async throws -> WriteOutcome<PutResponse>? {
     let plan = Plan(invocation: self)
     let outcome = try await plan.dryRunEtcd.put(request, when: condition)
     if case .refused = outcome { return outcome }

@@ -26,9 +26,9 @@ struct KeyRows {
     var usedWidth = keyWidth + Self.fixedWidth
     if kvs.contains(where: { $0.lease != 0 }) { usedWidth += Self.extraLeaseWidth }
     if ages != nil { usedWidth += Self.ageWidth }
-    var free = Self.defaultPreviewWidth
-    if invocation.personReadsResults, let size = Terminal.size { free = size.columns - usedWidth }
-    let width = min(max(free, Self.previewWidths.lowerBound), Self.previewWidths.upperBound)
+    var availableWidth = Self.defaultPreviewWidth
+    if invocation.personReadsResults, let size = Terminal.size { availableWidth = size.columns - usedWidth }
+    let width = min(max(availableWidth, Self.previewWidths.lowerBound), Self.previewWidths.upperBound)
     return Records(
       ["key", "size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + ["beginning"],
       rows: kvs.map { kv in

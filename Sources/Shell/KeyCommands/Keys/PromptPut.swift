@@ -42,7 +42,7 @@ struct PromptPut {
 
   // MARK: A value from a pipeline
 
-  /// Returns the write for `get K | jq … | put K`, which holds only if the key is as it was before the pipeline ran.
+  /// Runs the pipeline of `get K | jq … | put K`. Returns the write, and the key's mod revision before the pipeline.
   private func requestFromPipeline() async throws -> (request: PutRequest, revision: Int64) {
     var request = options.requestWithoutValue(for: invocation)
     let old = try await invocation.etcd.pair(request.key).kv
@@ -75,7 +75,7 @@ struct PromptPut {
 
   /// Asks for confirmation if the pipeline has rounded large integers, as some versions of jq do.
   private func confirmRounding(in change: KeyChange) async throws {
-    let exactIntegerMax = 0x1p53
+    let exactIntegerMax = 0x1p53  // Above 2^53, different integers can become the same Double.
     let rounded = change.fields.filter { field in
       guard case .plain(let old) = field.old?.content, case .plain(let new) = field.new?.content,
         let number = Double(old)

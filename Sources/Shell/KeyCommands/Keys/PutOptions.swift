@@ -17,7 +17,7 @@ struct PutOptions: CommandOptions {
   private(set) var printsPrevious = false
 
   init(_ arguments: borrowing some Arguments) throws {
-    // A script may have millions of puts, and few of them have flags.
+    // Fast path: a script may have millions of puts, and few of them have flags.
     if arguments.flags.isEmpty { return }
     ignoresValue = arguments[PutFlags.ignoresValue]
     ignoresLease = arguments[PutFlags.ignoresLease]

@@ -43,7 +43,7 @@ struct Removal {
     let revision = try await plan.baseRevision()
     let changes = ChangeSet { take in
       var rest = keys[...]
-      var batch = ValueBatch()
+      var batch = ValueBatch()  // Adapts the number of keys per read to the size of their values.
       while !rest.isEmpty {
         let batchKeys = Array(rest.prefix(batch.count))
         rest = rest.dropFirst(batchKeys.count)
@@ -64,14 +64,13 @@ struct Removal {
     var skipped = ChangeSet.Sample()
     var lastSkipped: Data?
     for key in try await keys(in: KeyRange(prefix: invocation.prefix(at: index)), at: index) {
-      guard !isRecursive, !invocation[Scope.prefix], let match = filter.match(in: key),
-        match.last == DirectoryPath.separator
-      else {
+      let skipsDirectories = !isRecursive && !invocation[Scope.prefix]
+      if skipsDirectories, let match = filter.match(in: key), match.last == DirectoryPath.separator {
+        if match != lastSkipped { skipped.add(match) }
+        lastSkipped = match
+      } else {
         found.append(key)
-        continue
       }
-      if match != lastSkipped { skipped.add(match) }
-      lastSkipped = match
     }
     if found.isEmpty {
       if let directory = skipped.first.first { throw Self.directoryError(directory, at: 0, word: word) }

@@ -17,7 +17,7 @@ enum TargetLookup {
   /// - Parameter foundAtPrompt: the single target, if an interactive session has already found it.
   init(for range: KeyRange, in plan: Plan, foundAtPrompt: KeyValue?) async throws {
     let invocation = plan.invocation
-    let isForNote = !invocation.printsFields
+    let isForNote = !invocation.printsFields  // Without JSON output, only the note needs the targets.
     if plan.isPreviewed {
       self = .exact
     } else if isForNote, range.isSingleKey, invocation.isTypedAtPrompt {
@@ -48,11 +48,11 @@ enum TargetLookup {
   }
 
   private static func namesAndLeases(of names: [Data], by invocation: Invocation) async throws -> KeyMap<KeyValue> {
-    // etcd 3.7 leaves out the leases with `keysOnly`.
+    // Try one `keysOnly` range over all names, but not from etcd 3.7 on, where it omits the leases.
     if names.count > 1, await invocation.serverRelease < .etcd37 {
       let request = RangeRequest(KeyRange(key: names[0], end: names[names.count - 1] + [0])) {
         $0.keysOnly = true
-        // Any number of other keys may lie between these.
+        // Limit the read, because any number of unrelated keys may lie between the names.
         $0.limit = Int64(2 * names.count)
       }
       let response = try await invocation.etcd.range(request)

@@ -38,7 +38,7 @@ final class KeptLease: Sendable {
           granted.id, grantedFor: granted.ttl, timesPerTTL: times, renewed: { validity.extend(by: $0.ttl, from: $1) },
           failed: { _, _ in })
         validity.isGone.store(true, ordering: .relaxed)
-      } catch {}
+      } catch {}  // Only cancellation is thrown.
     }
   }
 
@@ -103,7 +103,7 @@ extension Etcd {
     renewed: (LeaseKeepAliveResponse, _ requestTime: ContinuousClock.Instant) async throws -> Void,
     failed: (EtcdError, _ mayHaveExpired: Bool) throws -> Void
   ) async throws {
-    var ttl = Duration.seconds(timeToLive ?? 0)
+    var ttl = Duration.seconds(timeToLive ?? 0)  // If zero, it is unknown until the first renewal.
     var pause = ttl / timesPerTTL
     var end = ContinuousClock.now + ttl
     func renewUntilGone() async throws {

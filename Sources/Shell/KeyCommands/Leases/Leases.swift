@@ -52,7 +52,7 @@ extension Command {
     output: .plain, wordsMessage: "lease timetolive command needs lease ID as argument"
   ) { invocation in
     let keys = invocation[withKeys]
-    let response = try await invocation.orBadConnection {
+    let response = try await invocation.withBadConnectionStatus {
       try await invocation.etcd.leaseTimeToLive(
         .with {
           $0.id = invocation.lease(at: 0)
@@ -71,7 +71,7 @@ extension Command {
     examples: ["lease list", "lease list -l"]
   ) { invocation in
     if invocation[isLong] { return try await invocation.listLeaseDetails() }
-    let response = try await invocation.orBadConnection {
+    let response = try await invocation.withBadConnectionStatus {
       try await invocation.etcd.leaseLeases(LeaseLeasesRequest())
     }
     try await invocation.show(.leaseLeases(response))
@@ -94,8 +94,9 @@ extension Command {
   ) { invocation in
     let id = invocation.lease(at: 0)
     let outage = invocation.outage("cannot renew the lease", endingWith: "renewing the lease again")
+    // A background job also begins with a single renewal, so that a missing lease fails the command itself.
     if invocation[once] || invocation.isBackground {
-      let response = try await invocation.orBadConnection {
+      let response = try await invocation.withBadConnectionStatus {
         try await invocation.etcd.leaseKeepAlive(.with { $0.id = id })
       }
       if response.ttl <= 0 {
@@ -113,7 +114,7 @@ extension Command {
       }
       return
     }
-    try await invocation.orBadConnection {
+    try await invocation.withBadConnectionStatus {
       // Handle signals to close the stream cleanly. etcd counts a dropped stream as a failed request.
       try await invocation.accountingForSignals {
         try await invocation.etcd.keepAlive(id, outage: outage) { response in
@@ -132,8 +133,8 @@ private struct LeaseGrantOptions: CommandOptions {
   init(_ arguments: some Arguments) throws {
     let word = arguments.words[0]
     // etcdctl takes only whole seconds.
-    let time = arguments.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
-    guard let ttl = Int64(word.text) ?? time else {
+    let secondsFromDuration = arguments.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
+    guard let ttl = Int64(word.text) ?? secondsFromDuration else {
       throw ShellError.badArguments(
         "bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)",
         plainly: "\(word.shown) is not a valid TTL; use seconds (60) or a duration (1m30s)", at: word)
@@ -145,7 +146,7 @@ private struct LeaseGrantOptions: CommandOptions {
 
 extension Invocation {
   /// Gives etcd errors the exit status 2, as some of etcdctl's lease commands do for any error.
-  fileprivate func orBadConnection<Response>(_ call: () async throws -> Response) async throws -> Response {
+  fileprivate func withBadConnectionStatus<Response>(_ call: () async throws -> Response) async throws -> Response {
     do {
       return try await call()
     } catch let error as EtcdError where error.code != .cancelled {

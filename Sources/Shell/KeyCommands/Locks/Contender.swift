@@ -13,39 +13,40 @@ struct Contender: Sendable {
   let invocation: Invocation
 
   /// The work to do with a lock or an election that has been won.
-  typealias Use = (role: Job.Role, run: @Sendable () async throws -> Void)
+  typealias HolderWork = (role: Job.Role, run: @Sendable () async throws -> Void)
 
   /// Acquires the lock or leadership named by the first argument, uses it, and releases it. With a trailing `&`,
   /// it is used in the background.
   ///
-  /// - Parameter title: describes the background job, before the name.
+  /// `wait` joins the queue and returns at its head. `begin` then prepares the work to do. `title` begins the
+  /// background job's description, as in "holding the lock".
   func acquire<Turn: Sendable>(
     as title: String, running program: [String] = [], timeToLive: Int64,
     _ wait: @escaping @Sendable (LockRecipe, _ name: Data, KeptLease) async throws -> Turn,
-    then begin: (Turn, KeptLease) async throws -> Use
+    then begin: (Turn, KeptLease) async throws -> HolderWork
   ) async throws {
     let lease = try await KeptLease(invocation.etcd, timeToLive: timeToLive)
-    let use: Use
+    let work: HolderWork
     do {
-      use = try await begin(try await waitForTurn(on: lease, wait), lease)
+      work = try await begin(try await waitForTurn(on: lease, wait), lease)
     } catch {
       await lease.revoke()
       guard Task.isCancelled, invocation.session.mode == .oneShot else { throw error }
       throw ShellError(
         "context canceled", cause: "interrupted while \(invocation.command.name) was waiting for its turn")
     }
-    @Sendable func run() async throws {
+    @Sendable func runAndRelease() async throws {
       do {
-        try await use.run()
+        try await work.run()
       } catch {
         await lease.revoke()
         throw error
       }
       await lease.revoke()
     }
-    guard invocation.isBackground else { return try await run() }
+    guard invocation.isBackground else { return try await runAndRelease() }
     let jobTitle = "\(title) \(Quoting.name(invocation.words[0].bytes))" + invocation.jobSuffix(running: program)
-    invocation.session.jobs.start(jobTitle, as: use.role) { _ in try await run() }
+    invocation.session.jobs.start(jobTitle, as: work.role) { _ in try await runAndRelease() }
   }
 
   /// Waits to reach the head of the queue. An outage doesn't end the wait, unless the lease turns out to have expired.
@@ -105,12 +106,12 @@ struct Contender: Sendable {
   }
 
   /// Prints the lock's key, and returns work that holds the lock until it is lost or the user interrupts it.
-  func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> Use {
-    let own = try await invocation.etcd.range(.with { $0.key = key })
-    // `campaign` doesn't check whether the lease has ended meanwhile.
-    guard let kv = own.kvs.first else { throw EtcdError.sessionExpired }
+  func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> HolderWork {
+    let response = try await invocation.etcd.range(.with { $0.key = key })
+    // The key is gone if the lease ended during the wait, which an election's `campaign` call doesn't detect.
+    guard let kv = response.kvs.first else { throw EtcdError.sessionExpired }
     // A lock's key has no value, and a person needs no empty line for it.
-    try await invocation.show(.range(own, keysOnly: invocation.personReadsResults && kv.value.isEmpty))
+    try await invocation.show(.range(response, keysOnly: invocation.personReadsResults && kv.value.isEmpty))
     invocation.console.flush()
     return (
       .holder(Fence(kv)),
@@ -118,7 +119,7 @@ struct Contender: Sendable {
     )
   }
 
-  /// - Parameter limit: how long to wait for another holder; nil for no limit.
+  /// Acquires the lock, waiting at most `limit` for another holder to release it; nil means no limit.
   func lock(_ name: Data, lease: KeptLease, by recipe: LockRecipe, within limit: Duration?) async throws -> LockResponse
   {
     let request = LockRequest.with {
@@ -168,30 +169,31 @@ struct Contender: Sendable {
     let isRenewed = Atomic(true)
     let owner = session.programOwner { isRenewed.load(ordering: .relaxed) }
     let policy: ChildProcess.StopPolicy = stopsAtLoss ? .standard : .withoutDeadline
-    let running = Task { try await run(program, holding: lock, policy: policy, for: owner) }
+    let programTask = Task { try await runChildProcess(program, holding: lock, policy: policy, for: owner) }
     // This task isn't cancelled with the caller, because the lock may be lost while the program shuts down.
-    let watching = Task {
+    let lossMonitor = Task {
       guard (try? await waitForLoss(of: lock.key, on: lease)) != nil else { return false }
       isRenewed.store(false, ordering: .relaxed)
       if stopsAtLoss {
         // Report the loss now, since the program may be slow to exit.
         if session.mode == .prompt { session.console.writeErrorLine("stopping \(name), because the lock was lost") }
-        running.cancel()
+        programTask.cancel()
       } else {
         warnOfLoss(while: name)
       }
       return true
     }
     let result = await withTaskCancellationHandler {
-      await running.result
+      await programTask.result
     } onCancel: {
-      running.cancel()
+      programTask.cancel()
     }
-    watching.cancel()
-    let isLost = await watching.value
+    lossMonitor.cancel()
+    let isLost = await lossMonitor.value
     if case .success = result, Task.isCancelled, session.mode == .oneShot, session.program == .etch {
       session.warnAfterwards(.programWasInterrupted(status: ExitStatus.success))
     }
+    // Both paths below read the key once more, because the watch may have missed a loss at the last moment.
     guard stopsAtLoss else {
       if !isLost, session.program == .etch, (try? await isHeld(lock)) == false { warnOfLoss(while: name) }
       return try result.get()
@@ -216,7 +218,7 @@ struct Contender: Sendable {
         remedy: "use `etch --strict lock …` to stop the program when this happens"))
   }
 
-  private func run(
+  private func runChildProcess(
     _ program: [String], holding lock: LockResponse, policy: ChildProcess.StopPolicy, for owner: ChildProcess.Owner
   ) async throws {
     let status = try await invocation.run(

@@ -33,7 +33,7 @@ extension Command {
       """,
     examples: ["lock /locks/backup echo nobody else does this now", "lock /locks/backup --timeout 30s true"],
     effects: [.administers, .runsPrograms, .keepsRunning],
-    // With a program, the command ends by itself. Without one, it runs until it is interrupted.
+    // Removes the effect that doesn't apply: with a program the command ends by itself, and without one it runs none.
     except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, output: .plain, runsInBackground: true,
     wordsMessage: "lock takes a lock name argument and an optional command to execute"
   ) { invocation in

@@ -20,15 +20,17 @@ extension Command {
   ) { invocation in
     let etcd = invocation.etcd
     let names: Set<Data>
-    let given = Data(invocation.words.first?.bytes ?? [])
-    if !invocation.words.isEmpty, given.last != DirectoryPath.separator {
-      let keys = invocation.personTypesAndReads ? try await etcd.contenders(in: given) : []
-      let below = keys.compactMap { lockName(of: $0.key, on: $0.lease) }
-      names = below.isEmpty ? [given] : Set(below)
+    let argument = Data(invocation.words.first?.bytes ?? [])
+    let namesOneLock = !invocation.words.isEmpty && argument.last != DirectoryPath.separator
+    if namesOneLock {
+      let keys = invocation.personTypesAndReads ? try await etcd.contenders(in: argument) : []
+      let locksAtOrBelow = keys.compactMap { lockName(of: $0.key, on: $0.lease) }
+      names = locksAtOrBelow.isEmpty ? [argument] : Set(locksAtOrBelow)
     } else {
+      // Find the locks through their leases. At the prompt, `/jobs/` also selects the lock `/jobs` itself.
       let leases = try await etcd.allLeases()
       names = Set(leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } })
-        .filter { $0.starts(with: given) || (invocation.personTypesAndReads && $0 == given.dropLast()) }
+        .filter { $0.starts(with: argument) || (invocation.personTypesAndReads && $0 == argument.dropLast()) }
     }
     var records = Records(["lock", "state", "lease", "ttl", "value"])
     for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
@@ -56,7 +58,7 @@ extension Command {
       invocation.hint(
         "in this directory, a name without a leading slash means another lock; run `cd` to use it as listed")
     }
-    if records.rows.isEmpty { invocation.hintAtEmptyResult("no locks or elections found", under: given) }
+    if records.rows.isEmpty { invocation.hintAtEmptyResult("no locks or elections found", under: argument) }
   }
 }
 

@@ -24,7 +24,7 @@ extension Invocation {
     do throws(EtcdError) {
       keys = try await etcd.ranges(requests).flatMap(\.kvs).map(\.key)
     } catch {
-      // The user may have access to this key only.
+      // Skip the check if the read is refused, because the user may have access to the key but not to the directory.
       guard error.isRefusal else { throw error }
       return
     }

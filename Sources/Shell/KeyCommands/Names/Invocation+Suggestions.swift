@@ -7,7 +7,7 @@ import ShellLanguage
 extension Invocation {
   /// Builds a suggested command with `keys` as its last arguments. To amend the current command, use `correctedLines`.
   ///
-  /// - Parameter areKeys: true if a final slash belongs to a single key.
+  /// - Parameter areKeys: true if each name means a single key and not a directory, even if it ends with a slash.
   func suggestion(_ start: SuggestedCommand, keys: [Data], areKeys: Bool = false) -> SuggestedCommand {
     let needsDashes = keys.contains { argument(forKey: $0).first == UInt8(ascii: "-") }
     let names = keys.map { suggestedName($0, isKey: areKeys) }

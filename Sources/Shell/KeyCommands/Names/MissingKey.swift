@@ -29,7 +29,7 @@ extension Invocation {
       return noMatch(for: words[index])
     }
     let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
-    // The search for a similar key costs further requests.
+    // A hint costs further requests, so look for one only if a person reads it or an assertion may match it.
     guard personReadsResults || Command.isFailureExpected else { return forScript }
     let forPerson = await missingKeyWithHint(key, isDirectory: isDirectory)
     var error = personReadsResults ? forPerson : forScript
@@ -125,10 +125,10 @@ extension Invocation {
   /// A key in the same directory whose name differs by a typing mistake.
   private func misspelledKey(for key: Data) async -> Data? {
     let name = Data(key.reversed().prefix { $0 != DirectoryPath.separator }.reversed())
-    // Any two short names look alike.
+    // Skip short names, because any two of them look alike.
     guard personTypesAndReads, name.count >= 4 else { return nil }
     let directory = Data(key.dropLast(name.count))
-    // The first letter is rarely wrong, and keeps the range small.
+    // To keep the range small, assume that the first letter is right.
     let request = RangeRequest(KeyRange(prefix: directory + name.prefix(1)), at: viewpoint.revision) {
       $0.keysOnly = true
       $0.limit = 200
@@ -144,8 +144,8 @@ extension Invocation {
   private func similarKey(to key: Data) async -> KeyHint? {
     if let hint = await wildcardHint(for: key) { return hint }
     let slash = DirectoryPath.separator
-    let other = key.first == slash ? key.dropFirst() : Data([slash]) + key
-    let names = [key, Data(other)].map { $0.last == slash ? Data($0.dropLast()) : $0 }
+    let leadingSlashToggled = key.first == slash ? key.dropFirst() : Data([slash]) + key
+    let names = [key, Data(leadingSlashToggled)].map { $0.last == slash ? Data($0.dropLast()) : $0 }
     if names.contains(where: \.isEmpty) { return nil }
     let requests = names.flatMap { name in
       [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))].map { range in
@@ -165,7 +165,7 @@ extension Invocation {
     return nil
   }
 
-  /// - Parameter name: the directory without its final slash.
+  /// A hint that `name`, which has no final slash, is a directory, with the correction that suits the current command.
   private func hint(atDirectory name: Data, withKeyCount count: Int) async -> KeyHint {
     let directory = DirectoryPath.prefix(of: name)
     let advice: ScopeAdvice

@@ -19,7 +19,7 @@ extension Invocation {
     return command.parameters.prefix(words.count).firstIndex { [.key, .pastKey, .directory].contains($0.kind) }
   }
 
-  /// True for `diff KEY` and `revert KEY`, which need a revision for more than one key.
+  /// True for `diff KEY` and `revert KEY`, which would also need `--rev` to apply to more than one key.
   var lacksRevision: Bool { command.parameters.first?.kind == .pastKey && words.count == 1 && !isGiven(Revision.start) }
 
   /// Advice for rerunning the command on all keys that `name` selects with a scope flag.
@@ -34,7 +34,7 @@ extension Invocation {
       return ScopeAdvice(commands: [suggestion("get --prefix", keys: [prefix])])
     }
     let flag = isDirectory ? "-r" : "--prefix"
-    // The last revision may have changed any other key, so `--rev -1` would only be a guess.
+    // Suggest `log` instead of guessing `--rev -1`, because the last revision may have changed an unrelated key.
     if lacksRevision {
       return ScopeAdvice(
         remedy: "choose a revision from the history, and then use \(flag) and --rev",
@@ -55,13 +55,13 @@ extension Invocation {
   /// Advice for a command that already has `--prefix` or `-r`, but whose argument has a missing or extra leading slash.
   func adviceToCorrectSlash(of name: Data) -> ScopeAdvice {
     let typed = words[0].data
-    // The name was right, and `--exclude` has left out all of its keys.
+    // There is nothing to correct if the name was right, and `--exclude` has left out all of its keys.
     if typed.starts(with: name) { return ScopeAdvice() }
     let corrected = typed.last == DirectoryPath.separator ? DirectoryPath.prefix(of: name) : name
     return adviceToSelect(corrected, with: flags[Scope.directory] ? Scope.directory : Scope.prefix)
   }
 
-  /// The directory's full new name if it is moved or copied into another one; nil if the last argument is that name.
+  /// The directory's new name in `cp` or `mv`, such as /web/app for `mv /app /web/`; nil if it is the last argument.
   private func destination(of directory: Data) async -> Data? {
     let slash = DirectoryPath.separator
     guard command.parameters.last?.use == .receives, let destination = words.last?.data, destination.last == slash,

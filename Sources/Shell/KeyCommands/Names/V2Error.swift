@@ -16,10 +16,11 @@ package enum V2Error {
   case directoryNotEmpty(Data)
 
   package func error(at revision: Int64, word: Word? = nil, remedy: String? = nil) -> ShellError {
-    // Scripts look for the second space in "Error:  100".
+    // The message begins with a space, because scripts match the two spaces in "Error:  100".
     var error = ShellError(
       " \(text) [\(revision)]", plainly: plainText, remedy: remedy, status: ExitStatus.conditionFailed, at: word)
     if case .valueDiffers(let key, let expected, let actual, isSecret: true) = self {
+      // `assert --fails-with` can still match the message with the values unmasked.
       error.otherWordings =
         Self.valueDiffers(key, expected: expected, actual: actual, isSecret: false).error(at: revision).wordings
     }

@@ -30,7 +30,7 @@ struct DetailedListing {
   private let ages: RevisionTimes?
   private var unread: ArraySlice<Name>
   private var entries: [Entry] = []
-  private var batch = ValueBatch()
+  private var batch = ValueBatch()  // Adapts the number of keys per read to the sizes of their values.
   /// The bytes of values that may still be kept for later previews.
   private var roomForValues = 32 << 20
 
@@ -55,12 +55,12 @@ struct DetailedListing {
   }
 
   mutating func show() async throws {
-    let rowsMax = invocation.personReadsResults && invocation.format == .simple ? Self.rowsPerTable : .max
+    let rowLimit = invocation.personReadsResults && invocation.format == .simple ? Self.rowsPerTable : .max
     while true {
-      try await read(upTo: rowsMax)
-      let shown = entries.prefix(rowsMax)
+      try await read(upTo: rowLimit)
+      let shown = entries.prefix(rowLimit)
       try invocation.show(records(of: shown, timesLeft: showsValues ? await timesLeft(of: shown) : [:]))
-      entries.removeFirst(min(rowsMax, entries.count))
+      entries.removeFirst(min(rowLimit, entries.count))
       if entries.isEmpty, unread.isEmpty { return }
       await invocation.console.waitForReader()
       try Task.checkCancellation()
@@ -71,10 +71,10 @@ struct DetailedListing {
     while entries.count < count, !unread.isEmpty {
       try Task.checkCancellation()
       let names = takeBatch()
-      let found = try await invocation.etcd.pairs(
+      let storedPairs = try await invocation.etcd.pairs(
         of: names.filter(\.isKey).map(\.key), at: invocation.viewpoint.revision)
-      batch.learn(from: found.values)
-      for name in names { add(name.key, found[name.key], rankedBy: order) }
+      batch.learn(from: storedPairs.values)
+      for name in names { add(name.key, storedPairs[name.key], rankedBy: order) }
     }
   }
 
@@ -95,7 +95,7 @@ struct DetailedListing {
       let lease: Records.Field = kv.lease == 0 ? .nothing : .text(leaseText(kv.lease))
       details = [.size(Int64(kv.value.count)), .count(kv.modRevision), lease]
     } else {
-      details = [.nothing, .nothing, .nothing]
+      details = [.nothing, .nothing, .nothing]  // A directory has no size, revision or lease.
     }
     if let ages { details.append(kv.flatMap { ages.age(of: $0.modRevision) }.map { .text($0) } ?? .nothing) }
     var entry = Entry(
@@ -126,8 +126,8 @@ struct DetailedListing {
     if showsValues { names += ["ttl", "keys"] }
     names.append(heading)
     if showsValues { names.append("value") }
-    var long = Records(names)
-    long.rows = entries.map { entry in
+    var table = Records(names)
+    table.rows = entries.map { entry in
       let name = Records.Field.key(invocation.format == .simple ? invocation.nameHere(entry.key) : entry.key)
       guard showsValues else { return entry.details + [name] }
       let timeLeft: Records.Field = timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing
@@ -141,7 +141,7 @@ struct DetailedListing {
       columns[heading] = .key(in: Quoting.name(directory))
     }
     let remedy = entries.contains { $0.lease != 0 } ? "use `get` or `lease of KEY`" : nil
-    // The default remedy suggests another output format, which would not include the values.
-    return long.laidOut(showsValues ? TableLayout(columns, remedy: remedy) : TableLayout(columns))
+    // Replace the default advice for a truncated table, because the output format that it suggests has no values.
+    return table.laidOut(showsValues ? TableLayout(columns, remedy: remedy) : TableLayout(columns))
   }
 }

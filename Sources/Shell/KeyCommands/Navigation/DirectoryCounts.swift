@@ -14,7 +14,7 @@ struct DirectoryCounts {
 
   mutating func set(_ count: Int, for directory: Data) { known[directory] = count }
 
-  /// - Parameter revision: the revision that is listed.
+  /// Stores a directory's count if the entry has one, and otherwise queues a request for the count at `revision`.
   mutating func add(_ entry: DirectoryLister.Entry, at revision: Int64) {
     guard entry.isDirectory else { return }
     if let count = entry.keyCount {

@@ -28,10 +28,10 @@ extension Command {
   ) { options, invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
-    var table = UsageTable(invocation: invocation, hasSizes: options.isMeasured)
+    var table = UsageTable(invocation: invocation, hasSizes: options.measuresSizes)
     var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)
-    let beginsWithTotal = !options.isMeasured && invocation.showsExtrasInTable
-    // The total for a pattern is known only after the last key.
+    let beginsWithTotal = !options.measuresSizes && invocation.showsExtrasInTable
+    // Hold the entries back to sort them, or to begin with a pattern's total, which is known only after the last key.
     let holdsEntries = options.order != .name || (beginsWithTotal && !invocation.filter.isEmpty)
     var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
@@ -39,10 +39,10 @@ extension Command {
       if holdsEntries { held.append(entry) } else { table.add(entry) }
     }
     var encryption = EncryptionTally()
-    if options.isMeasured || !invocation.filter.isEmpty {
-      var scan = invocation.scan(KeyRange(prefix: prefix), keysOnly: !options.isMeasured)
+    if options.measuresSizes || !invocation.filter.isEmpty {
+      var scan = invocation.scan(KeyRange(prefix: prefix), keysOnly: !options.measuresSizes)
       try await scan.measure(below: prefix, take) { page in
-        if options.isMeasured { for kv in page { encryption.add(kv) } }
+        if options.measuresSizes { for kv in page { encryption.add(kv) } }
       }
     } else {
       try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take) { count in
@@ -50,7 +50,7 @@ extension Command {
       }
     }
     if total.count == 0, !directory.isEmpty {
-      let file = try await invocation.file(directory)
+      let file = try await invocation.file(directory)  // The argument may name a single key.
       total = EntryUsage(name: file.key, count: 1)
       total.keyBytes = file.key.count
       total.valueBytes = file.value.count
@@ -60,19 +60,19 @@ extension Command {
       table.add(entry)
     }
     table.add(total)
-    try table.end()
+    try table.flush()
     encryption.report(for: invocation)
   }
 }
 
 private struct DiskUsageOptions: CommandOptions {
-  let isMeasured: Bool
+  let measuresSizes: Bool
   let order: ListOrder
 
   init(_ arguments: some Arguments) throws {
-    isMeasured = !arguments[Command.countOnly]
+    measuresSizes = !arguments[Command.countOnly]
     order = arguments[Command.order]
-    if order == .size, !isMeasured {
+    if order == .size, !measuresSizes {
       throw ShellError.badArguments(
         "--count-only and --sort size cannot be combined", at: arguments.word(of: Command.countOnly))
     }
@@ -80,16 +80,16 @@ private struct DiskUsageOptions: CommandOptions {
 }
 
 extension Etcd {
-  /// - Parameter reportTotal: is called before the first entry is reported.
+  /// Reports the total number of keys below `prefix`, and then the number in each entry, without reading values.
   fileprivate func countKeys(
     below prefix: Data, at revision: Int64, _ report: (EntryUsage) -> Void, reportTotal: (Int) -> Void
   ) async throws {
-    var level = DirectoryLister(below: prefix, on: self, at: revision)
+    var lister = DirectoryLister(below: prefix, on: self, at: revision)
     var entries: [DirectoryLister.Entry] = []
     let batchSize = 10_000
-    func count() async throws {
+    func reportBatch() async throws {
       let requests = entries.filter { $0.keyCount == nil }.map { entry in
-        RangeRequest(KeyRange(prefix: entry.name), at: level.revision) { $0.countOnly = true }
+        RangeRequest(KeyRange(prefix: entry.name), at: lister.revision) { $0.countOnly = true }
       }
       var responses = try await ranges(requests)[...]
       for entry in entries {
@@ -97,14 +97,14 @@ extension Etcd {
       }
       entries = []
     }
-    var next = try await level.next()
-    reportTotal(level.totalCount)
+    var next = try await lister.next()
+    reportTotal(lister.totalCount)
     while let entry = next {
       entries.append(entry)
-      if entries.count == batchSize { try await count() }
-      next = try await level.next()
+      if entries.count == batchSize { try await reportBatch() }
+      next = try await lister.next()
     }
-    try await count()
+    try await reportBatch()
   }
 }
 
@@ -120,7 +120,7 @@ private struct UsageTable {
   private static let shortRowCount = 10
   private static let layout = TableLayout(["size": .number, "keys": .number], remedy: "add -w json")
 
-  /// - Parameter entry: has an empty name for a total that is not a directory.
+  /// Adds a row. An entry with an empty name is labeled "total".
   mutating func add(_ entry: EntryUsage) {
     let bytes = Int64(entry.keyBytes + entry.valueBytes)
     let size: Records.Field = hasSizes ? .size(bytes) : .nothing
@@ -128,7 +128,7 @@ private struct UsageTable {
       if invocation.personReadsResults {
         let name: Records.Field = entry.name.isEmpty ? .text("total") : .key(invocation.nameHere(entry.name))
         if records.rows.count == DetailedListing.rowsPerTable, invocation.format == .simple {
-          try? end()
+          try? flush()
           records.rows = []
         }
         records.rows.append([size, .count(entry.count), name])
@@ -140,7 +140,7 @@ private struct UsageTable {
     }
   }
 
-  mutating func end() throws {
+  mutating func flush() throws {
     if let count = leadingTotal.take(), records.rows.count > Self.shortRowCount {
       invocation.console.writeLine("\(keyCount(count)) in total")
     }

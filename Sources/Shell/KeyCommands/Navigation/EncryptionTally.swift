@@ -8,7 +8,7 @@ struct EncryptionTally {
   private static let secretsName = Array("/secrets/".utf8)
 
   /// The directory of the Secrets that are not encrypted.
-  private var secrets = Data()
+  private var secretsDirectory = Data()
 
   private var counts: [String: Int] = [:]
   private var plainSecretCount = 0
@@ -17,10 +17,10 @@ struct EncryptionTally {
     if let encrypted = EncryptedValue(kv.value) {
       counts[encrypted.description, default: 0] += 1
     } else if KubernetesObject.mayBe(kv.value), kv.key.withUnsafeBytes({ $0.contains(text: Self.secretsName) }),
-      let directory = kv.key.firstRange(of: Self.secretsName),
+      let segment = kv.key.firstRange(of: Self.secretsName),
       KubernetesObject(kv.value)?.kind == "Secret"
     {
-      secrets = kv.key[..<directory.upperBound]
+      secretsDirectory = kv.key[..<segment.upperBound]
       plainSecretCount += 1
     }
   }
@@ -33,7 +33,7 @@ struct EncryptionTally {
     guard plainSecretCount > 0 else { return }
     invocation.console.writeErrorLine(
       "Secrets that are not encrypted: \(plainSecretCount); to list them:")
-    let command = invocation.suggestion("grep -l '^kind: Secret$'", keys: [secrets])
+    let command = invocation.suggestion("grep -l '^kind: Secret$'", keys: [secretsDirectory])
     invocation.console.writeErrorLine("  " + invocation.session.formatted(command))
   }
 }

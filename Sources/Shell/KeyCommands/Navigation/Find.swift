@@ -30,9 +30,10 @@ extension Command {
     var text = invocation.words[0].bytes
     if invocation.words.count == 2, !KeyPattern(text).canMatch(below: invocation.prefix(at: 1)) {
       // No key in this directory can match, so the words are in Unix's order: the directory, then the name.
+      // The name has been resolved as if it were the directory. Undo that, and resolve the first word instead.
       var name = invocation.words[1].bytes[...]
       if name.starts(with: invocation.viewpoint.directory) { name.removeFirst(invocation.viewpoint.directory.count) }
-      if invocation[Scope.directory] { name = name.dropLast() }
+      if invocation[Scope.directory] { name = name.dropLast() }  // Removes the slash that -r has appended.
       text = Array(name)
       var directory = Data(invocation.viewpoint.directory(invocation.words[0].bytes))
       if invocation[Scope.directory] { directory = DirectoryPath.prefix(of: directory) }
@@ -42,7 +43,7 @@ extension Command {
     let prefix = invocation.prefix(at: 1)
     var listing = Listing(["key"], by: invocation)
     let search = NameSearch(text: text, prefix: prefix, ignoresCase: invocation[ignoresCase])
-    var directories = ChangeSet.Sample()
+    var directories = ChangeSet.Sample()  // Matching directories, for a hint after the keys.
     try await search.run(by: invocation) { name, isDirectory in
       if isDirectory, !search.findsDirectories { directories.add(name) } else { listing.add(name, isKey: !isDirectory) }
     }
@@ -60,7 +61,8 @@ extension Command {
     if listing.isEmpty, directories.count == 0 {
       invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
     }
-    guard let first = directories.first.first, listing.isEmpty || invocation.personReadsMessages else { return }
+    let sampledNames = directories.first
+    guard let first = sampledNames.first, listing.isEmpty || invocation.personReadsMessages else { return }
     let also = listing.isEmpty ? "" : "also "
     if directories.count == 1 {
       return invocation.inform(
@@ -69,6 +71,6 @@ extension Command {
     let listAll = invocation.correctedLines(replacing: [0: Data(text + [DirectoryPath.separator])])
     invocation.inform(
       "\(directories.count) directories \(also)match: \(directories.listed)",
-      run: directories.count > directories.first.count ? listAll : [])
+      run: directories.count > sampledNames.count ? listAll : [])
   }
 }

@@ -38,7 +38,7 @@ extension Command {
     }
     try await listing.end()
     for error in missing.dropLast() { invocation.console.writeErrorLine(invocation.session.describe(error)) }
-    if let error = missing.last { throw error }
+    if let error = missing.last { throw error }  // The caller prints the last error and uses its exit status.
     if listing.isEmpty { invocation.hintAtEmptyResult("no keys found") }
   }
 
@@ -50,15 +50,15 @@ extension Command {
     var isEmpty = true
     if listsAll || !filter.isEmpty {
       var pages = invocation.scan(KeyRange(prefix: prefix), filter, keysOnly: true)
-      var last: Data?
+      var previousEntry: Data?
       var keysInEntry = 0
       while let page = try await pages.next() {
         isEmpty = false
         for kv in page {
           let (entry, isDirectory) =
             listsAll ? (kv.key, false) : DirectoryPath.entry(of: kv.key, below: filter.match(in: kv.key) ?? prefix)
-          if entry != last {
-            last = entry
+          if entry != previousEntry {
+            previousEntry = entry
             listing.add(entry, isKey: entry == kv.key)
             keysInEntry = 0
           }
@@ -67,19 +67,18 @@ extension Command {
         }
       }
     } else {
-      var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: invocation.viewpoint.revision)
-      while let entry = try await level.next() {
+      var lister = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: invocation.viewpoint.revision)
+      while let entry = try await lister.next() {
         isEmpty = false
         // Scripts don't get a key named like the directory itself, because a recursive script would loop on it.
-        guard entry.name == prefix, !invocation.personReadsResults else {
+        if entry.name == prefix, !invocation.personReadsResults {
+          invocation.inform(
+            "there is also a key with the same name as the directory",
+            run: [invocation.suggestion("get", keys: [prefix], areKeys: true)])
+        } else {
           listing.add(entry.name, isKey: entry.isKey)
-          listing.directoryCounts?.add(entry, at: level.revision)
-          continue
+          listing.directoryCounts?.add(entry, at: lister.revision)
         }
-        invocation.inform(
-          "there is also a key with the same name as the directory",
-          run: [invocation.suggestion("get", keys: [prefix], areKeys: true)]
-        )
       }
     }
     if isEmpty, !directory.isEmpty { listing.add(try await invocation.file(directory).key) }
@@ -98,7 +97,7 @@ extension Invocation {
     do throws(EtcdError) {
       found = try await etcd.pair(directory, at: viewpoint.revision)
     } catch {
-      // A role for a directory usually doesn't cover the key of the same name.
+      // Treat a denied read as a missing key, because a role for /app/ usually doesn't cover the key /app.
       guard error.code == .permissionDenied else { throw error }
       found = (nil, try await etcd.currentRevision())
     }

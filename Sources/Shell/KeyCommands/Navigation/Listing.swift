@@ -5,7 +5,7 @@ import ShellOutput
 /// Prints the results of `ls`, `find` and `grep`: as lines right away, or as records at the end in the other formats.
 struct Listing {
   private let invocation: Invocation
-  let hasLines: Bool
+  let hasLines: Bool  // True if the results are printed as plain lines instead of records.
   private let isLong: Bool
   private let order: ListingOrder?
   private var records: Records
@@ -39,6 +39,7 @@ struct Listing {
     if hasLines, order == nil { printLine(invocation) } else { records.rows.append(record) }
   }
 
+  /// Prints the results that were held back, reading the keys' details if they are shown or needed for sorting.
   func end() async throws {
     guard isLong || order != nil else {
       if !hasLines { try invocation.show(records) }

@@ -11,7 +11,7 @@ struct NameSearch {
 
   var findsDirectories: Bool { text.last == DirectoryPath.separator }
 
-  /// A case-insensitive search for names that contain the text.
+  /// A case-insensitive search for names that contain the text: `db` becomes `*db*`, and `/db/` becomes `/db*/`.
   var partial: NameSearch {
     let star = UInt8(ascii: "*")
     var text = text

@@ -19,7 +19,7 @@ extension Command {
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let root = prefix.lastIndex(of: DirectoryPath.separator).map { prefix[...$0] } ?? Data()
-    let depth = try invocation.count(depth)
+    let depth = try invocation.count(depth)  // 0 means no limit.
     var outline = KeyOutline(below: root)
     var isEmpty = true
     func show(_ key: Data, isKey: Bool) {
@@ -46,6 +46,7 @@ extension Command {
       }
     }
     if isEmpty, directory.isEmpty { invocation.hintAtEmptyResult("no keys found") }
+    // A name without keys below it may be a single key. If not, `file` throws.
     if isEmpty, !directory.isEmpty { invocation.reportRow(key: try await invocation.file(directory).key) }
   }
 }
@@ -54,9 +55,7 @@ extension Etcd {
   /// Visits the entries of several levels below a prefix, each directory before its contents.
   fileprivate func eachEntry(
     below prefix: Data, at revision: Int64, depth: Int64, _ body: (Data, _ isKey: Bool) -> Void
-  )
-    async throws(EtcdError)
-  {
+  ) async throws(EtcdError) {
     var lister = DirectoryLister(below: prefix, on: self, at: revision, depth: depth)
     var previous = prefix
     while let entry = try await lister.next() {

@@ -5,7 +5,8 @@ import Keyspace
 import ShellLanguage
 
 extension Comparer {
-  /// Compares the keys under two prefixes by the rest of their names.
+  /// Compares the keys under two prefixes by the rest of their names. The new keys are renamed to the old prefix for
+  /// the comparison, and get their real names back for the output.
   ///
   /// - Returns: true if there are differences.
   func showDifferences(betweenPrefixes old: Side, _ new: Side, keysOnly: Bool) async throws -> Bool {
@@ -17,10 +18,10 @@ extension Comparer {
     }
     let differences = Differences(invocation)
     var isDifferent = false
-    var hasKeys = false
+    var hasChangesBeforeFiltering = false
     let filter = invocation.filter
     let sameCount = try await newKeys.compare(with: oldKeys, by: ==) { change, _ in
-      hasKeys = true
+      hasChangesBeforeFiltering = true
       var change = change
       let newName = new.key + change.key.dropFirst(old.key.count)
       guard filter.contains(change.key), filter.contains(newName) else { return }
@@ -29,7 +30,7 @@ extension Comparer {
       if change.old == nil { change.key = newName }
       if keysOnly { differences.showKey(of: change) } else { differences.show(change, between: revisions) }
     }
-    if sameCount == 0, !hasKeys {
+    if sameCount == 0, !hasChangesBeforeFiltering {
       throw ShellError(
         "no keys found under \(invocation.quoted(old.key)) or \(invocation.quoted(new.key))",
         status: ExitStatus.conditionFailed)

@@ -81,49 +81,59 @@ extension Command {
     }
     let comparer = Comparer(invocation: invocation)
     let (old, new) = try await comparer.sides(isPrefix: invocation.selectsMany)
-    let mayCompareDirectories = old.key != new.key && invocation.session.expandsPatterns
-    let differences = Differences(invocation)
     if invocation.selectsMany {
-      if old.key != new.key, invocation.isPattern(at: 0) {
-        throw ShellError.badArguments("a pattern can only be compared at two revisions", at: invocation.words[1])
-      }
-      if mayCompareDirectories {
-        try await comparer.checkPrefixes(old, new)
-        return try await comparer.showDifferences(betweenPrefixes: old, new, keysOnly: invocation[keysOnly])
-      }
-      guard old.key == new.key else {
-        throw ShellError.badArguments(
-          "--prefix compares one prefix at two revisions; it cannot compare two different prefixes",
-          remedy: "two prefixes can be compared at the prompt, or after `:set patterns on`", at: invocation.words[1])
-      }
-      var changes = KeyChanges(
-        KeyRange(prefix: invocation.prefix(at: 0)), invocation.filter, on: invocation.etcd, from: old.revision,
-        to: new.revision)
-      var isDifferent = false
-      while let batch = try await changes.next() {
-        for change in batch {
-          isDifferent = true
-          if invocation[keysOnly] {
-            differences.showKey(of: change)
-          } else {
-            differences.show(change, between: changes.revisions)
-          }
-        }
-      }
-      if changes.isEmpty { differences.informOfEmptyPrefix(old.key) }
-      return isDifferent
+      return try await comparer.showPrefixDifferences(old, new, keysOnly: invocation[keysOnly])
     }
+    return try await comparer.showKeyDifference(old, new)
+  }
+}
+
+extension Comparer {
+  /// Compares one prefix at two revisions, or two prefixes. Returns true if they differ.
+  fileprivate func showPrefixDifferences(_ old: Side, _ new: Side, keysOnly: Bool) async throws -> Bool {
+    let differences = Differences(invocation)
+    if old.key != new.key, invocation.isPattern(at: 0) {
+      throw ShellError.badArguments("a pattern can only be compared at two revisions", at: invocation.words[1])
+    }
+    if old.key != new.key, invocation.session.expandsPatterns {
+      try await checkPrefixes(old, new)
+      return try await showDifferences(betweenPrefixes: old, new, keysOnly: keysOnly)
+    }
+    guard old.key == new.key else {
+      throw ShellError.badArguments(
+        "--prefix compares one prefix at two revisions; it cannot compare two different prefixes",
+        remedy: "two prefixes can be compared at the prompt, or after `:set patterns on`", at: invocation.words[1])
+    }
+    var changes = KeyChanges(
+      KeyRange(prefix: invocation.prefix(at: 0)), invocation.filter, on: invocation.etcd, from: old.revision,
+      to: new.revision)
+    var isDifferent = false
+    while let batch = try await changes.next() {
+      for change in batch {
+        isDifferent = true
+        if keysOnly { differences.showKey(of: change) } else { differences.show(change, between: changes.revisions) }
+      }
+    }
+    if changes.isEmpty { differences.informOfEmptyPrefix(old.key) }
+    return isDifferent
+  }
+
+  /// Compares one key at two revisions, or two keys. Returns true if they differ.
+  fileprivate func showKeyDifference(_ old: Side, _ new: Side) async throws -> Bool {
+    let differences = Differences(invocation)
     guard invocation.filter.contains(old.key) else { return false }
     let responses = try await invocation.etcd.ranges(
       [old, new].map { side in
-        .with {
+        RangeRequest.with {
           $0.key = side.key
           $0.revision = side.revision
         }
       })
-    let revision = responses[old.revision == 0 ? 0 : 1].header.revision
-    let revisions = (old: old.revision == 0 ? revision : old.revision, new: new.revision == 0 ? revision : new.revision)
-    let change = KeyChange(key: old.key, old: responses[0].kvs.first, new: responses[1].kvs.first)
+    let (oldResponse, newResponse) = (responses[0], responses[1])
+    // Revision 0 means the present. Take its actual number from the response to the side that asked for it.
+    let now = old.revision == 0 ? oldResponse.header.revision : newResponse.header.revision
+    let revisions = (old: old.revision == 0 ? now : old.revision, new: new.revision == 0 ? now : new.revision)
+    let change = KeyChange(key: old.key, old: oldResponse.kvs.first, new: newResponse.kvs.first)
     if change.old == nil, change.new == nil {
       var error = await invocation.missingKey(old.key, at: revisions.old)
       if let path = invocation.words.first(where: { PeekedFile.exists($0.text) }), old.key != new.key {
@@ -132,7 +142,7 @@ extension Command {
       throw error
     }
     if old.key != new.key, change.old == nil || change.new == nil {
-      try comparer.explainMissing(change.old == nil ? old.key : new.key, as: "there is no key")
+      try explainMissing(change.old == nil ? old.key : new.key, as: "there is no key")
     }
     if !change.isNone { differences.show(change, between: revisions) }
     return !change.isNone
@@ -162,7 +172,7 @@ private struct DiffOptions: CommandOptions {
   }
 }
 
-/// Finds the two sides of a `diff`.
+/// Finds the two sides of a `diff`, and compares them.
 struct Comparer {
   let invocation: Invocation
 
@@ -183,7 +193,8 @@ struct Comparer {
     var typed = name.starts(with: directory) ? name.dropFirst(directory.count) : name
     if typed.last == DirectoryPath.separator { typed = typed.dropLast() }
     let path = String(decoding: typed, as: UTF8.self)
-    if PeekedFile.exists(path), !PeekedFile.exists(path + "/.") {
+    let isLocalFile = PeekedFile.exists(path) && !PeekedFile.exists(path + "/.")  // Only a directory contains ".".
+    if isLocalFile {
       try invocation.refuseIfTyped(
         .badArguments(text, remedy: "to compare with the local file, use `--with \(Quoting.name(typed))`"))
     }

@@ -29,31 +29,31 @@ extension Command {
     let limit = Int(try invocation.count(limit))
     let range = try invocation.keyRange()
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
-    var isEmpty = true
-    var hasChanges = false
+    var isHistoryEmpty = true
+    var hasEntriesToShow = false
     if invocation.isTypedAtPrompt { invocation.session.recordRevision(try await invocation.etcd.currentRevision()) }
     let printer = await HistoryPrinter(invocation, of: range)
-    var waiting: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
-    var last: KeyMap<KeyValue> = [:]
+    var recentEntries: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
+    var latestPairs: KeyMap<KeyValue> = [:]
     let showsChanges = invocation.showsChanges
     let filter = invocation.filter
     let extent = try await history.read { entry in
       guard filter.contains(entry.kv.key) else { return }
-      isEmpty = false
+      isHistoryEmpty = false
       var old: KeyValue?
       if showsChanges {
         let current = entry.type == .put ? entry.kv : nil
-        old = exchange(&last[entry.kv.key], with: current)
+        old = exchange(&latestPairs[entry.kv.key], with: current)
       }
       guard entry.revision >= invocation[Revision.start] else { return }
-      hasChanges = true
+      hasEntriesToShow = true
       guard limit > 0 else { return try await printer.show(entry, after: old) }
-      waiting.append((entry, old))
+      recentEntries.append((entry, old))
       // Only the last `limit` entries are needed. Older ones are dropped in bulk, which is cheaper.
-      if waiting.count - limit > limit { waiting.removeFirst(limit) }
+      if recentEntries.count - limit > limit { recentEntries.removeFirst(limit) }
     }
-    if isEmpty { try await invocation.retryAfterMiss() }
-    for (entry, old) in waiting.suffix(limit) { try await printer.show(entry, after: old) }
+    if isHistoryEmpty { try await invocation.retryAfterMiss() }
+    for (entry, old) in recentEntries.suffix(limit) { try await printer.show(entry, after: old) }
     if extent.compacted != 0 {
       let advice = invocation.session.replayAdvice == nil ? "" : "; see `help replay`"
       invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted\(advice)")
@@ -61,8 +61,8 @@ extension Command {
     if !extent.isCertain {
       try invocation.warn("changes may be missing: \(KeyHistory.uncertaintyReason)")
     }
-    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, in: extent) }
-    if !hasChanges {
+    if isHistoryEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, in: extent) }
+    if !hasEntriesToShow {
       let start = max(invocation[Revision.start], extent.compacted)
       invocation.hintAtEmptyResult(
         "no changes found for \(invocation.words[0].shown)" + (start > 0 ? " since revision \(start)" : ""))
@@ -103,19 +103,17 @@ private struct HistoryPrinter {
       let writer = writerOfRevision(entry.revision).map { " by \(Quoting.quoted(Data($0.utf8)))" } ?? ""
       if invocation.personReadsResults {
         let style = invocation.terminalStyle
-        var head =
-          style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key) + " " + style.paint(entry.type) + writer
+        let label = style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key)
+        var head = label + " " + style.paint(entry.type) + writer
         let time = times.lazy.compactMap { $0.text(of: entry.kv.modRevision) }.first
         let tail = time.map { style.paint("  \($0)", TerminalStyle.dim) } ?? ""
-        // The oldest state that a compaction has left is not a write.
-        if entry.revision != entry.kv.modRevision {
-          let label = style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key)
-          head = "\(label) unchanged since revision \(entry.kv.modRevision)"
-        }
+        // A compacted history begins with the key's state at the compaction. Don't present that entry as a write.
+        let predatesCompaction = entry.revision != entry.kv.modRevision
+        if predatesCompaction { head = "\(label) unchanged since revision \(entry.kv.modRevision)" }
         if invocation.showsChanges {
           var change = KeyChange(key: entry.kv.key, old: old, new: entry.type == .put ? entry.kv : nil)
           // Clear the version, so that a state from before the compaction isn't described as a new key.
-          if entry.revision != entry.kv.modRevision { change.new?.version = 0 }
+          if predatesCompaction { change.new?.version = 0 }
           return invocation.show(change, after: head, before: tail)
         }
         invocation.console.writeRaw(head + tail + "\n")

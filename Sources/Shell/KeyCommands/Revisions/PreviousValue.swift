@@ -35,7 +35,7 @@ extension Invocation {
     let name = quoted(key)
     let present = try await etcd.pairs(of: [key], at: now)[key]
     if let present, present.version > 1 { return present.modRevision - 1 }
-    // Only the history knows the values before a deletion.
+    // The key is missing or newly created, so search the history for its most recent deletion.
     var deletion: Int64?
     let extent = try await KeyHistory(range: KeyRange(key: key), etcd: etcd, last: now).read { entry in
       if entry.type == .delete { deletion = entry.revision }

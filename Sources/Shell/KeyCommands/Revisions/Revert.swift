@@ -31,43 +31,45 @@ extension Command {
     ], effects: .writesKeys
   ) { invocation in
     let key = invocation.words[0].data
-    let typed = invocation.given(Revision.start)
+    let requestedRevision = invocation.given(Revision.start)
     let isPrefix = invocation.selectsMany
-    if typed == 0 || (typed == nil && isPrefix) { throw invocation.missingRevision() }
+    if requestedRevision == 0 || (requestedRevision == nil && isPrefix) { throw invocation.missingRevision() }
     let now = try await invocation.etcd.currentRevision()
     // Check for a directory's name first, since looking up the previous value could fail with a less helpful error.
-    if typed == nil { try await invocation.refusePlaceholder() }
-    let revision = if let typed { typed } else { try await invocation.revisionToRecover(key, at: now) }
+    if requestedRevision == nil { try await invocation.refusePlaceholder() }
+    let revision =
+      if let requestedRevision { requestedRevision } else { try await invocation.revisionToRecover(key, at: now) }
     try await invocation.refusePlaceholder(at: [now, revision])
     let plan = Plan(invocation: invocation, isWide: isPrefix) {
       Differences(invocation).show($0, between: (now, revision))
     }
     let changes = ChangeSet { take in
-      var changes = KeyChanges(
+      var comparison = KeyChanges(
         try invocation.keyRange(), invocation.filter, on: invocation.etcd, from: now, to: revision)
       var leases = LeaseCache(etcd: invocation.etcd)
-      while let batch = try await changes.next() {
+      while let batch = try await comparison.next() {
         for var change in batch {
-          let hasLease = try await leases.contains(change.new?.lease ?? 0)
-          if !hasLease { change.new?.lease = 0 }
+          let isLeaseValid = try await leases.contains(change.new?.lease ?? 0)
+          if !isLeaseValid { change.new?.lease = 0 }
           if change.isNone { continue }
-          let step = ChangeSet.Step.guarded(change, remark: hasLease ? nil : .withoutLease(change.key))
+          let step = ChangeSet.Step.guarded(change, remark: isLeaseValid ? nil : .withoutLease(change.key))
           try await invocation.warnOfDeletionMarks(in: step, from: invocation.etcd)
           try await take(step)
         }
       }
-      guard changes.isEmpty else { return }
+      let hasNoKeysAtEitherRevision = comparison.isEmpty
+      guard hasNoKeysAtEitherRevision else { return }
       guard isPrefix else { throw await invocation.missingKey(key, at: now) }
       Differences(invocation).informOfEmptyPrefix(key)
     }
-    let done = "reverted to revision \(revision)"
+    let action = "reverted to revision \(revision)"
     let outcome: Plan.Outcome?
     do {
       outcome =
         if isPrefix || plan.isDryRun || !invocation.asksForConfirmation {
-          try await plan.carryOut(changes, as: done)
+          try await plan.carryOut(changes, as: action)
         } else {
-          try await plan.revertOneKey(changes, as: done)
+          try await plan.revertOneKey(changes, as: action)
         }
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
       throw ShellError.noSpace(error, restoring: revision, in: invocation.session)
@@ -75,7 +77,7 @@ extension Command {
     guard let outcome else { return }
     let count = outcome.summary.stepCount
     invocation.report(
-      count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(done)",
+      count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(action)",
       ["keys": .count(count), "reverted to": .count(revision)] + outcome.fields)
   }
 }
@@ -89,7 +91,7 @@ extension Invocation {
       run: [suggestion(log, keys: [isPattern(at: 0) ? prefix(at: 0) : words[0].data])], at: words[0])
   }
 
-  /// The revision of the previous value, or of an earlier one if Kubernetes would delete that version again.
+  /// The revision of the previous value, or of an earlier one if that value has Kubernetes' deletion mark.
   fileprivate func revisionToRecover(_ key: Data, at now: Int64) async throws -> Int64 {
     let revision = try await revisionOfPreviousValue(of: key, at: now)
     guard let kv = try await etcd.readablePair(key, at: revision), var deletion = PendingDeletion(kv) else {
@@ -104,20 +106,20 @@ extension Invocation {
 
 extension Plan {
   /// Shows the change, and confirms it if another client wrote the current value, which may have been a correction.
-  fileprivate func revertOneKey(_ changes: ChangeSet, as done: String) async throws -> Outcome {
-    var found: KeyChange?
-    let survey = try await survey(changes) { found = $0.changes.first }
-    guard let change = found else { return try await write(survey.changes, as: done) }
+  fileprivate func revertOneKey(_ changes: ChangeSet, as action: String) async throws -> Outcome {
+    var surveyedChange: KeyChange?
+    let survey = try await survey(changes) { surveyedChange = $0.changes.first }
+    guard let change = surveyedChange else { return try await write(survey.changes, as: action) }
     let lines = invocation.maskedLines(of: change)
     let journal = invocation.session.withWriteLog { $0.journal }
     if let old = change.old, !journal.hasWritten(old) {
       let text = "another client wrote the current value (revision \(old.modRevision)); \(survey.summary.text)?"
       try await invocation.confirm(Question(text, facts: lines))
-    } else if Question.askInView != nil {
+    } else if Question.askInView != nil {  // A full-screen view always asks.
       try await invocation.confirm(Question("restore this value?", facts: lines))
     } else if invocation.personReadsResults, invocation.format == .simple {
       lines.forEach(invocation.tell)
     }
-    return try await write(survey.changes, as: done)
+    return try await write(survey.changes, as: action)
   }
 }

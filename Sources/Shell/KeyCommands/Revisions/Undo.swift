@@ -28,15 +28,16 @@ extension Command {
   ) { invocation in
     let log = invocation.session.withWriteLog { $0 }
     guard let write = invocation.session.lastWrite else {
-      let others = log.otherClusters.joined(separator: " and ")
-      var cause = others.isEmpty ? nil : "this session wrote to \(others); switch back to undo those writes"
+      let otherClusters = log.otherClusters.joined(separator: " and ")
+      var cause =
+        otherClusters.isEmpty ? nil : "this session wrote to \(otherClusters); switch back to undo those writes"
       if log.hasForgottenWrites { cause = "\(EtcdError.historyWentBack.message), so earlier writes cannot be undone" }
       throw ShellError(
-        "this session has no write to take back" + (others.isEmpty ? "" : " on this cluster"),
-        plainly: "there is nothing to undo \(others.isEmpty ? "in this session" : "on this cluster")",
+        "this session has no write to take back" + (otherClusters.isEmpty ? "" : " on this cluster"),
+        plainly: "there is nothing to undo \(otherClusters.isEmpty ? "in this session" : "on this cluster")",
         cause: cause, remedy: log.hasForgottenWrites ? nil : "use `revert KEY` to restore a key's previous value")
     }
-    var partial: [SuggestedCommand] { invocation.correctedLines(adding: [isPartial.flag]) }
+    var retryAsPartial: [SuggestedCommand] { invocation.correctedLines(adding: [isPartial.flag]) }
     if let obstacle = write.obstacle, !invocation[isPartial] {
       let remedy =
         write.commits.isEmpty
@@ -45,12 +46,13 @@ extension Command {
       if obstacle == .irreversible {
         throw ShellError(
           "\(write.title) cannot be taken back", plainly: "`\(write.title)` cannot be undone",
-          cause: "the command changed something other than keys", remedy: remedy, run: partial)
+          cause: "the command changed something other than keys", remedy: remedy, run: retryAsPartial)
       }
       throw ShellError(
         "it is not known what \(write.title) has written",
         plainly: "`\(write.title)` cannot be undone, because its outcome is unknown",
-        cause: "etcd did not confirm the write; `log KEY` shows whether it was applied", remedy: remedy, run: partial)
+        cause: "etcd did not confirm the write; `log KEY` shows whether it was applied", remedy: remedy,
+        run: retryAsPartial)
     }
     do {
       try await undoWrite(write, of: log, by: invocation)
@@ -61,7 +63,7 @@ extension Command {
           error.message, cause: cause,
           remedy:
             "add --partial to leave its changes in place, so that the next `undo` applies to the command before it",
-          run: partial)
+          run: retryAsPartial)
       }
       if !invocation[DryRun.flag] { invocation.session.forget(undone: write) }
       invocation.inform("skipped, because \(cause)")
@@ -105,14 +107,14 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     if firstChanges.count < ChangeSet.Sample.size { firstChanges += $0.changes }
   }
   let planned = survey.summary
-  let isExpected = write.line == log.expectedLine
+  let isFromPreviousLine = write.line == log.expectedLine
   // Undoing a single key from the previous line needs no confirmation.
-  let isAsked = invocation.asksForConfirmation && planned.stepCount > (isExpected ? 1 : 0)
-  if isAsked {
+  let needsConfirmation = invocation.asksForConfirmation && planned.stepCount > (isFromPreviousLine ? 1 : 0)
+  if needsConfirmation {
     let line = "`\(write.text ?? write.title)`"
-    let command = isExpected ? line : "the earlier command \(line)"
+    let command = isFromPreviousLine ? line : "the earlier command \(line)"
     var question = await survey.question("undo \(command) (this will \(planned.text))?", by: invocation)
-    if firstChanges.count == planned.stepCount {
+    if firstChanges.count == planned.stepCount {  // The changes are few enough to show in full.
       question.facts = firstChanges.flatMap { invocation.maskedLines(of: $0) }
     }
     try await invocation.confirm(question)
@@ -121,7 +123,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     journal.recordRestored($0, at: $1)
   }
   invocation.session.forget(undone: write)
-  if !isAsked {
+  if !needsConfirmation {
     if invocation.isTypedAtPrompt, !invocation.printsFields {
       survey.lines.forEach(invocation.announce)
     } else {
@@ -137,9 +139,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     write.commits.isEmpty
     ? invocation.sentence("left \(write.title) as it is", plainly: "skipped `\(write.title)` without undoing it")
     : invocation.sentence("took back \(write.title)", plainly: "undid `\(write.title)`") + ": \(keyCount(count))"
-  invocation.report(
-    sentence,
-    ["command": .text(write.title), "keys": .count(count)] + outcome.fields)
+  invocation.report(sentence, ["command": .text(write.title), "keys": .count(count)] + outcome.fields)
 }
 
 extension ShellError {

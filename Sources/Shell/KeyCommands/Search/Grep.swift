@@ -44,7 +44,7 @@ extension Command {
     invocation.informOfFormatBeforePath()
     var printer = GrepPrinter(options, invocation)
     var tally = GrepTally()
-    // If -q stopped early, an exclusion of later keys would be reported as unused.
+    // -q stops at the first match, except with --exclude, where an exclusion of later keys would be reported as unused.
     let stopsAtMatch = options.form == .nothing && !invocation.isGiven(Scope.exclusions)
 
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
@@ -95,7 +95,7 @@ extension ValueSearch {
     } else if invocation.format != .yaml, !invocation.personReadsMessages {
       objectLines = .storedIfText
     }
-    // The status of a script's `grep -q` must not depend on a terminal.
+    // -q (`.nothing`) is excluded here, because its exit status in a script must not depend on a terminal.
     if invocation.personReadsResults, invocation.format == .simple, form != .nothing {
       layoutUse = form == .lines ? .alsoForDisplay : .onRequest
     } else if invocation.isTypedAtPrompt {
@@ -116,7 +116,7 @@ extension Invocation {
       let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).kv
       return kv.flatMap { filter.contains($0.key) ? $0 : nil }
     } catch {
-      // A permission for /app/ doesn't include /app.
+      // Skip the key if it is unreadable, because a permission for the directory /app/ doesn't include the key /app.
       guard error.code == .permissionDenied, isDirectory || personReadsMessages else { throw error }
       return nil
     }

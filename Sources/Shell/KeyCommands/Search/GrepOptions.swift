@@ -5,7 +5,7 @@ import ShellLanguage
 
 /// The arguments of `grep`.
 struct GrepOptions: CommandOptions {
-  /// What is printed.
+  /// What is printed: matching lines, their counts (-c), matching keys (-l), the other keys (-L), or nothing (-q).
   enum Form { case lines, counts, keys, otherKeys, nothing }
 
   let form: Form
@@ -56,8 +56,8 @@ struct GrepOptions: CommandOptions {
   /// Chooses the output form, with GNU grep's precedence among -q, -l, -L and -c.
   private static func form(in arguments: some Arguments, selectsNoLine: Bool) -> Form {
     if arguments[GrepFlags.quiet] { return .nothing }
-    let lists = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { arguments[$0] }
-    if let last = arguments.flags.inOrder(lists.map(\.flag)).last {
+    let keyListFlags = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { arguments[$0] }
+    if let last = arguments.flags.inOrder(keyListFlags.map(\.flag)).last {
       return last.name == GrepFlags.otherKeys.flag.name ? .otherKeys : .keys
     }
     // With -m 0, GNU grep doesn't even print counts of zero.
@@ -65,7 +65,7 @@ struct GrepOptions: CommandOptions {
   }
 
   private static func patterns(in arguments: some Arguments) -> [Word] {
-    // With -e, the parser makes that flag's word the first argument.
+    // There is always a first argument, because the parser puts the value of -e there. Errors point to its position.
     let first = arguments.words[0]
     var texts = arguments.isGiven(GrepFlags.pattern) ? arguments.flags.all(GrepFlags.pattern) : [first.bytes]
     // Each line is a pattern, as in `grep -F "$(cat names)"`.
@@ -79,7 +79,7 @@ struct GrepOptions: CommandOptions {
   /// The line selection that the flags ask for; nil for a plain search.
   private static func selection(for form: Form, in arguments: some Arguments) throws -> LineSelection? {
     let hasContext = GrepFlags.context.contains { arguments.isGiven($0) }
-    guard hasContext || GrepFlags.forOneText.contains(where: { arguments[$0] }) else { return nil }
+    guard hasContext || GrepFlags.needingSingleText.contains(where: { arguments[$0] }) else { return nil }
     func lineCount(_ flag: TypedFlag<Int64>) throws -> Int {
       Int(try arguments.count(arguments.isGiven(flag) ? flag : GrepFlags.around))
     }
@@ -117,16 +117,16 @@ package enum GrepFlags {
   static let withoutKey = Flag.bool("no-filename", "do not print the key before each line")
   static let after = Flag.integer("after-context", short: "A", "also print this many lines after each selected line")
   static let before = Flag.integer("before-context", short: "B", "also print this many lines before each selected line")
-  /// GNU's name, --context, selects a cluster in etch.
+  /// Not named --context as in GNU grep, because that flag selects a cluster in etch.
   static let around = Flag.integer("context-lines", short: "C", "the same as both -A and -B")
 
   static let context = Flag.list(after, before, around)
   /// The flags that need a single text per value, and so can't mix a Kubernetes object's YAML with its stored lines.
-  fileprivate static let forOneText = [inverted, otherKeys, count, quiet, onlyMatching, lineNumber, withoutKey]
+  fileprivate static let needingSingleText = [inverted, otherKeys, count, quiet, onlyMatching, lineNumber, withoutKey]
 
-  // `Scope.directory` is -r. Listing it keeps the resolver from adding a slash, which would skip the named key.
+  // `Scope.directory` is -r. grep declares it so that `-r /app` isn't rewritten to /app/, skipping the key /app.
   static let all =
     Flag.list(Command.ignoresCase, pattern, extended, fixed, wholeWords, keysOnly, matchingKeys, maxCount)
-    + forOneText.map(\.flag) + context
+    + needingSingleText.map(\.flag) + context
     + Flag.list(Scope.prefix, Scope.directory)
 }

@@ -16,7 +16,7 @@ final class LinePattern {
   }
 
   private static let specialCharacters = Set("\\^$.|?*+()[]{}".utf8)
-  /// `Regex` limits nested groups to this depth, but deeply nested brackets would overflow its stack.
+  /// Deeper brackets are rejected, because they could overflow the stack in `Regex`, which limits only nested groups.
   private static let bracketDepthMax = 64
   private let matcher: Matcher
   /// Every matching line contains one of these texts.
@@ -24,7 +24,7 @@ final class LinePattern {
 
   /// A line matches if any of the words does.
   ///
-  /// - Parameter findsParts: true if it matters where a match ends.
+  /// - Parameter findsParts: true for `grep -o`, where it matters where a match ends.
   init(
     _ words: [Word], ignoresCase: Bool = false, isFixed: Bool = false, isWholeWord: Bool = false,
     findsParts: Bool = false
@@ -49,7 +49,7 @@ final class LinePattern {
       } catch {
         throw Self.invalid(word, cause: "\(error)")
       }
-      // The automaton finds only longest matches.
+      // A missing branch forces backtracking, which -o needs for `.*?`, since the automaton finds only longest matches.
       if findsParts, tokens.hasLazyQuantifier { continue }
       if let branch = try? RegexTree(tokens, ignoresCase: ignoresCase) { branches.append(branch) }
     }
@@ -57,11 +57,11 @@ final class LinePattern {
     if isWholeWord { tree = .sequence([.anchor(.notAfterWord), tree, .anchor(.notBeforeWord)]) }
     if branches.count == words.count, let automaton = try? RegexAutomaton(tree) {
       matcher = .automaton(automaton)
-      // Prefer texts that can rule out stored objects. A field name, such as `image:` in `image:.*nginx`, can't.
+      // Prefer texts that also occur in a Kubernetes object's protobuf: in `image:.*nginx`, `nginx` and not `image:`.
       requiredTexts = tree.requiredTexts { StoredTraces(ofAny: $0) != nil }
     } else {
       matcher = .backtracking(expressions)
-      requiredTexts = [[]]
+      requiredTexts = [[]]  // Every line contains the empty text.
     }
   }
 

@@ -14,7 +14,7 @@ struct FoundLine {
 struct LineSelection {
   var isInverted = false
   var isOnlyMatching = false
-  /// With a context, even of 0 lines, adjacent lines form groups.
+  /// The line counts of -B and -A. If set, even to 0, a `groupStart` marker precedes each run of adjacent lines.
   var context: (before: Int, after: Int)?
 
   /// - Parameter maxCount: the number of selected lines after which even a matching line is only context.
@@ -23,10 +23,10 @@ struct LineSelection {
       var lines: [UnsafeRawBufferPointer] = []
       bytes.forEachLine { lines.append($0) }
       var found: [FoundLine] = []
-      var shownCount = 0
+      var firstUnshownIndex = 0
       func show(_ index: Int, as kind: FoundLine.Kind) {
-        if context != nil, found.isEmpty || index > shownCount { found.append(FoundLine(kind: .groupStart)) }
-        shownCount = index + 1
+        if context != nil, found.isEmpty || index > firstUnshownIndex { found.append(FoundLine(kind: .groupStart)) }
+        firstUnshownIndex = index + 1
         // -o prints only from matching lines. With -v, those are the context lines.
         let matchingKind: FoundLine.Kind = isInverted ? .context : .selected
         if isOnlyMatching, kind != matchingKind { return }
@@ -39,7 +39,7 @@ struct LineSelection {
       var selectedCount = 0
       for index in lines.indices {
         if selectedCount < maxCount, matches(lines[index]) != isInverted {
-          for earlier in max(shownCount, index - before)..<index { show(earlier, as: .context) }
+          for earlier in max(firstUnshownIndex, index - before)..<index { show(earlier, as: .context) }
           show(index, as: .selected)
           lastSelected = index
           selectedCount += 1

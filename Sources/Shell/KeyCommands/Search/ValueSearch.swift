@@ -55,6 +55,7 @@ struct ValueSearch {
     // Backtracking can't be interrupted, so it gets only one core.
     while !pattern.backtracks, patterns.count < ParallelMap.threadCount { patterns.append(try makePattern()) }
     traces = StoredTraces(ofAny: pattern.requiredTexts)
+    // The layout adds spaces only around punctuation, so the longest piece between punctuation is stored unchanged.
     jsonTraces = pattern.requiredTexts.map { text in
       Array(text.split { " :,{}[]".utf8.contains($0) }.max { $0.count < $1.count } ?? [])
     }
@@ -62,7 +63,7 @@ struct ValueSearch {
 
   /// Searches the values in parallel. After a cancellation, the search must not be used again.
   func results(for values: [Data]) async throws -> [Result] {
-    nonisolated(unsafe) let search = self
+    nonisolated(unsafe) let search = self  // Safe, because each thread uses only its own pattern.
     return try await ParallelMap.run(values, threadCount: patterns.count) { value, thread in
       search.result(for: value, matching: search.patterns[thread])
     }
@@ -74,22 +75,23 @@ struct ValueSearch {
     if maxCount == 0 { return Result() }
     let mayBeObject = decodes && KubernetesObject.mayBe(value)
     if mayBeObject, !isInverted, let traces, !traces.appear(in: value) { return Result() }
-    var stored = pattern.lines(in: value)
-    // An encrypted value can still match in its plain-text header, which names the encryption key.
-    if stored.isEmpty || isInverted, EncryptedValue(value) != nil { return Result(isUnknown: true) }
-    // Protobuf has no real empty lines: two newline bytes in a row are a field's tag and length.
-    if mayBeObject, value.first != UInt8(ascii: "{") { stored.removeAll(where: \.isEmpty) }
-    guard decodes, !isAnswered(by: stored) else { return result(in: value, with: stored, of: pattern) }
+    var storedMatches = pattern.lines(in: value)
+    // The result for an encrypted value is unknown, unless its plain-text header (the key's name) is selected.
+    if storedMatches.isEmpty || isInverted, EncryptedValue(value) != nil { return Result(isUnknown: true) }
+    // Drop the empty lines of an object that isn't JSON: in protobuf, two newline bytes are a field's tag and length.
+    if mayBeObject, value.first != UInt8(ascii: "{") { storedMatches.removeAll(where: \.isEmpty) }
+    guard decodes, !isAnswered(by: storedMatches) else { return select(in: value, with: storedMatches, of: pattern) }
 
     if let yaml = KubernetesObject.yaml(of: value).map({ Data($0) }) {
-      let shown = pattern.lines(in: yaml)
-      if selection == nil { return result(in: yaml, with: merged(stored, shown, of: yaml), of: pattern) }
-      var selected = result(in: yaml, with: shown, of: pattern)
-      selected.hasHiddenMatch = shown.isEmpty && !stored.isEmpty
+      let yamlMatches = pattern.lines(in: yaml)
+      if selection == nil { return select(in: yaml, with: merged(storedMatches, yamlMatches, of: yaml), of: pattern) }
+      var selected = select(in: yaml, with: yamlMatches, of: pattern)
+      selected.hasHiddenMatch = yamlMatches.isEmpty && !storedMatches.isEmpty
       return selected
     }
-    let fromLayout = stored.isEmpty ? matchOfLayout(of: value, by: pattern) : partsToShow(of: value, matching: pattern)
-    return fromLayout ?? result(in: value, with: stored, of: pattern)
+    let fromLayout =
+      storedMatches.isEmpty ? matchOfLayout(of: value, by: pattern) : partsToShow(of: value, matching: pattern)
+    return fromLayout ?? select(in: value, with: storedMatches, of: pattern)
   }
 
   /// The result for JSON that doesn't match as it is stored; nil unless the pattern asks for the layout and matches it.
@@ -98,22 +100,22 @@ struct ValueSearch {
       return nil
     }
     // The stored value is a single line, which counts as matching, so -v selects nothing.
-    return isInverted ? Result() : result(in: json, with: matches, of: pattern)
+    return isInverted ? Result() : select(in: json, with: matches, of: pattern)
   }
 
   /// The laid-out lines of long JSON that matches as it is stored; nil to print the stored line.
   private func partsToShow(of value: Data, matching pattern: LinePattern) -> Result? {
-    // -v and -o would have other results on the laid-out lines.
+    // Keep the stored line for -v and -o, because the layout would change their results.
     let printsMatchingLines = !isInverted && selection?.isOnlyMatching != true
     guard layoutUse == .alsoForDisplay, printsMatchingLines, value.count > PrettyJSON.shortEnough,
       let (json, matches) = layout(of: value, matching: pattern)
     else { return nil }
     let dependsOnAddedSpace = matches.contains { pattern.lines(in: $0.withoutLayout).isEmpty }
     if dependsOnAddedSpace, !asksForLayout { return nil }
-    return result(in: json, with: matches, of: pattern)
+    return select(in: json, with: matches, of: pattern)
   }
 
-  private func result(in text: Data, with matches: [Data], of pattern: LinePattern) -> Result {
+  private func select(in text: Data, with matches: [Data], of pattern: LinePattern) -> Result {
     guard let selection, isInverted || !matches.isEmpty else {
       return Result(lines: matches.prefix(maxCount).map { FoundLine(text: $0) })
     }
@@ -121,9 +123,9 @@ struct ValueSearch {
   }
 
   /// True if the matches in the stored form are enough, so that the value need not be decoded.
-  private func isAnswered(by stored: [Data]) -> Bool {
-    guard selection == nil, !stored.isEmpty else { return false }
-    return objectLines == .any || (objectLines == .storedIfText && stored.allSatisfy(\.isText))
+  private func isAnswered(by storedMatches: [Data]) -> Bool {
+    guard selection == nil, !storedMatches.isEmpty else { return false }
+    return objectLines == .any || (objectLines == .storedIfText && storedMatches.allSatisfy(\.isText))
   }
 
   /// Lays out single-line JSON and searches it. Nil for any other value, or if no line matches.
@@ -135,22 +137,24 @@ struct ValueSearch {
   }
 
   /// Combines an object's stored and YAML matches. The YAML omits managed fields, and has secrets in Base64.
-  private func merged(_ stored: [Data], _ shown: [Data], of yaml: Data) -> [Data] {
-    if stored.isEmpty { return shown }
-    if objectLines == .shown { return shown.isEmpty ? [Data("(matches only as it is stored)".utf8)] : shown }
+  private func merged(_ storedMatches: [Data], _ yamlMatches: [Data], of yaml: Data) -> [Data] {
+    if storedMatches.isEmpty { return yamlMatches }
+    if objectLines == .shown {
+      return yamlMatches.isEmpty ? [Data("(matches only as it is stored)".utf8)] : yamlMatches
+    }
     let isSecret = yaml.withUnsafeBytes { $0.contains(text: Array("\nkind: Secret\n".utf8)) }
-    if shown.isEmpty || isSecret {
-      let known = Set(stored.map { Array($0.trimmed) })
-      return stored + shown.filter { !known.contains(Array($0.trimmed)) }
+    if yamlMatches.isEmpty || isSecret {
+      let known = Set(storedMatches.map { Array($0.trimmed) })
+      return storedMatches + yamlMatches.filter { !known.contains(Array($0.trimmed)) }
     }
     // A file inside a ConfigMap appears indented in the YAML. Replace such lines with their stored originals.
-    var plain = stored.filter(\.isText)[...]
-    let lines = shown.reversed().map { line in
-      guard let original = plain.last, original.trimmed.elementsEqual(line.trimmed) else { return line }
-      return plain.removeLast()
+    var unpairedOriginals = storedMatches.filter(\.isText)[...]
+    let lines = yamlMatches.reversed().map { line in
+      guard let original = unpairedOriginals.last, original.trimmed.elementsEqual(line.trimmed) else { return line }
+      return unpairedOriginals.removeLast()
     }
     // Stored lines are left over if the YAML has the file as one quoted line. The stored lines are more useful then.
-    return plain.isEmpty ? lines.reversed() : stored
+    return unpairedOriginals.isEmpty ? lines.reversed() : storedMatches
   }
 }
 

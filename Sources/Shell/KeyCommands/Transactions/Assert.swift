@@ -69,14 +69,14 @@ extension Command {
           comparisons[index].failure(head, cause: found, under: invocation.secretPolicy, at: keyParts[index].first)
         }
       } catch let error as EtcdError where error.isUnavailableOrTimeout && limit > .zero {
-        // The cluster may be electing a leader.
+        // Return the error so that the check is retried, because the cluster may only be electing a leader.
         return ShellError(error)
       }
     }
     if !clusterParts.isEmpty { invocation.hint("the check has passed") }
   }
 
-  /// - Parameter attempt: returns the reason why the assertion doesn't hold; nil if it does.
+  /// Repeats `attempt`, which returns a failure or nil, until it returns nil. After `limit`, throws the last failure.
   private static func retrying(for limit: Duration, _ attempt: () async throws -> ShellError?) async throws {
     let end = ContinuousClock.now + limit
     var pause = Duration.milliseconds(10)
@@ -94,10 +94,10 @@ extension Command {
     let name = inner.command.name
     // Check the session's own restrictions first, so that they don't count as the expected failure.
     try Guards(of: session).checkAllowed(inner)
-    for layer in inner.layers where !session.settings.writes.isDryRun || session.script.skippedSteps.count == 0 {
-      try layer.redirection?.checkInputIsReadable()
-    }
-    let leftOutCount = session.script.skippedSteps.count
+    // Check input files too, unless a dry run has skipped a step that might have created them.
+    let mayLackInputFiles = session.settings.writes.isDryRun && session.script.skippedSteps.count > 0
+    for layer in inner.layers where !mayLackInputFiles { try layer.redirection?.checkInputIsReadable() }
+    let skippedCountBefore = session.script.skippedSteps.count
     do {
       try await $isFailureExpected.withValue(true) { try await invocation.runInner() }
     } catch {
@@ -119,7 +119,7 @@ extension Command {
         at: invocation.words[0])
     }
     // A command that the dry run has skipped could not fail, so the assertion passes.
-    if session.script.skippedSteps.count > leftOutCount { return nil }
+    if session.script.skippedSteps.count > skippedCountBefore { return nil }
     return ShellError(
       "assertion failed: \(name) has succeeded",
       plainly: "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.conditionFailed,
@@ -135,9 +135,9 @@ extension Invocation {
     of comparisons: [Comparison], at revision: Int64? = nil
   ) async throws -> (index: Int, found: String)? {
     let found = try await etcd.ranges(
-      comparisons.map { one in
+      comparisons.map { comparison in
         .with {
-          $0.key = one.compare.key
+          $0.key = comparison.compare.key
           $0.revision = revision ?? viewpoint.revision
         }
       }

@@ -13,7 +13,7 @@ struct ClusterComparison {
   /// Returns nil unless the words begin with `cluster(`.
   init?(_ words: ArraySlice<Word>) throws(ShellError) {
     guard let first = words.first, first.bytes.starts(with: "cluster(".utf8) else { return nil }
-    let compare = try Comparison.parse(words, target: "value")
+    let compare = try Comparison.parse(words, target: "value")  // Parsed like value(KEY), with the property as KEY.
     result = compare.result
     expected = String(decoding: compare.value, as: UTF8.self)
     // A revision needs a number. The other properties can be compared only for equality.

@@ -50,7 +50,8 @@ package struct Comparison {
   /// True if both sides are numbers that sort differently as bytes, like 10 and 9.
   func misordersNumbers(in found: KeyValue?) -> Bool {
     guard compare.target == .value, [.less, .greater].contains(compare.result) else { return false }
-    return holdsForNumbers(found) == !holds(for: found)
+    guard let numericResult = holdsForNumbers(found) else { return false }
+    return numericResult != holds(for: found)
   }
 
   /// Compares both sides as numbers; nil if either is not a number.
@@ -71,7 +72,7 @@ package struct Comparison {
     return (number, Int64(text) ?? Int64(exactly: number.rounded(.towardZero)) ?? 0)
   }
 
-  /// `mod(/app/port) > 3`
+  /// The comparison as text, such as `mod(/app/port) > 3`.
   func text(under policy: SecretPolicy) -> String {
     let expected = KeyValue.with { kv in
       kv.value = compare.value
@@ -81,7 +82,8 @@ package struct Comparison {
       kv.modRevision = compare.modRevision
     }
     let (subject, value) = field(of: expected, under: policy)
-    return "\(subject) \([.notEqual: "!=", .less: "<", .greater: ">"][compare.result] ?? "=") \(value)"
+    let signs: [Compare.CompareResult: String] = [.notEqual: "!=", .less: "<", .greater: ">"]
+    return "\(subject) \(signs[compare.result] ?? "=") \(value)"
   }
 
   /// The error for a comparison that doesn't hold. `assert --fails-with` also matches its unmasked message.
@@ -92,7 +94,7 @@ package struct Comparison {
     return error
   }
 
-  /// `mod(/app/port) is 2`
+  /// Describes the key's actual state, such as `mod(/app/port) is 2`.
   func fact(about found: KeyValue?, under policy: SecretPolicy) -> String {
     guard let found else { return "there is no key \(Quoting.quoted(compare.key))" }
     let (subject, value) = field(of: found, under: policy)
@@ -101,14 +103,11 @@ package struct Comparison {
 
   private func field(of kv: KeyValue, under policy: SecretPolicy) -> (subject: String, value: String) {
     let key = Quoting.quoted(compare.key)
+    let valueTarget = isNumeric ? "number" : "value"
     return switch compare.target {
-    case .value where policy.hides(kv.value, named: compare.key):
-      ("\(isNumeric ? "number" : "value")(\(key))", Secrets.mask)
-    case .value:
-      (
-        "\(isNumeric ? "number" : "value")(\(key))",
-        kv.value.count > 200 ? Quoting.shown(Array(kv.value)) : Quoting.quoted(kv.value)
-      )
+    case .value where policy.hides(kv.value, named: compare.key): ("\(valueTarget)(\(key))", Secrets.mask)
+    case .value where kv.value.count > 200: ("\(valueTarget)(\(key))", Quoting.shown(Array(kv.value)))  // Truncated.
+    case .value: ("\(valueTarget)(\(key))", Quoting.quoted(kv.value))
     case .create: ("create(\(key))", "\(kv.createRevision)")
     case .mod: ("mod(\(key))", "\(kv.modRevision)")
     case .lease: ("lease(\(key))", leaseText(kv.lease))
@@ -128,7 +127,7 @@ package struct Comparison {
     }
   }
 
-  /// - Parameter fill: replaces the variables in the key and the value.
+  /// Reads a comparison in etcdctl's quoted form. `fill` replaces the variables in the key and the value.
   static func parse(
     _ line: [UInt8], filling fill: (Word) throws(ShellError) -> Word = { $0 }
   ) throws(ShellError) -> Compare {

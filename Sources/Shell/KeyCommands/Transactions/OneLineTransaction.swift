@@ -43,16 +43,16 @@ package struct OneLineTransaction {
     }
   }
 
-  static func comparisons(in words: ArraySlice<Word>, after before: Word) throws(ShellError) -> [ArraySlice<Word>] {
-    try split(words, at: "and", after: before)
+  static func comparisons(in words: ArraySlice<Word>, after previous: Word) throws(ShellError) -> [ArraySlice<Word>] {
+    try split(words, at: "and", after: previous)
   }
 
   private static func split(
-    _ words: ArraySlice<Word>, at separator: String, after before: Word
+    _ words: ArraySlice<Word>, at separator: String, after previous: Word
   ) throws(ShellError) -> [ArraySlice<Word>] {
     let parts = words.split(omittingEmptySubsequences: false) { $0.isKeyword(separator) }
     if parts.contains(where: \.isEmpty) {
-      throw .badArguments("a comparison or request is missing", at: words.first ?? before)
+      throw .badArguments("a comparison or request is missing", at: words.first ?? previous)
     }
     return parts
   }
@@ -61,9 +61,9 @@ package struct OneLineTransaction {
   package static func withSemicolonsApart(_ words: [Word]) -> [Word] {
     words.flatMap { word in
       guard word.endsInSemicolon, !word.isKeyword(";") else { return [word] }
-      var before = word
-      before.bytes.removeLast()
-      return [before, Word(";", line: word.line, column: word.column + before.bytes.count)]
+      var withoutSemicolon = word
+      withoutSemicolon.bytes.removeLast()
+      return [withoutSemicolon, Word(";", line: word.line, column: word.column + withoutSemicolon.bytes.count)]
     }
   }
 }

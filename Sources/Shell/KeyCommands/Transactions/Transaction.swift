@@ -51,7 +51,7 @@ extension Command {
 
       """,
     ], effects: [.readsKeys, .writesKeys, .runsLines, .readsInput],
-    except: { parsed in
+    except: { parsed in  // Returns the effects that this line doesn't have.
       guard let line = try? OneLineTransaction(parsed.words) else {
         return [.writesKeys, .readsInput.when(!parsed.words.isEmpty)]
       }
@@ -81,18 +81,19 @@ extension Command {
     request.success = try await reader.part("success requests (get, put, del):") { line, reader in
       try await reader.request(line)
     }
-    let last = try await reader.part("failure requests (get, put, del):", isLast: true) { line, reader in
+    // In the last part, nil stands for the line `fail`, which is not a request.
+    let lastPart = try await reader.part("failure requests (get, put, del):", isLast: true) { line, reader in
       line.trimmed.elementsEqual("fail".utf8) ? nil : try await reader.request(line)
     }
-    request.failure = last.compactMap(\.self)
+    request.failure = lastPart.compactMap(\.self)
     if let failure = reader.failure { throw failure }
     if document != nil { try await reader.refuseRest() }
-    try await invocation.send(request, fails: last.contains(nil))
+    try await invocation.send(request, fails: lastPart.contains(nil))
   }
 }
 
 extension Invocation {
-  /// - Parameter fails: makes a comparison that doesn't hold an error.
+  /// Checks, sends and prints a transaction. If `fails` is true, a comparison that doesn't hold is an error.
   fileprivate func send(_ request: TxnRequest, fails: Bool) async throws {
     let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
     let plan = Plan(invocation: self, isWide: deletesRange)
@@ -136,8 +137,7 @@ extension TxnRequest {
 struct TransactionReader {
   let invocation: Invocation
   private let input: any LineInput
-  /// The error in the first line that cannot be read. The lines after it still belong to the transaction, and must not
-  /// run as commands.
+  /// The first parse error. It is deferred until all parts are read, so that the other lines don't run as commands.
   private(set) var failure: ShellError?
 
   /// True if `$NAME` in the lines may be a variable. It isn't in a file, or after `<<'EOF'`.
@@ -176,7 +176,7 @@ struct TransactionReader {
 
   /// Reads the lines up to the next empty one with `parse`.
   ///
-  /// - Parameter isLast: true if the end of a file also ends the part. People leave out the last empty line.
+  /// - Parameter isLast: true if the end of a file also ends the part, since the last empty line is often omitted.
   mutating func part<Element>(
     _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
   ) async throws -> [Element] {
@@ -214,7 +214,7 @@ struct TransactionReader {
         error.line = input.lineNumber
         error.column = error.column ?? 1
         if mode == .oneShot {
-          // A script's errors start with the position; those of a one-shot don't.
+          // Add the line number, because a one-shot command's errors don't start with a position as a script's do.
           error.cause = error.cause ?? "in line \(input.lineNumber) of the transaction"
           throw error
         }
@@ -234,8 +234,9 @@ struct TransactionReader {
   func comparison(_ line: [UInt8]) throws(ShellError) -> Compare {
     var words: [Word] = []
     let typed = try Comparison.parse(line) { word throws(ShellError) in
-      words.append(try filled(word))
-      return words[words.count - 1]
+      let expanded = try filled(word)
+      words.append(expanded)
+      return expanded
     }
     let compare = Comparison(typed, from: invocation.viewpoint).compare
     if compare.target == .value {

@@ -8,7 +8,7 @@ import ShellLanguage
 /// Within one argument, quotes are syntax only if the key has them, as in etcdctl. Otherwise they may belong to the
 /// value, as in `it's` or in JSON.
 struct TypedComparison {
-  /// Each byte, and whether it was typed. The value of a variable is never a parenthesis, an operator or a quote.
+  /// Each byte, and whether it was typed or came from a variable. Only typed bytes can be syntax.
   private typealias Text = ArraySlice<(byte: UInt8, isTyped: Bool)>
 
   private static let space = (UInt8(ascii: " "), true)
@@ -43,13 +43,14 @@ struct TypedComparison {
       key = quoted.bytes
       try readAfterQuotedKey(quoted.rest, then: texts.dropFirst())
     } else if hasRawQuotes, words.count == 1 {
-      try readWhole(rest)
+      try readSingleArgument(rest)
     } else {
       value = try readKeyAndSign(words.count == 1 ? Self.splitAtSign(rest) : [rest] + texts.dropFirst()).map(\.byte)
     }
   }
 
-  private mutating func readWhole(_ text: Text) throws(ShellError) {
+  /// Reads a comparison that is one argument with an unquoted key. Quotes in its value are literal, except for `""`.
+  private mutating func readSingleArgument(_ text: Text) throws(ShellError) {
     try refuseFurtherComparison(in: text)
     if text.prefix(2).elementsEqual(#"\""#.utf8, by: { $0 == ($1, true) }) {
       throw malformed("remove the backslashes before the quotes")
@@ -87,10 +88,10 @@ struct TypedComparison {
     }
   }
 
-  /// - Returns: the value.
+  /// Sets `key` and `sign`, and returns the value.
   private mutating func readKeyAndSign(_ texts: [Text]) throws(ShellError) -> Text {
     let head = texts[0]
-    // The key may contain parentheses, too.
+    // The key may contain parentheses, so it ends at the last `)` that precedes an operator or the end of the word.
     let close = head.indices.last {
       head[$0] == (UInt8(ascii: ")"), true) && ($0 + 1 == head.endIndex || Self.isSign(head[$0 + 1]))
     }
@@ -99,8 +100,7 @@ struct TypedComparison {
     return try readSign(after: head[(close + 1)...], then: texts.dropFirst())
   }
 
-  /// - Parameter attached: the rest of the key's word.
-  /// - Returns: the value.
+  /// Sets `sign` from `attached`, the rest of the key's word, or else from the next word. Returns the value.
   private mutating func readSign(after attached: Text, then others: ArraySlice<Text>) throws(ShellError) -> Text {
     var others = others
     guard let text = attached.isEmpty ? others.popFirst() : attached else { throw malformed() }
@@ -132,31 +132,32 @@ struct TypedComparison {
     var rest = text.drop { $0 == Self.space }
     guard let quote = rest.popFirst(), quote.isTyped, Self.quotes.contains(quote.byte) else { return nil }
     let backslash = UInt8(ascii: "\\")
-    let double = UInt8(ascii: "\"")
-    var literal = [double]
+    let doubleQuote = UInt8(ascii: "\"")
+    var literal = [doubleQuote]  // Either kind of string is rewritten as a Go literal, for `GoString` to decode.
     while let next = rest.popFirst() {
       if next == quote {
-        do { return (try GoString.parse(literal + [double], from: 0).value, rest.drop { $0 == Self.space }) } catch {
+        do {
+          return (try GoString.parse(literal + [doubleQuote], from: 0).value, rest.drop { $0 == Self.space })
+        } catch {
           throw malformed(error.remedy)
         }
-      } else if next == (backslash, true), quote.byte == double, let escaped = rest.popFirst() {
+      } else if next == (backslash, true), quote.byte == doubleQuote, let escaped = rest.popFirst() {
         literal += [backslash, escaped.byte]
       } else {
-        literal += next.byte == backslash || next.byte == double ? [backslash, next.byte] : [next.byte]
+        literal += next.byte == backslash || next.byte == doubleQuote ? [backslash, next.byte] : [next.byte]
       }
     }
     throw malformed("add the closing quote")
   }
 
+  /// Throws if the text contains a second comparison, such as ` && mod(/b) > 1`, which would pass as part of the value.
   private func refuseFurtherComparison(in text: Text) throws(ShellError) {
     let typed = String(decoding: text.filter(\.isTyped).map(\.byte), as: UTF8.self)
     guard typed.contains("("),
       typed.contains(
         /[\s&|,;][(!]*(?:ver(?:sion)?|c(?:reate)?|m(?:od)?|val(?:ue)?|lease|number|cluster)\([^()]*\)\s*[=!<>]/)
     else { return }
-    throw malformed(
-      "quote each comparison separately, or else only the value"
-    )
+    throw malformed("quote each comparison separately, or else only the value")
   }
 
   private static func isSign(_ piece: Text.Element) -> Bool { piece.isTyped && Comparison.isSign(piece.byte) }

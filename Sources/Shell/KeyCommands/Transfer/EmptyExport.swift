@@ -31,7 +31,7 @@ struct EmptyExport {
     try copyFile(to: path + suffix)
   }
 
-  /// True if the file begins with keys under the exported prefix. A cluster without any writes can't be its source.
+  /// True if the file begins with keys under the exported prefix. False at revision 1, when nothing was ever written.
   private func isEarlierExport() async throws -> Bool {
     guard try await invocation.etcd.currentRevision() > 1, let input = try? ScriptReader.file(path) else {
       return false

@@ -74,12 +74,12 @@ extension Command {
     // `ExportOptions` can't make this check, because patterns are resolved after the options are parsed.
     if invocation[prunes], !invocation.filter.isEmpty { throw ExportOptions.partialPruneError }
     let form = options.form
-    Heap.keepFreedBuffers()
+    Heap.keepFreedBuffers()  // Lets each page reuse the memory of the previous one.
     var pages = ExportedPages(
       of: invocation.prefix(at: 0), invocation.filter, on: invocation.etcd, at: invocation.viewpoint.revision,
       as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn, note: invocation.note)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
-    // Other processes may write to the same standard output, so it must not be replaced by a new file.
+    // Stream to /dev/stdout instead of replacing the file behind it, which other processes may also be writing to.
     let isStandardOutput = name == "-" || name == "/dev/stdout"
     let isDryRun = invocation[DryRun.flag]
     try warnOfMisleadingExtension(of: name, invocation)
@@ -93,7 +93,7 @@ extension Command {
       while let page = try await pages.next() { count += page.count }
     } else if isStandardOutput {
       pages.willExport = { invocation.willPrint($0) }
-      var replacedFile = invocation.console.replacedFile
+      var replacedFile = invocation.console.replacedFile  // The target of `> FILE`, if any.
       return try await pages.stream(marksTruncation: !invocation.personReadsResults) { lines, countSoFar in
         if countSoFar == 0, let path = replacedFile.take() {
           try await EmptyExport(invocation: invocation, path: path).protectFile()
@@ -115,7 +115,7 @@ extension Command {
     }
   }
 
-  /// - Returns: the number of keys.
+  /// Replaces the file atomically, or only checks that it could in a dry run. Returns the number of keys.
   private static func write(_ pages: inout ExportedPages, toFile name: Word, _ invocation: Invocation) async throws
     -> Int
   {
@@ -148,10 +148,10 @@ extension Command {
     if ["json", "csv"].contains(KeyFileFormat.ending(of: name)) {
       invocation.note("the file is written as lines of JSON; use --format json to write a single JSON document")
     }
-    guard let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
+    guard let impliedFormat = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
     else { return }
-    let description = meant == "env" ? "NAME=VALUE" : "YAML"
-    try invocation.warn("the file is written as lines of JSON; use --format \(meant) to write \(description)")
+    let description = impliedFormat == "env" ? "NAME=VALUE" : "YAML"
+    try invocation.warn("the file is written as lines of JSON; use --format \(impliedFormat) to write \(description)")
   }
 }
 

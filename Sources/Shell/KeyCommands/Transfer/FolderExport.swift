@@ -7,7 +7,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 
-/// Runs `export --format folder`, and decides whether it may delete files. `undo` can't bring them back.
+/// Runs `export --format folder`, and checks its deletions carefully, because `undo` can't restore files.
 struct FolderExport {
   private let invocation: Invocation
   private let destination: Word
@@ -26,7 +26,7 @@ struct FolderExport {
     }
   }
 
-  /// - Parameter prefix: the prefix of all exported names. Other files are ignored.
+  /// Writes one file per key. With `--prune`, deletes `files.others`: the files within `prefix` that have no key.
   func run(_ keys: [KeyValue], within prefix: Data) async throws {
     try KeyFolder.checkNames(of: keys)
     if invocation[DryRun.flag] { return try preview(keys, within: prefix) }
@@ -37,7 +37,7 @@ struct FolderExport {
     defer { lock.release() }
     let files = try folder.files(beside: keys, within: prefix)
     try checkDeletion(of: files)
-    // The destination may contain a data directory.
+    // Check every path first, because the destination may contain a data directory, which must not be changed.
     let protectedFiles = invocation.session.node.protectedFiles
     for name in keys.map({ String(decoding: $0.key, as: UTF8.self) }) + files.others {
       try protectedFiles.checkWrite(to: "\(folder.path)/\(name)")

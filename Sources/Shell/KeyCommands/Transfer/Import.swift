@@ -52,25 +52,26 @@ extension Command {
     let importer = try Importer(options, for: invocation)
     let plan = Plan(invocation: invocation)
     var changes = importer.changes(isGuarded: plan.isPreviewed)
-    // Some problems, such as a name that selects nothing, show only at the end of the source. A pruning import reads
-    // that far anyway.
+    // Read the whole source before writing if a problem at its end, such as a name that selected nothing, would be an
+    // error. `--prune` already does so by itself.
     let checksAllFirst =
       (invocation.refusesIncomplete && options.names.count > 1)
       || (invocation.session.settings.treatsWarningsAsErrors && !importer.prunes)
+    // A preview keeps the changes to write them after the confirmation, whereas a dry run only lists them.
     let keepsAllInMemory = plan.isPreviewed ? !plan.isDryRun : checksAllFirst
     if keepsAllInMemory { changes = importer.limitingMemory(of: changes) }
     if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }
-    let done = importer.prunes ? "written or deleted" : "imported"
-    let result = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: done)
+    let action = importer.prunes ? "written or deleted" : "imported"
+    let result = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: action)
     guard var outcome = result else { return }
     let summary = outcome.summary
-    let count = summary.stepCount + summary.idleCount - summary[.delete].count
+    let sourceKeyCount = summary.stepCount + summary.idleCount - summary[.delete].count
     if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || !invocation.personReadsResults {
       let unchanged = invocation.sentence("the same already", plainly: "unchanged")
-      var sentence = "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
+      var sentence = "\(keyCount(sourceKeyCount)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
       sentence += ", \(summary.idleCount) \(unchanged)"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
       // If nothing was written, report the current revision, at which the keys already match the source.
@@ -79,11 +80,8 @@ extension Command {
       {
         outcome.revision = try? await invocation.etcd.currentRevision()
       }
-      invocation.report(
-        sentence,
-        ["keys": .count(count), "unchanged": .count(summary.idleCount)] + outcome.fields + [
-          "dry run": .flag(plan.isDryRun)
-        ])
+      let counts: Record = ["keys": .count(sourceKeyCount), "unchanged": .count(summary.idleCount)]
+      invocation.report(sentence, counts + outcome.fields + ["dry run": .flag(plan.isDryRun)])
     }
     if plan.isDryRun { invocation.console.writeErrorLine("this would \(summary.text)") }
   }

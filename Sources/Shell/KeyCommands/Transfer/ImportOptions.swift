@@ -53,7 +53,8 @@ struct ImportOptions: CommandOptions {
     }
     let into = arguments[KeyFileFlags.into]
     let strip = arguments[KeyFileFlags.strip]
-    if into.isEmpty, names.isEmpty || !strip.isEmpty {
+    let namesAreTargets = !names.isEmpty && strip.isEmpty  // --strip moves the keys away from the listed names.
+    if into.isEmpty, !namesAreTargets {
       throw .badArguments(
         "--prune needs a target", plainly: "--prune needs to know which keys it may delete",
         remedy: strip.isEmpty
@@ -74,7 +75,7 @@ struct ImportOptions: CommandOptions {
         remedy: "if you intend this, also pass '/*' after the source",
         at: word)
     }
-    // A shell expands "/env/$NAME" to "/env/" if the variable is unset. The prompt is safe, because it asks first.
+    // Unless the user is asked first, refuse a trailing slash, which may come from an unset variable in "/env/$NAME".
     var targets = isPrefix ? [] : names
     if names.isEmpty, let word { targets = [word] }
     let asksForConfirmation = arguments.isTypedAtPrompt && !arguments.flags[Confirmation.yes]

@@ -29,6 +29,7 @@ struct ImportScope {
       // The names in a file become keys only after --into has been applied.
       selectsNewNames = if case .file = source { true } else { false }
     } else {
+      // With `--strip /prod --into /staging`, /staging/db can only be a new name.
       selectsNewNames =
         !renaming.into.isEmpty && names.allSatisfy { isWithin(renaming.into, $0) && !isWithin(renaming.strip, $0) }
     }
@@ -38,9 +39,9 @@ struct ImportScope {
     switch source {
     case .file(let pages): return ImportedKeys(of: pages, in: self)
     case .store(let etcd, let name):
-      let isWhole = !renaming.strip.isEmpty && (selectsNewNames || names.isEmpty)
-      return ImportedKeys(
-        of: StoredKeys(isWhole ? KeySelection(prefix: renaming.strip) : selection, on: etcd, named: name), in: self)
+      let readsWholeDirectory = !renaming.strip.isEmpty && (selectsNewNames || names.isEmpty)
+      let sourceKeys = readsWholeDirectory ? KeySelection(prefix: renaming.strip) : selection
+      return ImportedKeys(of: StoredKeys(sourceKeys, on: etcd, named: name), in: self)
     }
   }
 
@@ -104,7 +105,7 @@ struct ImportScope {
     private mutating func renamed(_ page: [KeyValue]) -> [KeyValue] {
       let renaming = scope.renaming
       if renaming.isNone { return page }
-      if doubled == nil, renaming.strip.isEmpty, renaming.into.count > 1 {
+      if doubled == nil, renaming.strip.isEmpty, renaming.into.count > 1 {  // `--into /` doesn't count.
         doubled = page.first { $0.key.starts(with: renaming.into) }?.key
       }
       return page.compactMap { kv in

@@ -58,8 +58,8 @@ struct Importer {
     try await invocation.withKeySource(source, checksFileFirst: checksFileFirst) { source in
       let scope = ImportScope(renaming, names: names, selecting: selection, invocation.filter, in: source)
       var keys = scope.keys(of: source)
-      let history: (any Etcd)? = if case .store(let etcd, _) = source { etcd } else { nil }
-      try await body(scope, &keys, history)
+      let sourceStore: (any Etcd)? = if case .store(let etcd, _) = source { etcd } else { nil }
+      try await body(scope, &keys, sourceStore)
     }
   }
 
@@ -68,17 +68,17 @@ struct Importer {
   /// - Parameter isGuarded: false overwrites keys as `put` does. With `--prune`, all changes have conditions.
   func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
     let changes = ChangeSet(isRepeatable: false) { takeUnchecked in
-      try await withScope(checksFileFirst: !prunes) { scope, keys, history in
+      try await withScope(checksFileFirst: !prunes) { scope, keys, sourceStore in
         var trace = RenamingTrace(from: renaming.strip, to: renaming.into, isCopy: false, by: invocation)
         let uses = document.map(VariableUses.init)
         func take(_ step: ChangeSet.Step) async throws {
           for change in step.changes {
             guard let value = change.new?.value else { continue }
-            // Secrets are recognised by words in their key names, which only --strip can remove.
+            // Trace the value, because --strip may remove the word in its key that marks it as a secret.
             if !renaming.strip.isEmpty { trace.add(value, at: change.key) }
             if let uses { invocation.traceWrite(of: value, to: change.key, from: uses.variables(in: value)) }
           }
-          try await invocation.warnOfDeletionMarks(in: step, from: history)
+          try await invocation.warnOfDeletionMarks(in: step, from: sourceStore)
           try await takeUnchecked(step)
         }
         if prunes {
@@ -86,7 +86,7 @@ struct Importer {
           return try await prune(targets, to: &keys, take)
         }
         var puts = Puts(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
-        // A pipe may deliver a key long after the start, when the store has another value.
+        // Don't pin the revision for a pipe, which may deliver a key long after its stored value has changed.
         var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
         while true {
           let group = await PageGroup(from: &keys, isPipe: isPipe)
@@ -101,9 +101,7 @@ struct Importer {
           if group.isLast { break }
         }
         try checkComplete(keys)
-        if puts.released.count > 0 {
-          try invocation.warn(puts.released.detachmentNote)
-        }
+        if puts.released.count > 0 { try invocation.warn(puts.released.detachmentNote) }
       }
     }
     return invocation.checkingExclusions(of: changes, expectsNewNames: true)
@@ -156,17 +154,17 @@ struct Importer {
     var changes = [KeyChange]()
     var deletions = [KeyChange]()
     var leased = ChangeSet.Sample()
-    var contested = ChangeSet.Sample()
+    var leaseConflicts = ChangeSet.Sample()
     let skipped = keys.skipped
     var meter = InputMeter(sourceName)
     let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, _ in
       try meter.add(change)
       if let stored = change.old, stored.lease != 0 {
-        // If the key also has a lease in the source, it belonged to a running program when it was exported.
+        // Leased keys are kept. That is a conflict only if the source has another value for the key, without a lease.
         guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
           return leased.add(change.key)
         }
-        contested.add(change.key)
+        leaseConflicts.add(change.key)
       }
       if change.kind != .delete {
         changes.append(change)
@@ -175,7 +173,7 @@ struct Importer {
       }
     }
     try checkComplete(keys)
-    // An error page or another program's file must not replace a directory. A single key may just have been renamed.
+    // Refuse a source that shares no key with the target, such as an error page. One deletion may just be a rename.
     let isUnrelated = sameCount == 0 && changes.allSatisfy { $0.kind == .create } && deletions.count > 1
     var refusal: ShellError?
     if isUnrelated, !invocation[KeyFileFlags.allowsEmpty] {
@@ -193,10 +191,10 @@ struct Importer {
         },
         remedy: "check the source and the flags, or add --allow-empty to replace all the keys",
         status: ExitStatus.invalidInput)
-    } else if contested.count > 0 {
+    } else if leaseConflicts.count > 0 {
       refusal = ShellError(
-        "\(sourceName) has other values for keys with a lease: \(contested.listed)",
-        plainly: "\(sourceName) would change keys that are attached to a lease: \(contested.listed)",
+        "\(sourceName) has other values for keys with a lease: \(leaseConflicts.listed)",
+        plainly: "\(sourceName) would change keys that are attached to a lease: \(leaseConflicts.listed)",
         cause: "keys with a lease usually belong to running programs, so --prune never changes them",
         remedy: "remove these keys from the source, or import without --prune to overwrite them",
         status: ExitStatus.invalidInput)
@@ -220,7 +218,7 @@ struct Importer {
       changes.insert(changes.remove(at: index), at: 0)
     }
     var puts = Puts(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
-    for _ in 0..<sameCount { try await take(ChangeSet.Step()) }
+    for _ in 0..<sameCount { try await take(ChangeSet.Step()) }  // An empty step counts as an unchanged key.
     for change in changes {
       try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
     }
@@ -297,7 +295,7 @@ struct Importer {
         remedy: "if the source really has no keys, make the program print {}, as `export --format json` does",
         status: ExitStatus.invalidInput)
     }
-    let allowance = prunes ? "--allow-empty" : "--allow-incomplete"
+    let overrideFlag = prunes ? "--allow-empty" : "--allow-incomplete"
     let isAllowed = invocation[prunes ? KeyFileFlags.allowsEmpty : KeyFileFlags.allowsIncomplete]
     if selection.hasNames, let first = keys.unused.first, !(prunes && isAllowed) {
       let message =
@@ -333,12 +331,11 @@ struct Importer {
       }
     let needsKeys = prunes || isStripped || invocation.flags[Command.setsStatus]
     if keys.isExplicitlyEmpty, !needsKeys { return try invocation.warn(message) }
-    guard !isAllowed, isStripped || keys.content == .text || invocation.refusesIncomplete else {
-      return try invocation.warn(message)
-    }
+    let isErrorByDefault = isStripped || keys.content == .text || invocation.refusesIncomplete
+    guard isErrorByDefault, !isAllowed else { return try invocation.warn(message) }
     throw ShellError(
       message, cause: prunes ? "--prune would delete every key in the target" : nil,
-      remedy: "add \(allowance) to accept a source without keys", status: ExitStatus.invalidInput)
+      remedy: "add \(overrideFlag) to accept a source without keys", status: ExitStatus.invalidInput)
   }
 }
 
@@ -390,7 +387,7 @@ private struct Puts {
 
   private mutating func add(_ kv: KeyValue, replacing stored: KeyValue?, to step: inout ChangeSet.Step) {
     let hashes = planned.map { _ in (key: kv.key.fingerprint(), content: kv.value.fingerprint(with: kv.lease)) }
-    if let hashes, let earlier = planned?[hashes.key] {
+    if let hashes, let earlier = planned?[hashes.key] {  // A repeated key overwrites the import's own earlier write.
       if earlier == hashes.content { return }
       step.changes = [KeyChange(key: kv.key, old: stored ?? KeyValue(), new: kv)]
     } else {

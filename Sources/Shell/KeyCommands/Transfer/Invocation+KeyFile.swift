@@ -81,7 +81,8 @@ extension Invocation {
 
   /// The directory that the names in a map, table or folder are relative to. `--into` takes the place of `cd`.
   var directoryOfNames: Data {
-    self[KeyFileFlags.into].isEmpty || !self[KeyFileFlags.strip].isEmpty ? Data(viewpoint.directory) : Data()
+    let hasIntoWithoutStrip = !self[KeyFileFlags.into].isEmpty && self[KeyFileFlags.strip].isEmpty
+    return hasIntoWithoutStrip ? Data() : Data(viewpoint.directory)
   }
 
   /// Lists a file in the dry run of an export.
@@ -113,11 +114,11 @@ extension Invocation {
 
   /// Opens a file of keys. A regular file is checked in full first, to find errors before anything is written.
   func checkedKeyFile(_ file: PeekedFile) async throws -> KeyFile {
-    var first = try keyFile(ScriptReader.file(file), named: file.path)
-    guard file.size != nil else { return first }
-    if try await first.check() { return first }
-    var second = try keyFile(try ScriptReader.file(file.path), named: file.path, isSilent: true)
-    second.isAscending = first.isAscending
-    return second
+    var firstPass = try keyFile(ScriptReader.file(file), named: file.path)
+    guard file.size != nil else { return firstPass }  // A pipe can be read only once.
+    if try await firstPass.check() { return firstPass }  // The check has kept the keys, so no second pass is needed.
+    var secondPass = try keyFile(try ScriptReader.file(file.path), named: file.path, isSilent: true)
+    secondPass.isAscending = firstPass.isAscending
+    return secondPass
   }
 }

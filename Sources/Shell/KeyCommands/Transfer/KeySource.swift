@@ -33,16 +33,16 @@ extension Invocation {
       etcd = try session.open(try await session.connection(toContext: context)).etcd
     } else if PeekedFile.isDirectory(path) {
       let folder = KeyFolder(path)
-      let mayHaveKeys = !salvages && !folder.isDataDirectory
+      let mayBeKeyFolder = !salvages && !folder.isDataDirectory
       // Require --format or --into, so that the parent of a data directory isn't imported as keys by mistake.
-      if mayHaveKeys, isGiven(KeyFileFlags.format) || !self[KeyFileFlags.into].isEmpty {
+      if mayBeKeyFolder, isGiven(KeyFileFlags.format) || !self[KeyFileFlags.into].isEmpty {
         return try await body(.file(keys(in: folder, named: name)))
       }
       do {
         etcd = try await copy(of: BackupSource(path, salvages: salvages))
-      } catch var error as ShellError where mayHaveKeys {
-        let other = error.remedy.map { "; otherwise, \($0)" } ?? ""
-        error.remedy = "if the directory contains one file per key, add --into or --format folder\(other)"
+      } catch var error as ShellError where mayBeKeyFolder {
+        let backupRemedy = error.remedy.map { "; otherwise, \($0)" } ?? ""
+        error.remedy = "if the directory contains one file per key, add --into or --format folder\(backupRemedy)"
         throw error
       }
     } else {
@@ -106,17 +106,17 @@ extension Invocation {
     func isWildcard(_ byte: UInt8) -> Bool { "*?[\\".utf8.contains(byte) }
     return KeySelection(
       try names.map { name throws(ShellError) -> [UInt8] in
-        var literal = name.valueParts
+        var literalRanges = name.valueParts
         // For compatibility with existing scripts, a name that is just one variable is still a pattern.
         if name.isOneVariable {
-          let variableRange = literal.removeFirst()
+          let variableRange = literalRanges.removeFirst()
           if name.bytes[variableRange].contains(where: isWildcard) {
             try warn("\(name.shown) comes from a variable, but is treated as a wildcard pattern")
           }
         }
-        if name.bytes.starts(with: viewpoint.directory) { literal.append(viewpoint.directory.indices) }
+        if name.bytes.starts(with: viewpoint.directory) { literalRanges.append(viewpoint.directory.indices) }
         return name.bytes.enumerated().flatMap { index, byte in
-          isWildcard(byte) && literal.contains { $0.contains(index) } ? [UInt8(ascii: "\\"), byte] : [byte]
+          isWildcard(byte) && literalRanges.contains { $0.contains(index) } ? [UInt8(ascii: "\\"), byte] : [byte]
         }
       })
   }

@@ -15,7 +15,7 @@ struct StoredKeys: KeyPages {
   private var scan: KeyScan?
   /// The range of `scan`, until its first page has been read.
   private var unreadRange: KeyRange?
-  private var leases: Set<Int64> = [0]
+  private var seenLeases: Set<Int64> = [0]  // 0 means no lease, and needs no lookup.
   private(set) var leaseTTLs: [Int64: Int64] = [:]
   let isAscending = true
   /// The revision that is read; known after the first page.
@@ -54,7 +54,7 @@ struct StoredKeys: KeyPages {
         continue
       }
       if let isIncluded { selected.removeAll { !isIncluded($0.key) } }
-      if name != nil { try await recordLeases(of: selected) }
+      if name != nil { try await recordLeases(of: selected) }  // Another store's leases may have to be granted here.
       if !selected.isEmpty { return selected }
     }
   }
@@ -68,7 +68,7 @@ struct StoredKeys: KeyPages {
     } catch {
       guard error.code == .permissionDenied, let range else { throw error }
       scan = nil
-      if range == KeyRange(key: range.key) { return nil }
+      if range == KeyRange(key: range.key) { return nil }  // A single denied key is skipped.
       let narrower = selection.narrowestRanges.filter { range.contains($0.key) }
       if narrower.isEmpty || narrower == [range] { throw error }
       ranges = (narrower + Array(ranges))[...]
@@ -77,8 +77,8 @@ struct StoredKeys: KeyPages {
   }
 
   private mutating func recordLeases(of page: [KeyValue]) async throws(EtcdError) {
-    for kv in page where !leases.contains(kv.lease) {
-      leases.insert(kv.lease)
+    for kv in page where !seenLeases.contains(kv.lease) {
+      seenLeases.insert(kv.lease)
       let ttl = try await etcd.grantedTTL(ofLease: kv.lease)
       if ttl > 0 { leaseTTLs[kv.lease] = ttl }
     }
@@ -93,14 +93,17 @@ extension KeyPages {
     with stored: StoredKeys, by isSame: (Data, Data) -> Bool,
     _ visit: (KeyChange, _ revision: Int64) throws -> Void
   ) async throws -> Int {
-    var sorted = isAscending ? nil : try await sorted()
+    var sortedCopy = isAscending ? nil : try await sorted()
     var stored = stored
     // The current page of each side: empty if the next page has to be read, and nil at the end.
     var old: ArraySlice<KeyValue>? = []
     var new: ArraySlice<KeyValue>? = []
     var sameCount = 0
     while true {
-      if new?.isEmpty == true { new = try await (sorted == nil ? next() : sorted?.next())?[...] }
+      if new?.isEmpty == true {
+        let page = try await (sortedCopy == nil ? next() : sortedCopy?.next())
+        new = page?[...]
+      }
       if old?.isEmpty == true { old = try await stored.next()?[...] }
       guard let key = Data.first(of: old?.first?.key, new?.first?.key) else { return sameCount }
       let oldPair = old?.first?.key == key ? old?.removeFirst() : nil

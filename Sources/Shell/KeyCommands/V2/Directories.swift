@@ -18,9 +18,7 @@ extension Command {
     let name = invocation.words[0]
     let directory = Data(name.bytes)
     let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
-    if file != nil {
-      throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
-    }
+    if file != nil { throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name) }
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
     }

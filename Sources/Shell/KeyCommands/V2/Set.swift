@@ -34,7 +34,7 @@ extension Command {
     details: "Fails with error 105 and exit status 4 if the key exists.", examples: ["mk /app/id 17"],
     effects: .writesKeys, output: .plain
   ) { invocation in
-    try await V2Writer(invocation: invocation).write(.modified(0))
+    try await V2Writer(invocation: invocation).write(.modified(0))  // Only a missing key has revision 0.
   }
 
   package static let update = Command(
@@ -63,7 +63,7 @@ extension Command {
   ) { options, invocation in
     let writer = V2Writer(invocation: invocation)
     writer.traceComparison(with: withValue)
-    // A condition shows that one key is meant.
+    // Refuse a name that is both a key and a directory, unless a condition shows that the key is meant.
     for index in invocation.words.indices where options.condition == nil {
       try await invocation.refusePlaceholder(inArgument: index)
     }
@@ -72,7 +72,7 @@ extension Command {
       throw ShellError.badArguments("--with-value and --with-index apply to only one key", at: invocation.words.last)
     }
     let key = Data(invocation.words[0].bytes)
-    for scope in [isRecursive, Scope.prefix] where invocation[scope] {
+    if let scope = [isRecursive, Scope.prefix].first(where: { invocation[$0] }) {
       for flag in Flag.list(withValue, withIndex) where invocation.isGiven(flag) {
         throw invocation.conflict(of: scope, with: flag)
       }
@@ -195,8 +195,7 @@ private struct V2Writer {
       if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {
         throw Removal.directoryError(key, at: revision, word: keyWord)
       }
-      throw condition.failure(of: key, current, under: invocation.secretPolicy).error(
-        at: revision, word: keyWord)
+      throw condition.failure(of: key, current, under: invocation.secretPolicy).error(at: revision, word: keyWord)
     }
   }
 

@@ -31,6 +31,7 @@ extension Command {
     let printer = EventPrinter(invocation, of: range, on: stream, created: created, showsAll: true)
     let name = invocation.words[0].shown
     let timeout = invocation.given(timeLimit)
+    // At the timeout, the watch must catch up before it ends. If it can't confirm that it has, reads check its events.
     let needsCheck = timeout != nil && stream.remote?.confirmsProgress == false
     let check = needsCheck ? MissedChangeCheck(range, invocation.filter, from: start, on: invocation.etcd) : nil
     let timer = timeout.map { timeout in
@@ -80,7 +81,7 @@ extension Command {
             try await printer.show(response)
           }
         } catch var error as ShellError where response.canceled {
-          // The error's own status is the one for a timeout, which would claim that nothing has changed.
+          // Replace the exit status, which is the same as for a timeout and so would claim that nothing has changed.
           error.status = ExitStatus.error
           throw error
         }

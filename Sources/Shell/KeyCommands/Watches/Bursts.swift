@@ -25,15 +25,15 @@ final class Bursts: Sendable {
   /// - Parameter quiet: the time without a change that ends a burst.
   init(after quiet: Duration) { self.quiet = quiet }
 
-  /// Passes a watch's reports on, and counts an outage as a change, because it may conceal a restore.
+  /// Passes a watch's reports on, and counts an outage as a change, because the cluster may have been restored.
   var observer: Observer<WatchReport> {
     Observer { [outer = WatchStream.observer] report in
       outer?(report)
-      if report == .resumed { self.record(self.state.withLock { $0.burst?.response } ?? WatchResponse()) }
+      if report == .resumed { self.extendBurst(self.state.withLock { $0.burst?.response } ?? WatchResponse()) }
     }
   }
 
-  /// - Parameter stream: the open watch of the request.
+  /// Reads `stream`, the open watch for `request`, in the background. Returns a stream with one response per burst.
   func group(
     _ stream: WatchStream, of request: WatchCreateRequest, _ filter: KeyFilter, on etcd: any Etcd
   ) -> WatchStream {
@@ -62,17 +62,17 @@ final class Bursts: Sendable {
         stream.cancel()
         request.startRevision = response.compactRevision + 1
         stream = filter.applied(to: try await etcd.watch(request))
-        record(.with { $0.events = [.with { $0.kv.modRevision = response.compactRevision }] })
+        extendBurst(.with { $0.events = [.with { $0.kv.modRevision = response.compactRevision }] })
       } else if response.canceled {
         return response
       } else if !response.events.isEmpty || response.startsNewHistory {
-        record(response)
+        extendBurst(response)
       }
     }
     return nil
   }
 
-  private func record(_ response: WatchResponse) {
+  private func extendBurst(_ response: WatchResponse) {
     state.withLock { $0.burst = (response, $0.burst?.start ?? .now, .now) }
     updates.continuation.yield()
   }
@@ -90,7 +90,7 @@ final class Bursts: Sendable {
       let (burst, outcome) = state.withLock { ($0.burst, $0.outcome) }
       guard let burst else {
         if let outcome { return try outcome.get() }
-        for await _ in updates.stream { break }
+        for await _ in updates.stream { break }  // Waits for the next update.
         continue
       }
       let due = min(burst.end + quiet, burst.start + quiet * Self.lengthMax)

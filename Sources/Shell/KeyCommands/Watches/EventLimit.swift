@@ -21,16 +21,14 @@ final class EventLimit: Sendable {
   typealias Report = @Sendable (Skipped) -> Void
 
   private static let sampleSize = 3
-  private static let secondsPerCount = 10
+  private static let secondsPerReport = 10
 
   private struct State {
-    var second = ContinuousClock.now
+    var windowStart = ContinuousClock.now
     var rows = 0
     var isSkipping = false
-    /// The number of events skipped since the last report.
-    var skipped = 0
-    /// The number of events skipped in the last second.
-    var recent = 0
+    var skippedSinceReport = 0
+    var skippedThisSecond = 0
   }
 
   private let state = Mutex(State())
@@ -59,7 +57,7 @@ final class EventLimit: Sendable {
   private func hasRoom() -> Bool {
     state.withLock { state in
       if state.isSkipping { return false }
-      if .now - state.second >= .seconds(1) { state = State() }
+      if .now - state.windowStart >= .seconds(1) { state = State() }
       return state.rows < rowsMax
     }
   }
@@ -67,28 +65,29 @@ final class EventLimit: Sendable {
   private func skip(_ events: ArraySlice<Event>) {
     guard let first = events.first?.kv.modRevision else { return }
     let wasSkipping = state.withLock { state in
-      state.skipped += events.count
-      if state.isSkipping { state.recent += events.count }
+      state.skippedSinceReport += events.count
+      if state.isSkipping { state.skippedThisSecond += events.count }
       return exchange(&state.isSkipping, with: true)
     }
     if !wasSkipping { Task { await reportCounts(from: first) } }
   }
 
+  /// Reports the skipped events after a second. In the background, keeps counting until their rate is under the limit.
   private func reportCounts(from revision: Int64) async {
     for second in 0... {
       try? await Task.sleep(for: .seconds(1))
-      let isOver = state.withLock { state in
-        let isOver = !isInBackground || state.recent <= rowsMax
-        state.recent = 0
-        if state.skipped > 0, isOver || second.isMultiple(of: Self.secondsPerCount) {
+      let hasFloodEnded = state.withLock { state in
+        let hasFloodEnded = !isInBackground || state.skippedThisSecond <= rowsMax
+        state.skippedThisSecond = 0
+        if state.skippedSinceReport > 0, hasFloodEnded || second.isMultiple(of: Self.secondsPerReport) {
           // Under the lock, so that no later event is printed first.
-          let count = exchange(&state.skipped, with: 0)
-          report(Skipped(count: count, firstRevision: second == 0 ? revision : nil, continues: !isOver))
+          let count = exchange(&state.skippedSinceReport, with: 0)
+          report(Skipped(count: count, firstRevision: second == 0 ? revision : nil, continues: !hasFloodEnded))
         }
-        if isOver { state = State() }
-        return isOver
+        if hasFloodEnded { state = State() }
+        return hasFloodEnded
       }
-      if isOver { return }
+      if hasFloodEnded { return }
     }
   }
 }

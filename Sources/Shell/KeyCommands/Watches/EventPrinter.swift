@@ -51,7 +51,7 @@ struct EventPrinter: Sendable {
     }
   }
 
-  /// - Returns: the number of rows, as far as it is known.
+  /// Prints an event with its time. Returns the number of rows printed, or 1 if that is unknown.
   private func showToPerson(_ event: Event) async throws -> Int {
     // etcd stores no times, so an event that arrives late is marked as replayed instead of getting the current time.
     let isLate = event.kv.modRevision <= (remote?.lastLateRevision ?? openingRevision)
@@ -64,7 +64,7 @@ struct EventPrinter: Sendable {
   /// Reports that the cluster was wiped or restored. Its new history isn't replayed, because that could repeat events.
   private func informOfNewHistory(after revision: Int64) {
     var text = "continuing on the new history, from revision \(revision + 1)"
-    // A store begins empty at revision 1.
+    // A store begins empty at revision 1, so only a later revision has earlier changes to list.
     if revision > 1 {
       text += "\n  to see its earlier changes, " + invocation.session.formatted(invocation.logCommand(of: range))
     }

@@ -49,7 +49,7 @@ struct InteractiveWatch {
     let session = invocation.session
     var parsed = try session.table.parse(words)
     if parsed.leadingWordCount == 0 {
-      // `watch -i` itself has a key if ETCDCTL_WATCH_KEY is set.
+      // A line without a key inherits the key of `watch -i` itself, which ETCDCTL_WATCH_KEY can supply.
       parsed.words = invocation.words + parsed.words
       parsed.wordsBeforeDashes = parsed.wordsBeforeDashes.map { $0 + invocation.words.count }
     }

@@ -25,7 +25,7 @@ final class MissedChangeCheck: Sendable {
         var request = RangeRequest(range, at: revision)
         request.countOnly = oldestPut == nil
         request.keysOnly = true
-        // etcd counts the keys before it filters them.
+        // Fetch only the most recently modified key. The count stays complete, because etcd counts before it filters.
         request.minModRevision = oldestPut ?? 0
         request.sortTarget = .mod
         request.sortOrder = .descend
@@ -72,18 +72,19 @@ final class MissedChangeCheck: Sendable {
 
   /// Reads the keys, lets the watch catch up, and throws if its events don't explain them.
   func verify(after catchUp: () async throws -> Void) async throws {
-    var before = try await initial.value
-    let first = start > 0 ? start : before.revision + 1
-    let oldestPut = min(first, before.revision + 1)
-    let now = try await keys.summary(oldestPut: before.keyCount <= Self.sortedKeysMax ? oldestPut : nil)
-    let isUnchanged = now.keyCount == before.keyCount && now.lastModRevision < oldestPut
-    if now.revision < first || (isUnchanged && countChanges.withLock({ $0.isEmpty })) { return }
+    var baseline = try await initial.value
+    let firstWatched = start > 0 ? start : baseline.revision + 1
+    let oldestPut = min(firstWatched, baseline.revision + 1)
+    let now = try await keys.summary(oldestPut: baseline.keyCount <= Self.sortedKeysMax ? oldestPut : nil)
+    let isUnchanged = now.keyCount == baseline.keyCount && now.lastModRevision < oldestPut
+    if now.revision < firstWatched || (isUnchanged && countChanges.withLock({ $0.isEmpty })) { return }
     try await catchUp()
-    if before.revision < first - 1 { before = try await keys.summary(at: first - 1) }
-    let seen = countChanges.withLock { $0 }
-    let added = seen.filter { $0.key > before.revision && $0.key <= now.revision }.values.reduce(0, +)
-    let hasMissedPut = now.lastModRevision >= first && seen[now.lastModRevision] == nil
-    guard hasMissedPut || now.keyCount != before.keyCount + added else { return }
+    // If the watch started at a future revision, move the baseline to just before it.
+    if baseline.revision < firstWatched - 1 { baseline = try await keys.summary(at: firstWatched - 1) }
+    let deltas = countChanges.withLock { $0 }
+    let netKeysAdded = deltas.filter { $0.key > baseline.revision && $0.key <= now.revision }.values.reduce(0, +)
+    let hasMissedPut = now.lastModRevision >= firstWatched && deltas[now.lastModRevision] == nil
+    guard hasMissedPut || now.keyCount != baseline.keyCount + netKeysAdded else { return }
     throw EtcdError(
       .unavailable, "the watch could not see every change",
       cause: "the keys have changed, but the proxy sent no event; it may have lost its own watch",

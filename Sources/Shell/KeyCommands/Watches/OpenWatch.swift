@@ -77,7 +77,7 @@ struct OpenWatch {
     }
   }
 
-  /// Throws if the server has cancelled the watch.
+  /// Prints a response's events or progress. Throws if the server has cancelled the watch.
   private func show(_ response: WatchResponse) async throws {
     let isProgress = response.events.isEmpty && !response.canceled && !response.startsNewHistory
     if isProgress {

@@ -89,12 +89,13 @@ extension Invocation {
   }
 
   fileprivate func hintIfNoKeyIsWatched(by request: WatchCreateRequest) async {
-    // `watch DIR/` in a script has already printed a note about this.
+    // Skip the hint for `watch DIR/` in a script, which has already been told that only one key is watched.
     guard personReadsResults, !waitsForLiteralDirectory else { return }
     if request.rangeEnd.isEmpty { return await hintAtDirectory(request.key) }
     guard isPattern(at: 0) else { return }
     var names = scan(request.range, keysOnly: true)
-    if (try? await names.next() == nil) == true { hint("no keys match yet") }
+    let isScanEmpty = try? await names.next() == nil
+    if isScanEmpty == true { hint("no keys match yet") }
   }
 
   fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {

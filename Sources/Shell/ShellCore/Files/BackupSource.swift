@@ -31,7 +31,8 @@ public struct BackupSource: Sendable {
     let head = try await file.head(ForeignFile.headSize)
     if head.isEmpty { throw ShellError("\(path) is empty", remedy: "take a new snapshot with `snapshot save FILE`") }
     if let foreign = ForeignFile(head: head) { throw ShellError("\(path) \(foreign.kind)", remedy: foreign.remedy) }
-    if file.size != nil, name != "-" {
+    let canReadInPlace = file.size != nil && name != "-"  // A pipe has no size.
+    if canReadInPlace {
       disk = PosixDisk()
       return
     }

@@ -19,7 +19,7 @@ package struct ProtectedFiles: Sendable {
   }
 
   package func checkWrite(to path: String) throws(ShellError) {
-    // Writing to a symbolic link creates its target.
+    // Follow even a dangling symbolic link, because writing to it would create its target.
     let resolved = resolvedPath((try? SharedDirectory.followingLinks(path)) ?? path)
     if resolved == replayedBackup {
       throw .badArguments(

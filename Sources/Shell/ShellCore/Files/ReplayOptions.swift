@@ -28,7 +28,8 @@ public struct ReplayOptions: Sendable, Equatable {
     self.directory = directory
     if directory.isEmpty { throw .badArguments("--replay requires a path, but its value is empty") }
     if let until, case .time(let time) = TypedRevision(until.utf8, withTimes: true) { lastTime = time }
-    if until != nil, lastTime == nil, (lastRevision ?? 0) < 1 {
+    let isUntilValid = until == nil || lastTime != nil || (lastRevision ?? 0) >= 1
+    guard isUntilValid else {
       throw .badArguments(
         "--until must be a revision of 1 or more",
         remedy:

@@ -49,6 +49,7 @@ struct ArgumentResolver: Sendable {
     }
   }
 
+  /// Rewrites `-r /app` as `--prefix /app/`. Patterns are left as they are.
   func resolvingDirectories(in typed: Invocation) -> Invocation {
     var invocation = typed
     if turnsDirectoryIntoPrefix, invocation.flags[Scope.directory], let word = invocation.word(of: Scope.directory) {
@@ -58,33 +59,32 @@ struct ArgumentResolver: Sendable {
       }
       invocation.flags.switchOn(Scope.prefix.flag, word: word)
     }
-
     return invocation
   }
 
   /// Finds the revision in `--rev`, after the first key's `@` or in the next word, and removes it from the words.
   private func takeRevision(from invocation: inout Invocation) async throws -> (Int64, Word)? {
     let parameters = invocation.command.parameters
-    var found: (Int64, Word)?
+    var specified: (Int64, Word)?
     if let word = invocation.word(of: Revision.start) {
-      found = (try await invocation.flaggedRevision(at: word), word)
+      specified = (try await invocation.flaggedRevision(at: word), word)
     } else if let index = parameters.firstIndex(where: { $0.isKey || $0.kind == .directory }),
       invocation.keyIndices.contains(index),
       case (let key, let revision?) = try await invocation.keyAtRevision(invocation.words[index], of: parameters[index])
     {
-      found = (revision, invocation.words[index])
+      specified = (revision, invocation.words[index])
       invocation.words[index].rewrite(to: Array(key))
     }
     guard invocation.words.count > 1, let second = parameters.dropFirst().first, second.kind == .revision else {
-      return found
+      return specified
     }
     let word = invocation.words[1]
-    if found == nil, let typed = invocation.typedRevision(word) {
+    if specified == nil, let typed = invocation.typedRevision(word) {
       invocation.words.remove(at: 1)
       return (try await invocation.revision(typed, at: word), word)
     }
-    guard second.isStart else { return found }
-    if found == nil { throw invocation.noRevision(word) }
+    guard second.isStart else { return specified }  // This parameter also accepts a key.
+    if specified == nil { throw invocation.noRevision(word) }
     throw ShellError.badArguments(
       "\(invocation.command.name) takes only one revision, but two were specified", at: word)
   }
@@ -104,7 +104,7 @@ extension Invocation {
       return try await revision(typed, at: word)
     }
     let number = flags[Revision.start]
-    // etcdctl's get sends negative numbers, which etcd ignores.
+    // Pass even a negative number through, as etcdctl's `get` does. etcd ignores it.
     if !isExtended, command.effects.contains(.readsKeys) { return number }
     if number < 0, number != .min { return try await revision(.before(-number), at: word) }
     return try count(Revision.start)
@@ -112,12 +112,14 @@ extension Invocation {
 
   /// Splits a word such as `/app/port@812`. The revision is nil if the word has none, or if the `@` belongs to the key.
   ///
-  /// A key that itself ends like that can be followed by another revision: `mail@7@now`.
+  /// Only the last `@` is considered, so `mail@7@now` is the current version of the key `mail@7`.
   package func keyAtRevision(_ word: Word, of parameter: Parameter) async throws -> (key: Data, revision: Int64?) {
     guard let (key, typed) = word.splitAtRevision(withTimes: isTypedAtPrompt) else { return (word.data, nil) }
-    if session.expandsPatterns, !word.activeSymbols.contains(key.count) { return (word.data, nil) }
-    let isFromVariable = word.valueParts.contains { $0.contains(key.count) }
-    if parameter.kind != .pastKey, parameter.kind != .revision {
+    let atSignOffset = key.count
+    if session.expandsPatterns, !word.activeSymbols.contains(atSignOffset) { return (word.data, nil) }  // A literal @.
+    let isFromVariable = word.valueParts.contains { $0.contains(atSignOffset) }
+    let expectsRevision = parameter.kind == .pastKey || parameter.kind == .revision
+    if !expectsRevision {
       // A person may paste the `KEY@REVISION` that `log` prints. In a script, `user@2` is just a key.
       let acceptsRevisionSuffix =
         session.expandsPatterns || (personReadsResults && command.effects.subtracting(.readsKeys).isEmpty)
@@ -152,7 +154,7 @@ extension Invocation {
     session.expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) || waitsForLiteralDirectory
   }
 
-  /// Runs the command's body with its resolved arguments.
+  /// Runs the command's body with its resolved arguments, and again if a failed read has corrected a key's name.
   func resolveAndRun() async throws {
     let resolved = try await command.resolver.resolve(self)
     do {
@@ -171,8 +173,8 @@ extension Invocation {
   /// True if the first key is the start of a range, and so need not exist.
   var namesRange: Bool {
     let keys = command.parameters.prefix(keyIndices.count).filter(\.isKey)
-    return command.flags.contains { $0.name == "from-key" && isGiven($0) }
-      || keys.dropFirst().contains(where: \.isOptional)
+    let hasRangeEnd = keys.dropFirst().contains(where: \.isOptional)  // As in `get KEY [END]`.
+    return command.flags.contains { $0.name == "from-key" && isGiven($0) } || hasRangeEnd
   }
 
   /// Whether any key matches the name. Nil if the lookup fails; the command's own request then reports the error.

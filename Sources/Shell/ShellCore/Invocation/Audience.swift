@@ -16,7 +16,7 @@ package enum Audience: Equatable, Sendable {
   package var isPipe: Bool { if case .pipe = self { true } else { false } }
 }
 
-// The tests for a person differ in these cases, all of which are run at a terminal:
+// The properties below tell whether a person is present. This is how they differ for four commands run at a terminal:
 //
 //                                at the prompt                              in a system shell
 //                                del -r /a   del -r /a | wc   source FILE   etch del -r /a

@@ -15,7 +15,7 @@ final class Exclusions: Sendable {
     unusedIndices = Mutex(Array(texts.indices))
     patternsByText = texts.map { text in
       let isRelative = text.starts(with: "./".utf8) || text.starts(with: "../".utf8)
-      // A pattern such as `/pages/[id]` doesn't match its own text, but a key with that name must be kept too.
+      // Also match the text literally, because the pattern `/pages/[id]` doesn't match the key `/pages/[id]`.
       let spellings = text.contains(UInt8(ascii: "[")) ? [text, Word(text, origin: .quoted).patternText] : [text]
       return spellings.map {
         isRelative ? KeyPattern(wholeKey: viewpoint.key($0), in: viewpoint.directory) : KeyPattern($0)
@@ -54,10 +54,9 @@ final class Exclusions: Sendable {
 
   private static func distance(from name: String, to segment: String) -> Int? {
     if name == segment { return 0 }
-    // `v2` is not a misspelling of `v1`.
-    guard name.filter({ !$0.isNumber }) != segment.filter({ !$0.isNumber }),
-      NearMiss.best(for: name, among: [segment]) != nil
-    else { return nil }
+    let differsOnlyInDigits = name.filter { !$0.isNumber } == segment.filter { !$0.isNumber }
+    if differsOnlyInDigits { return nil }  // `v2` is not a misspelling of `v1`.
+    guard NearMiss.best(for: name, among: [segment]) != nil else { return nil }
     // A forgotten file extension, as in `config` for `config.json`, counts as one edit.
     if segment.hasPrefix(name + "."), segment.count - name.count <= ".json".count { return 1 }
     return max(1, NearMiss.distance(Array(name.lowercased().utf8), Array(segment.lowercased().utf8)))
@@ -72,8 +71,8 @@ extension Invocation {
   package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
     // If the warning would stop the command, no change may pass until every exclusion has matched.
-    let holdsBack = session.isTypedAtPrompt || session.settings.isStrict || session.settings.treatsWarningsAsErrors
-    return ChangeSet(isRepeatable: changes.isRepeatable) { take in
+    let warningIsFatal = session.isTypedAtPrompt || session.settings.isStrict || session.settings.treatsWarningsAsErrors
+    return ChangeSet(isRepeatable: changes.isRepeatable) { emit in
       var held: [ChangeSet.Step] = []
       var nearMatches: [[UInt8]: (key: Data, isMistake: Bool)] = [:]
       try await changes.walk { step in
@@ -81,14 +80,14 @@ extension Invocation {
         for text in unused {
           for change in step.changes.reversed() where nearMatches[text]?.isMistake != true {
             guard let distance = Exclusions.distance(from: text, to: change.key) else { continue }
-            let typoDistanceLimit = change.kind == .create ? 0 : 2
+            let typoDistanceLimit = change.kind == .create ? 0 : 2  // A new key overwrites nothing, so warn less.
             nearMatches[text] = (key: change.key, isMistake: !expectsNewNames || distance <= typoDistanceLimit)
           }
         }
         held.append(step)
-        if holdsBack, !unused.isEmpty { return }
+        if warningIsFatal, !unused.isEmpty { return }
         let released = exchange(&held, with: [])
-        for step in released { try await take(step) }
+        for step in released { try await emit(step) }
       }
       for text in exclusions.unused {
         guard let (key, isMistake) = nearMatches[text] else { continue }
@@ -103,7 +102,7 @@ extension Invocation {
         }
       }
       try noteUnusedExclusions()
-      for step in held { try await take(step) }
+      for step in held { try await emit(step) }
     }
   }
 

@@ -45,7 +45,7 @@ extension Invocation {
     guard let person = personToAsk else { return true }
     question.facts.forEach(tell)
     while true {
-      // A long question is wrapped between words. The line editor shows a prompt of one line.
+      // The line editor's prompt is a single line, so print the earlier lines of a wrapped question separately.
       var lines = session.console.fitted("\(question.text.escapingControls) \(question.choices) ").split(
         separator: "\n", omittingEmptySubsequences: false)
       let prompt = String(lines.removeLast())
@@ -92,27 +92,25 @@ extension Session {
   /// A warning about the keys that would be lost by leaving the current node; nil if there are none.
   package func lossOnLeaving() async -> String? {
     guard node.isInMemory || node.hasLostDataDirectory else { return nil }
-    let all = KeyRange.all
-    // An embedded cluster may have no quorum.
-    let request = RangeRequest(all) {
+    let request = RangeRequest(KeyRange.all) {
       $0.countOnly = true
-      $0.serializable = true
+      $0.serializable = true  // Works even if an embedded cluster has no quorum.
     }
-    let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await node.wholeCluster.range(request) }
-    if found?.count == 0 { return nil }
+    let counted = await CommandTimeout.$current.withValue(.seconds(1)) { try? await node.wholeCluster.range(request) }
+    if counted?.count == 0 { return nil }
     // The keys can't be counted without a running node, or without the permission to read them all.
-    let keys = found.map { keyCount(Int($0.count)) } ?? "keys"
+    let keys = counted.map { keyCount(Int($0.count)) } ?? "keys"
     if node.isInMemory { return "The in-memory node and its \(keys) will be lost" }
     return "The node has lost its data directory, so its \(keys) may be lost"
   }
 }
 
 extension Session.Node {
-  /// True if no running node has its directory. A stopped node may still have one, but with older data.
+  /// True if every running member has lost its data directory. Stopped members are ignored, as their data is older.
   fileprivate var hasLostDataDirectory: Bool {
     guard dataDirectory != nil else { return false }
     let lostCount = etcd.embeddedStorageFailures.count { $0.error.message == StorageFailure.lostDirectory }
-    let runningCount = lab?.members.count { $0.condition == .up || $0.condition == .paused } ?? 1
+    let runningCount = lab?.members.count { $0.condition == .up || $0.condition == .paused } ?? 1  // A single node.
     return lostCount > 0 && lostCount >= runningCount
   }
 }

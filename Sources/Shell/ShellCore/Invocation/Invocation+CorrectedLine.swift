@@ -19,16 +19,16 @@ extension Invocation {
   package func correctedLines(
     adding added: [Flag] = [], revision: Int64? = nil, replacing replacements: [Int: Data] = [:]
   ) -> [SuggestedCommand] {
-    // The suggestion would omit a redirection, which may be what saves the only copy of the old values.
+    // Suggest nothing for redirected output: the line would lack the redirection, which may be saving the old values.
     guard divertedOutput == nil, let kept = keptFlags(beside: added), let operands = operands(replacing: replacements)
     else { return [] }
-    var start: [SuggestedCommand] = ["\(syntax: command.name)"] + added.map { $0.spelled(with: nil) }
-    start += kept
-    if let revision { start.append("--rev \(revision)") }
+    var nameAndFlags: [SuggestedCommand] = ["\(syntax: command.name)"] + added.map { $0.spelled(with: nil) }
+    nameAndFlags += kept
+    if let revision { nameAndFlags.append("--rev \(revision)") }
 
-    let text = SuggestedCommand(joining: start + operands).text
+    let text = SuggestedCommand(joining: nameAndFlags + operands).text
     guard isValid(text), !SecretFinder(table: session.table).holdsSecret(text) else { return [] }
-    return [SuggestedCommand(joining: start + sessionFlags + operands + (isBackground ? ["&"] : []))]
+    return [SuggestedCommand(joining: nameAndFlags + sessionFlags + operands + (isBackground ? ["&"] : []))]
   }
 
   /// The typed flags to repeat in the corrected line. Nil if one of them is unknown or has a secret value.
@@ -53,15 +53,15 @@ extension Invocation {
   private var sessionFlags: [SuggestedCommand] {
     guard session.mode == .oneShot else { return [] }
     let settings = session.settings
-    var found: [SuggestedCommand] = []
-    if settings.format != .simple, !isGiven(GlobalFlags.format) { found.append("-w \(settings.format.rawValue)") }
-    if settings.isHex, !isGiven(GlobalFlags.hex) { found.append("--hex") }
-    if settings.staysReadOnly { found.append("--readonly") }
-    if settings.writes.isAtomic { found.append("--atomic") }
-    if settings.isStrict { found.append("--strict") }
-    if settings.warningsAsErrors == .on { found.append("--warnings-as-errors") }
-    if settings.warningsAsErrors == .all { found.append("--warnings-as-errors=all") }
-    return found
+    var spellings: [SuggestedCommand] = []
+    if settings.format != .simple, !isGiven(GlobalFlags.format) { spellings.append("-w \(settings.format.rawValue)") }
+    if settings.isHex, !isGiven(GlobalFlags.hex) { spellings.append("--hex") }
+    if settings.staysReadOnly { spellings.append("--readonly") }
+    if settings.writes.isAtomic { spellings.append("--atomic") }
+    if settings.isStrict { spellings.append("--strict") }
+    if settings.warningsAsErrors == .on { spellings.append("--warnings-as-errors") }
+    if settings.warningsAsErrors == .all { spellings.append("--warnings-as-errors=all") }
+    return spellings
   }
 
   /// The arguments, with `--` where they need it. Nil if one of them can't be written out.
@@ -74,7 +74,7 @@ extension Invocation {
       let word = replacements[index].map { Word(Array($0)) } ?? words[index]
       guard let operand = operand(word, at: index, isReplaced: replacements[index] != nil) else { return nil }
       if index == keyIndices.upperBound {
-        operands.append("--")
+        operands.append("--")  // The program to run and its arguments begin here.
       } else if keyIndices.contains(index), command.takesAsFlag(Word(word.bytes)) {
         needsDashes = true
       }
@@ -91,7 +91,7 @@ extension Invocation {
       return word.hasSecretVariable ? nil : "\(word.bytes)"
     }
     if isReplaced { return suggestedName(word.data) }
-    // A name is written with quotes or backslashes, which would make its wildcards and its revision literal.
+    // Give up on a pattern or `KEY@REVISION`, because quoting the name would make the wildcard or `@` literal.
     let hasRevision = parameter.kind == .revision && word.splitAtRevision(withTimes: isTypedAtPrompt) != nil
     if isPattern(at: index) || hasRevision { return nil }
     return suggestedName(word.data, isKey: !word.endsBare)

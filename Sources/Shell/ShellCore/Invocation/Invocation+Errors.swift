@@ -23,9 +23,13 @@ extension Invocation {
         remedy: "log in as root or as another user", run: ["login root"])
     }
     guard error.isUnavailableOrTimeout, !session.node.isEmbedded else { return error }
+    return await explainedIfQuorumIsLost(error)
+  }
+
+  private func explainedIfQuorumIsLost(_ error: EtcdError) async -> EtcdError {
     let examiner = session.examiner(through: etcd)
-    let seen = await CommandTimeout.$current.withValue(.seconds(1)) { await examiner.observe(.statusOnly) }
-    guard let voters = seen.voters, voters.areTooFew else { return error }
+    let cluster = await CommandTimeout.$current.withValue(.seconds(1)) { await examiner.observe(.statusOnly) }
+    guard let voters = cluster.voters, voters.areTooFew else { return error }
     var remedy =
       "start the members that are down; `status` lists them and explains how to recover if they are permanently lost"
     if command.effects.contains(.readsKeys) {
@@ -55,7 +59,7 @@ extension Invocation {
       remedy: session.addingReplayAdvice(to: "use revision \(oldest) or later"))
   }
 
-  /// The command's first key or directory argument; nil if it takes none.
+  /// The command's first key or directory argument; nil if it takes none, or if the command is about a user.
   private var firstKey: Data? {
     guard command.parameters.first?.kind != .user else { return nil }
     return command.parameters.firstIndex { $0.isKey || $0.kind == .directory }.map(directory(at:))

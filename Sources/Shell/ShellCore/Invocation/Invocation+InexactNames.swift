@@ -19,8 +19,8 @@ extension Invocation {
 
   /// Call this after a read has found nothing. Throws ``Retry`` if the user probably meant a similar name.
   package func retryAfterMiss() async throws {
-    guard isFirstNameUnchecked, let other = try await readingInexactName(at: 0) else { return }
-    throw Retry(invocation: other)
+    guard isFirstNameUnchecked, let corrected = try await readingInexactName(at: 0) else { return }
+    throw Retry(invocation: corrected)
   }
 
   /// Overwrites the key if it exists, and otherwise checks its name for mistakes, in a single transaction. Does nothing
@@ -48,7 +48,7 @@ extension Invocation {
         }
         evidence.counts = response.responses.map(\.responseRange.count)
       } catch {
-        // The server may still accept the plain put, as from a user who may not read the other names.
+        // Fall back to a plain put after a refusal, because the user may be allowed to write but not to count keys.
         guard error.isRefusal else { throw error }
       }
     }
@@ -59,10 +59,8 @@ extension Invocation {
   /// Throws if the key in a comparison such as `mod(app/x) = 3` lacks its leading slash.
   package func checkSlash(of key: Data, inComparison word: Word) async throws {
     let evidence = NameEvidence(name: key, isPrefix: false, mayLackSlash: mayLackSlash(key))
-    guard session.isTypedAtPrompt, word.isBare, evidence.mayLackSlash, try await gather(evidence).lacksLeadingSlash
-    else {
-      return
-    }
+    guard session.isTypedAtPrompt, word.isBare, evidence.mayLackSlash else { return }
+    guard try await countKeys(evidence).lacksLeadingSlash else { return }
     let keyOffset = word.bytes.prefix { $0 != UInt8(ascii: "(") }.count + 1
     throw missingSlash(before: key, in: word, at: keyOffset)
   }
@@ -77,9 +75,9 @@ extension Invocation {
     // `ls user:` stands for the keys that begin with it.
     let endsInSeparator = ":.-_".utf8.contains(word.bytes.last ?? 0)
     let mayBePrefix = mayBeWidened && parameter.kind == .directory && index == words.count - 1 && endsInSeparator
-    let wanted = evidence(at: index, asPrefix: mayBePrefix)
-    guard wanted.mayLackSlash || mayBePrefix || mayBeDirectory else { return nil }
-    let evidence = try await gather(wanted)
+    let uncounted = evidence(at: index, asPrefix: mayBePrefix)
+    guard uncounted.mayLackSlash || mayBePrefix || mayBeDirectory else { return nil }
+    let evidence = try await countKeys(uncounted)
     if evidence.lacksLeadingSlash { return try await readingWithLeadingSlash(at: index) }
     if mayBePrefix, evidence.isOnlyPrefix { return reading(word, with: Scope.prefix) }
     guard mayBeDirectory else { return nil }
@@ -91,18 +89,18 @@ extension Invocation {
   }
 
   private func readingWithLeadingSlash(at index: Int) async throws -> Invocation {
-    var other = self
-    other.isFirstNameUnchecked = false
-    other.words[index].rewrite(to: [DirectoryPath.separator] + words[index].bytes)
-    inform("\(Quoting.name(words[index].bytes)) not found; using \(Quoting.name(other.words[index].bytes))")
-    if isPattern(at: index) { other.usePattern(at: index) }
-    // The corrected name may be a directory.
-    return try await other.readingInexactName(at: index) ?? other
+    var corrected = self
+    corrected.isFirstNameUnchecked = false
+    corrected.words[index].rewrite(to: [DirectoryPath.separator] + words[index].bytes)
+    inform("\(Quoting.name(words[index].bytes)) not found; using \(Quoting.name(corrected.words[index].bytes))")
+    if isPattern(at: index) { corrected.usePattern(at: index) }
+    // Check again, because the corrected name may be a directory.
+    return try await corrected.readingInexactName(at: index) ?? corrected
   }
 
   private func readingDirectory(_ word: Word) -> Invocation? {
     let name = Quoting.name(word.bytes)
-    // A program or a file that gets the output of `get` expects one value.
+    // Don't read the whole directory for a pipe or a file, which expects one value from `get`.
     if console.isRedirected, command.effects.contains(.readsKeys) {
       inform("\(name) is a directory; to pass on its values, add -r --print-value-only")
       return nil
@@ -112,10 +110,10 @@ extension Invocation {
   }
 
   private func reading(_ word: Word, with scope: TypedFlag<Bool>) -> Invocation {
-    var other = self
-    other.isFirstNameUnchecked = false
-    other.flags.switchOn(scope.flag, word: word)
-    return other
+    var corrected = self
+    corrected.isFirstNameUnchecked = false
+    corrected.flags.switchOn(scope.flag, word: word)
+    return corrected
   }
 
   /// Tells the user if a prefix also selects keys outside the directory, as `export /app` selects `/apple`.
@@ -132,7 +130,7 @@ extension Invocation {
     var evidence = known ?? evidence(at: index)
     let mayAsk = use == .creates && asksForConfirmation && !flags[DryRun.flag]
     guard evidence.mayLackSlash || mayAsk else { return }
-    if evidence.counts.isEmpty { evidence = try await gather(evidence) }
+    if evidence.counts.isEmpty { evidence = try await countKeys(evidence) }
     if evidence.lacksLeadingSlash { throw missingSlash(before: words[index].data, in: words[index]) }
     if mayAsk, evidence.isOnlyDirectory {
       try await confirm("\(Quoting.name(evidence.name)) is a directory; create a key with the same name?")
@@ -149,9 +147,10 @@ extension Invocation {
     return NameEvidence(name: name, isPrefix: isPrefix, mayLackSlash: mayLackSlash(name))
   }
 
-  private func gather(_ wanted: NameEvidence) async throws(EtcdError) -> NameEvidence {
-    var evidence = wanted
-    evidence.counts = try await askAll(orFail: wanted.ranges) { range async throws(EtcdError) -> Int64? in
+  /// Counts the keys in each of the evidence's ranges. A count is nil if the user may not read that range.
+  private func countKeys(_ uncounted: NameEvidence) async throws(EtcdError) -> NameEvidence {
+    var evidence = uncounted
+    evidence.counts = try await askAll(orFail: uncounted.ranges) { range async throws(EtcdError) -> Int64? in
       // Before a write, use a serializable read, so that a lost quorum is reported by the write and not by this check.
       let request = RangeRequest(range, at: viewpoint.revision) {
         $0.countOnly = true

@@ -7,7 +7,7 @@ extension Invocation {
   /// Appends `remains`, which describes the command's unfinished work, to the error's cause.
   package func failure(_ error: any Error, leaving remains: String?) -> any Error {
     guard let remains else { return error }
-    // The prompt doesn't show the error of an interrupted command.
+    // Also print it directly, because the prompt doesn't show the error of an interrupted command.
     if Task.isCancelled, session.mode != .script { console.writeErrorLine("\n\(remains)") }
     var failure = ShellError(any: error)
     failure.cause = failure.cause.map { "\($0); \(remains)" } ?? remains

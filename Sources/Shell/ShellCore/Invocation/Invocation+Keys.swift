@@ -35,11 +35,11 @@ extension Invocation {
   ///
   ///     in /app/     /app/port  ->  port        /web  ->  /web
   package func nameHere(_ key: Data) -> Data {
-    // Without its slash, /app would look like the different key app.
+    // Don't shorten keys in `/`, because `/app` would look like the different key `app`.
     if viewpoint.directory == [DirectoryPath.separator] { return key }
     guard personReadsResults, key.starts(with: viewpoint.directory) else { return key }
     let name = key.dropFirst(viewpoint.directory.count)
-    // A leading dash would begin a flag.
+    // Use the relative name only if typing it would select this key. With a leading dash, it would be a flag.
     guard !name.isEmpty, name.first != UInt8(ascii: "-") else { return key }
     return viewpoint.key(Array(name)) == Array(key) ? Data(name) : key
   }
@@ -56,7 +56,7 @@ extension Invocation {
 
   package func noRevision(_ word: Word) -> ShellError { .noRevision(word, withTimes: isTypedAtPrompt) }
 
-  /// - Returns: the revision; 0 for the newest.
+  /// Resolves an absolute or relative revision, or a time, to a revision number. 0 means the newest.
   package func revision(_ typed: TypedRevision, at word: Word) async throws -> Int64 {
     switch typed {
     case .now: return 0
@@ -76,7 +76,7 @@ extension Invocation {
   /// Finds the revision that was current at `time`, and prints it, because the lookup is approximate.
   private func revision(at time: ClockTime, _ word: Word) async throws(ShellError) -> Int64 {
     let times = session.revisionTimes
-    guard let (revision, lastSeen) = times.revision(at: time) else {
+    guard let (revision, lastSeenBeforeGap) = times.revision(at: time) else {
       if let (revision, renewed) = await KubernetesClock(of: etcd)?.renewal(before: time) {
         console.writeErrorLine(KubernetesClock.note(revision: revision, renewed: renewed, for: time))
         return revision
@@ -90,11 +90,12 @@ extension Invocation {
         "no revision is known for \(time)", cause: cause,
         remedy: "specify a revision number instead; `log KEY` lists the revisions of a key", at: word)
     }
-    if let lastSeen {
+    if let lastSeenBeforeGap {
       throw ShellError(
         "no revision is known for \(time)",
         cause: "etch could not record the revision at that time, because it got no response from the cluster",
-        remedy: "use revision \(revision), which was current at \(lastSeen), or find a later revision with `log KEY`",
+        remedy:
+          "use revision \(revision), which was current at \(lastSeenBeforeGap), or find a later revision with `log KEY`",
         at: word)
     }
     console.writeErrorLine("using revision \(revision), which was current at about \(time)")
@@ -108,8 +109,9 @@ extension Invocation {
   }
 
   /// Reads the selected keys of a range for a list, at the session's revision.
-  package func scan(_ range: KeyRange, _ other: KeyFilter? = nil, keysOnly: Bool = false) -> FilteredScan {
-    FilteredScan(range, other ?? filter, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) { [console] in
+  package func scan(_ range: KeyRange, _ customFilter: KeyFilter? = nil, keysOnly: Bool = false) -> FilteredScan {
+    FilteredScan(range, customFilter ?? filter, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) {
+      [console] in
       console.writeErrorLine(
         "the history was compacted during the read, so the remaining keys come from a later revision")
     }
@@ -147,7 +149,7 @@ extension Word {
 extension CommandTable.Parsed {
   /// The words, with keys and directories resolved from the session's directory.
   ///
-  /// - Parameter withTimes: whether a word can be a time in the place of a revision.
+  /// - Parameter withTimes: true if the line was typed at the prompt, where a time can stand for a revision.
   package func words(from viewpoint: Viewpoint, withTimes: Bool) -> [Word] {
     if viewpoint.directory.isEmpty, !command.parameters.contains(where: { $0.kind == .directory }) { return words }
     // Words after `--` may belong to a program that the command runs.
@@ -169,8 +171,8 @@ extension CommandTable.Parsed {
       let isDirectory = kind == .directory && !flags[Scope.prefix]
       var resolved = isDirectory ? viewpoint.directory(name) : viewpoint.key(name)
       // At the prompt, `..` from /app/ returns to the top level instead of `/`, unless the user came through `/`.
-      let isParent = isDirectory && resolved == [DirectoryPath.separator] && name.starts(with: "..".utf8)
-      if withTimes, isParent, !viewpoint.cameFromSlash { resolved = [] }
+      let goesUpToSlash = isDirectory && resolved == [DirectoryPath.separator] && name.starts(with: "..".utf8)
+      if withTimes, goesUpToSlash, !viewpoint.cameFromSlash { resolved = [] }
       word.rewrite(to: resolved + word.bytes[name.count...])
       return word
     }

@@ -26,7 +26,6 @@ extension Invocation {
     if format == .simple { try await printText() } else { try await show(output) }
   }
 
-  /// Prints records in the chosen format.
   package func show(_ records: Records) throws(ShellError) { try write(.records(records), by: outputWriter) }
 
   /// Prints records, but calls `printText` for the simple format, and prefers `table` for the table format.
@@ -76,12 +75,12 @@ extension Invocation {
   /// Reports a text of whole lines, such as a page of help.
   package func report(page: String) { report(["text": .text(page)]) { console.write(page) } }
 
-  /// Prints a heading, or a step on the way to the result. `-w json` leaves it out.
+  /// Prints a heading, or a step on the way to the result. `-w json` omits it, and `-w ndjson` prints it as a report.
   package func announce(_ line: String) {
     if !printsFields { console.writeLine(line) } else if format == .ndjson, !line.isEmpty { report(line) }
   }
 
-  /// Prints a line that a person sees in this style, wrapped at the width of the terminal.
+  /// Prints a line. For a person, it is styled and wrapped at the width of the terminal.
   package func writeLine(_ text: String, style: String) {
     guard personReadsResults else { return console.writeLine(text) }
     for line in console.fitted(text.escapingControls).split(separator: "\n") {
@@ -89,7 +88,7 @@ extension Invocation {
     }
   }
 
-  /// True if reports are printed as JSON. etcdctl prints its sentences as they are, even with `-w json`.
+  /// True if reports are printed as JSON. In etcdctl mode, `-w json` applies only to lines and differences.
   package var printsFields: Bool {
     switch format {
     case .ndjson: true
@@ -134,7 +133,6 @@ extension Invocation {
     !isHex && (format == .yaml || (console.isTerminal && session.settings.decodesValues))
   }
 
-  /// The settings for text on a terminal.
   package var terminalStyle: TerminalStyle {
     let settings = session.settings
     return TerminalStyle(

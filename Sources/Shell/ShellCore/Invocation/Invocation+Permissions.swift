@@ -8,7 +8,7 @@ extension Invocation {
   /// Adds the key and the missing permission to etcd's "permission denied", which names neither.
   func explained(denial error: EtcdError) async -> EtcdError {
     let requested = requestedRanges
-    // The keys in a command such as `role grant-permission` are neither read nor written.
+    // Skip auth commands such as `role grant-permission`, which name keys without reading or writing them.
     guard command.group != .auth, let user = session.node.user, let destination = requested.last else {
       return error
     }
@@ -36,7 +36,7 @@ extension Invocation {
     return !writable.cover(KeyRange(key: name)) && writable.cover(KeyRange(prefix: DirectoryPath.prefix(of: name)))
   }
 
-  /// The keys that each argument selects.
+  /// The keys that each argument selects. A command that writes has its destination last, as in `cp FROM TO`.
   private var requestedRanges: [KeyRange] {
     var ranges: [KeyRange] = []
     for (index, parameter) in command.parameters.enumerated() {
@@ -64,7 +64,8 @@ extension EtcdError {
     let denial = "user \(user) has no \(permission) permission for \(denied.permissionText)"
     let cause = granted.isEmpty ? denial : "\(denial), only for \(granted.permissionText)"
     let directory = DirectoryPath.prefix(of: denied.key)
-    if denied.isSingleKey || denied == KeyRange(prefix: denied.key), granted.cover(KeyRange(prefix: directory)) {
+    let mayLackTrailingSlash = denied.isSingleKey || denied == KeyRange(prefix: denied.key)
+    if mayLackTrailingSlash, granted.cover(KeyRange(prefix: directory)) {
       let name = Quoting.name(directory)
       return explained(cause: cause, remedy: "use \(name) with the trailing slash, to select only the permitted keys")
     }
@@ -87,7 +88,7 @@ extension KeyRange {
 extension [KeyRange] {
   fileprivate var permissionText: String { map(\.permissionText).joined(separator: ", ") }
 
-  /// `user joe can read the prefix /app/, and write nothing`
+  /// Describes these readable ranges and the writable ones: `user joe can read the prefix /app/, and write nothing`
   package func accessText(of user: String, writing writable: [KeyRange]) -> String {
     let readableText = isEmpty ? "nothing" : permissionText
     let writableText = writable.isEmpty ? "nothing" : writable.permissionText
@@ -95,7 +96,7 @@ extension [KeyRange] {
     return "user \(user) can read \(readableText), and write \(writableText)"
   }
 
-  /// `user joe has read permission only for the prefix /app/`
+  /// Describes these readable ranges: `user joe has read permission only for the prefix /app/`
   package func accessText(of user: String) -> String {
     if isEmpty { return "user \(user) is not permitted to read any keys" }
     return "user \(user) has read permission only for \(permissionText)"

@@ -18,7 +18,7 @@ extension Invocation {
     guard let words = typedPipeline?.prefix(while: { $0 != "|" }).split(whereSeparator: \.isWhitespace), !isHex,
       let program = words.first?.split(separator: "/").last
     else { return nil }
-    // `head -c` counts bytes, and `jq -R` reads lines.
+    // Two flags change what a tool expects: `head -c` needs the stored bytes, and `jq -R` needs text.
     if ["head", "tail"].contains(program), words.contains(where: { $0.hasPrefix("-c") }) { return nil }
     if Self.jsonTools.contains(program) { return words.contains { $0.hasPrefix("-R") } ? .text : .json }
     return Self.textTools.contains(program) ? .text : nil
@@ -27,7 +27,7 @@ extension Invocation {
   /// Converts a Kubernetes object for the pipeline's first program. Returns nil if the value needs no conversion.
   package func pipedValue(_ value: Data) -> Data? {
     guard let pipeReader, session.settings.decodesValues, let object = KubernetesObject(value) else { return nil }
-    if pipeReader == .text { return Data(object.yaml().dropLast()) }
+    if pipeReader == .text { return Data(object.yaml().dropLast()) }  // Without the final newline.
     return (try? object.document.sorted.json()).map { Data($0.utf8) }
   }
 
@@ -48,11 +48,11 @@ extension Invocation {
   /// True if the jq filter after `-w json` names a field of a Kubernetes object, rather than of etcd's response.
   package func pipeNamesFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
     guard format == .json, pipeReader == .json, session.settings.decodesValues, let pipeline = typedPipeline,
-      !pipeline.contains("kvs")
+      !pipeline.contains("kvs")  // A filter that mentions `kvs` was written for etcd's response.
     else { return false }
     // A Kubernetes Event also has a `count` field. When a range is read, assume that the response's field is meant.
     let responseFields = isOneKey ? [] : ["header", "count", "more"]
-    // `.status` is a field, but `pods.status` may be the name of a file.
+    // Match `.status` and `$pod.status`, but not `pods.status`, which may be the name of a file.
     let allNames = pipeline.matches(of: /(?:^|\W|\$\w+)\.(?<field>\w+)/).map { String($0.field) }
     let names = allNames.filter { !responseFields.contains($0) }
     return kvs.contains { kv in
@@ -67,12 +67,12 @@ extension Invocation {
     case .range(var response, let valueOnly, false):
       for index in response.kvs.indices { adapt(&response.kvs[index]) }
       return .range(response, valueOnly: valueOnly || pipeReader == .json)
-    case .watch(var response, let lead):
+    case .watch(var response, let linePrefix):
       for index in response.events.indices {
         adapt(&response.events[index].kv)
         if response.events[index].hasPrevKv { adapt(&response.events[index].prevKv) }
       }
-      return .watch(response, prefix: lead)
+      return .watch(response, prefix: linePrefix)
     default: return output
     }
   }

@@ -37,7 +37,7 @@ extension Invocation {
     if audience == .etcdctl, conventions.program != .etcdutl { inform("\(text)\n") }
   }
 
-  /// Chooses between a result that scripts depend on and a clearer version for a terminal.
+  /// Returns the clearer `plain` wording for a person, and otherwise the `stable` one, which scripts depend on.
   package func sentence(_ stable: String, plainly plain: String) -> String {
     personReadsResults && !printsFields ? plain : stable
   }

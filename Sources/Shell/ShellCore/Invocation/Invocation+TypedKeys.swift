@@ -40,22 +40,21 @@ extension Invocation {
     }
     let word = words[index]
     let parameter = command.parameter(at: index)
+    let endsInUnquotedSlash = word.endsBare && word.bytes.last == DirectoryPath.separator
     let onlyReads = use == .reads || use == .readsOne
-    // `let` keeps a result for later lines, which expect the exact key.
-    let isExact = onlyReads && console.result != nil
+    // Never reinterpret the name if `let` captures the result, because later lines expect the exact key.
+    let needsExactKey = onlyReads && console.result != nil
     var invocation = self
     if KeyPattern(wholeKey: patternText(at: index)).hasWildcards {
       try checkPattern(word, for: use)
       invocation.usePattern(at: index)
       if session.isTypedAtPrompt { await informOfKey(namedLikePattern: word, as: parameter) }
-    } else if use == .names, session.isTypedAtPrompt, word.endsBare, word.bytes.last == DirectoryPath.separator {
+    } else if use == .names, session.isTypedAtPrompt, endsInUnquotedSlash {
       try explainFinalSlash(of: word, as: parameter)
-    } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !isExact {
-      if word.endsBare, word.bytes.last == DirectoryPath.separator {
-        invocation.flags.switchOn(Scope.directory.flag, word: word)
-      }
+    } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !needsExactKey {
+      if endsInUnquotedSlash { invocation.flags.switchOn(Scope.directory.flag, word: word) }
     }
-    if session.isTypedAtPrompt, word.isBare, !isExact {
+    if session.isTypedAtPrompt, word.isBare, !needsExactKey {
       if isTriedAsTyped {
         invocation.isFirstNameUnchecked = true
       } else if onlyReads {
@@ -96,6 +95,7 @@ extension Invocation {
   private func patternText(at index: Int) -> [UInt8] {
     let word = words[index]
     guard command.parameter(at: index).isPattern, word.valueParts.isEmpty else { return word.patternText }
+    // A pattern parameter keeps its wildcards even in quotes, so escape only the current directory before it.
     let directory = word.bytes.starts(with: viewpoint.directory) ? viewpoint.directory : []
     return Word(directory, origin: .quoted).patternText + word.bytes.dropFirst(directory.count)
   }
@@ -115,13 +115,13 @@ extension Invocation {
   mutating func usePattern(at index: Int) {
     func pattern(_ text: [UInt8]) -> KeyPattern {
       if flags[Scope.prefix] { return KeyPattern(wholeKey: text + "*".utf8) }
-      // `/app/*` stands for the entries of the directory, and not for a key named `/app/`.
+      // Require one more character with `?`, so that `/app/*` doesn't match a key named `/app/`.
       return KeyPattern(wholeKey: text.suffix(2).elementsEqual("/*".utf8) ? text + "?".utf8 : text)
     }
     let text = patternText(at: index)
     var filter = KeyFilter(patterns: [pattern(text)])
     if filter.patterns[0].head.isEmpty {
-      // The top level also shows the names that begin with a slash, but `rm -r *` must not delete them all.
+      // At the top level, `*` also matches `/*`, as `ls` shows both. Changes exclude `/*`, to keep `rm -r *` safe.
       if command.parameter(at: index).use == .changes { filter.exclusions = [KeyPattern([DirectoryPath.separator])] }
       filter.patterns.insert(pattern([DirectoryPath.separator] + text), at: 0)
     }

@@ -26,7 +26,6 @@ package struct Invocation: Arguments, Sendable {
   package let console: Console
   /// The directory and revision that the command works from. For a read, `--rev` overrides the session's revision.
   package internal(set) var viewpoint: Viewpoint
-  /// All flags, for commands that pass them on.
   package internal(set) var flags: FlagValues
   /// The filters of the arguments that are patterns, by position.
   var patterns: [Int: KeyFilter] = [:]
@@ -58,10 +57,11 @@ package struct Invocation: Arguments, Sendable {
     self.console = console
     self.divertedOutput = divertedOutput
     self.etcd = etcd
-    if !parsed.flags.isEmpty, let index = parsed.words.firstIndex(where: { $0.origin == .hereDocument }),
-      parsed.flags.inOrder(command.flags.filter { $0.kind == .file })
-        .contains(where: { Word($0.value.bytes).text == "-" })
-    {
+    if parsed.flags.isEmpty { return }
+    guard let index = parsed.words.firstIndex(where: { $0.origin == .hereDocument }) else { return }
+    let fileFlags = parsed.flags.inOrder(command.flags.filter { $0.kind == .file })
+    let namesStandardInput = fileFlags.contains { Word($0.value.bytes).text == "-" }
+    if namesStandardInput {
       documentForFlag = parsed.words[index]
       words.remove(at: index)
     }
@@ -116,7 +116,6 @@ package struct Invocation: Arguments, Sendable {
     return write.commits.contains { $0.replaced == nil }
   }
 
-  /// The release of etcd that the server runs.
   package var serverRelease: MinorVersion { get async { await release.found(by: etcd) } }
 
   package var format: OutputFormat {

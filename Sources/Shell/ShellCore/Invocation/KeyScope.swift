@@ -12,7 +12,6 @@ package enum KeyScope: Sendable {
   /// From the first word up to, but not including, the second.
   case range
 
-  /// - Parameter isFromKey: true with `--from-key`.
   package init(_ arguments: some Arguments, isFromKey: Bool = false) throws(ShellError) {
     let isPrefix = arguments[Scope.prefix]
     if isPrefix, isFromKey {

@@ -12,12 +12,13 @@ struct NameEvidence {
   /// The number of keys in each of ``ranges``; nil where the user has no read permission.
   var counts: [Int64?] = []
 
+  /// The ranges to count. The first two are the name as a key and as a directory.
   var ranges: [KeyRange] {
     var all = [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))]
     if isPrefix { all.append(KeyRange(prefix: name)) }
     guard mayLackSlash else { return all }
-    for other in [Self.slash + name, outermost, Self.slash + outermost] {
-      all += ranges(of: other).filter { !all.contains($0) }
+    for variant in [Self.slash + name, outermost, Self.slash + outermost] {
+      all += ranges(of: variant).filter { !all.contains($0) }
     }
     return all
   }
@@ -32,9 +33,9 @@ struct NameEvidence {
 
   /// True if the name is a directory but not a key, or if the user may read only the directory.
   var isOnlyDirectory: Bool {
-    guard let inside = count(in: KeyRange(prefix: DirectoryPath.prefix(of: name))) else { return false }
-    guard let own = count(in: KeyRange(key: name)) else { return true }
-    return own == 0 && inside > 0
+    guard let directoryCount = count(in: KeyRange(prefix: DirectoryPath.prefix(of: name))) else { return false }
+    guard let exactCount = count(in: KeyRange(key: name)) else { return true }
+    return exactCount == 0 && directoryCount > 0
   }
 
   /// True if keys begin with the name, although no key or directory has it.
@@ -43,7 +44,7 @@ struct NameEvidence {
     return keyAndDirectoryCounts.allSatisfy { $0 == 0 } && (count(in: KeyRange(prefix: name)) ?? 0) > 0
   }
 
-  private var outermost: Data { DirectoryPath.entry(of: name, below: Data()).name }
+  private var outermost: Data { DirectoryPath.entry(of: name, below: Data()).name }  // `app/` for `app/db/port`.
 
   private func exists(_ name: Data) -> Bool { ranges(of: name).contains { (count(in: $0) ?? 0) > 0 } }
 

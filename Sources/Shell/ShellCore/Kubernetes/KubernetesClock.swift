@@ -50,14 +50,14 @@ package struct KubernetesClock {
   /// - Returns: nil if the history doesn't reach back that far.
   package func renewal(before time: ClockTime) async -> (revision: Int64, time: ClockTime)? {
     let oldest = await etcd.oldestRevision() ?? 1
-    // The lease may have been created after the oldest available revision.
-    guard let start = try? await etcd.range(.with { $0.key = key }).kvs.first?.createRevision else { return nil }
-    var low = max(oldest, start)
+    // Search only the revisions at which the lease existed.
+    guard let created = try? await etcd.range(.with { $0.key = key }).kvs.first?.createRevision else { return nil }
+    var low = max(oldest, created)
     var high = newest
     while low < high {
       let middle = low + (high - low + 1) / 2
-      guard let then = await renewal(upTo: middle) else { return nil }
-      if then.time <= time { low = middle } else { high = middle - 1 }
+      guard let candidate = await renewal(upTo: middle) else { return nil }
+      if candidate.time <= time { low = middle } else { high = middle - 1 }
     }
     guard let found = await renewal(upTo: low), found.time <= time, found.revision >= oldest else { return nil }
     return found

@@ -35,7 +35,7 @@ extension Session {
     // Weak, because the session may own the reader that keeps this rule.
     SystemLineRule { [weak self] words in
       guard let self else { return .text }
-      // The fast path for `put KEY !VALUE`.
+      // Fast path: `!` is text after a command that wraps no other, as in `put KEY !VALUE`.
       if !hasAliases, table.soleCommands[words[0].bytes]?.syntax.takesCommand == false { return .text }
       return table.meaningOfExclamationMark(after: words, settings, variables)
     }

@@ -2,7 +2,7 @@ import Platform
 import ShellLanguage
 import ShellTerminal
 
-/// The output file of a job, as in `watch /app/ > FILE &`. etch writes it directly, since Ctrl-C would kill a shell.
+/// The output file of a job, as in `watch /app/ > FILE &`. It bypasses `sh`, which Ctrl-C would kill.
 final class JobFile: Console.Sink {
   private let path: String
   private let descriptor: Int32

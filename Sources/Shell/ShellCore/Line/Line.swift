@@ -16,7 +16,7 @@ package struct Line: Sendable {
   package let command: Result<CommandTable.Parsed, ShellError>
   /// The number of words in the pipe or redirection, including its operator. Known even if the line has an error.
   package let tailCount: Int
-  /// The variable that the line sets, also if its command has an error.
+  /// The variable that the line sets, even if its command has an error.
   package let assignedName: String?
   package let warnings: [Warning]
   private let isVariableMissing: Bool
@@ -49,9 +49,10 @@ package struct Line: Sendable {
     let words = statement.words
     guard statement.tail == nil, !statement.isBackground, !words.isEmpty,
       words.indices.allSatisfy({ words[$0].isPlain }),
-      let found = table.soleCommands[words[0].bytes], found.syntax == .usual, found.plainWrite != nil
+      let writeCommand = table.soleCommands[words[0].bytes], writeCommand.syntax == .usual,
+      writeCommand.plainWrite != nil
     else { return nil }
-    let head = CommandTable.Head(parsed: .init(command: found), first: words[0], end: 1)
+    let head = CommandTable.Head(parsed: .init(command: writeCommand), first: words[0], end: 1)
     do { command = .success(try table.parse(words[1...], after: head)) } catch { command = .failure(error) }
     self.statement = statement
     self.words = words
@@ -101,10 +102,10 @@ extension CommandTable.Parsed {
 }
 
 extension Word {
+  /// True if the word has no variable, and nothing that looks like a shell operator.
   fileprivate var isPlain: Bool {
     if mayHaveVariables || attachedOperator != nil { return false }
     guard endsBare, let last = bytes.last else { return true }
-    return ![UInt8(ascii: ";"), UInt8(ascii: "&"), UInt8(ascii: "|"), UInt8(ascii: "<"), UInt8(ascii: ">")]
-      .contains(last)
+    return !";&|<>".utf8.contains(last)
   }
 }

@@ -39,10 +39,11 @@ struct LineReader {
     let alias = try expandAlias(at: start)
     var parsed = try expandedCommand(from: start, depth: depth)
     if let alias {
-      var use = Statement(words: [alias] + words.suffix(argumentCount), tail: statement.tail)
-      let wrapperWordCount = statement.words.count - use.words.count
-      use.tail?.index -= wrapperWordCount
-      parsed.aliasUse = use
+      // Keep the command as it was written with the alias, without any wrappers before it.
+      var aliasUse = Statement(words: [alias] + words.suffix(argumentCount), tail: statement.tail)
+      let wrapperWordCount = statement.words.count - aliasUse.words.count
+      aliasUse.tail?.index -= wrapperWordCount
+      parsed.aliasUse = aliasUse
     }
     return parsed
   }
@@ -53,7 +54,7 @@ struct LineReader {
     guard !settings.aliases.isEmpty, settings.aliases[words[index].text] != nil else { return nil }
     let alias = words[index]
     words.replaceSubrange(index...index, with: settings.expanded([alias]))
-    expandedCount = index
+    expandedCount = index  // The definition may contain variables.
     return alias
   }
 
@@ -108,7 +109,7 @@ struct LineReader {
       _ = try expandAlias(at: start)
       let last = words.count - 1
       let first = words[start]
-      // Building the error for an unknown command would be too slow for every keystroke.
+      // Detect an unknown command here, because the error that `readHead` builds is too slow for every keystroke.
       guard first.looksLikeFlag || table.beginsCommand(first.text) else { return .unknown }
       let family = table.family(table.canonicalFirstWord(first.text))
       if start + 1 == last, !family.isEmpty { return .subcommand(family: family) }
@@ -230,7 +231,7 @@ struct LineReader {
       guard let remedy = try remedy(forOperatorAsTextAt: index, in: head) else { return index }
       let message =
         "\(words[index].text) is treated as text here, not as a \(words[index].sign == .pipe ? "pipe" : "redirection")"
-      // `let hash = echo $password | sha256sum` would store the password itself.
+      // Refuse `let hash = echo $password | sha256sum`, which would store the password itself.
       let storesPipeline =
         assignedName != nil && command.syntax == .literal && words[index].sign == .pipe && index + 1 < words.count
       let refusal: Warning.Refusal = storesPipeline ? .strictOrTyped : .never
@@ -269,14 +270,14 @@ struct LineReader {
     let command = head.parsed.command
     let quotingAdvice = "if you mean a literal \(words[index].text), quote it to silence this warning"
     let next = index + 1 < words.count ? words[index + 1] : nil
-    let isLast = next?.looksLikeFlag ?? true
+    let isLastArgument = next?.looksLikeFlag ?? true
     switch command.syntax {
     case .literal:
       guard command.maximumWords == .max else { return nil }
       if next?.isKeyword("put") == true { return "to store the text, use `put KEY VALUE`; \(quotingAdvice)" }
       return "to pipe or redirect, use the system shell: `!\(command.name) …`; \(quotingAdvice)"
     case .requests, .comparisons:
-      let endsClause = isLast || [";", "and", "then", "else"].contains { next?.isKeyword($0) == true }
+      let endsClause = isLastArgument || [";", "and", "then", "else"].contains { next?.isKeyword($0) == true }
       return index > head.end && endsClause ? quotingAdvice : nil
     case .usual, .programAfterDashes:
       try expandVariables(upTo: index, for: command)
@@ -290,7 +291,7 @@ struct LineReader {
       // `grep > /app` searches for `>`, but `get > FILE` lacks its key.
       if before.words.isEmpty { return (parameter.kind == .text && !parameter.isOptional) ? quotingAdvice : nil }
       let takesAnyText = parameter.kind == .value || (parameter.kind == .key && !parameter.isRepeated)
-      return isLast && takesAnyText ? quotingAdvice : nil
+      return isLastArgument && takesAnyText ? quotingAdvice : nil
     case .wrapper, .assignment, .quotation, .definition: return nil
     }
   }
@@ -324,8 +325,9 @@ struct LineReader {
       first.bytes = HomePath.expanded(first.bytes, in: first)
       return rest.count > 1 ? try redirection(at: index + 2, input: first) : Redirection(input: first)
     }
-    if kind != .pipe, let late = rest.first(where: { $0.sign == .read }) {
-      throw .badArguments("the input redirection (<) must come before the output redirection (\(sign.text))", at: late)
+    if kind != .pipe, let misplacedInput = rest.first(where: { $0.sign == .read }) {
+      throw .badArguments(
+        "the input redirection (<) must come before the output redirection (\(sign.text))", at: misplacedInput)
     }
     let text = try text(afterOperatorAt: index)
     let line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
@@ -370,7 +372,7 @@ struct LineReader {
 
   private mutating func expandVariables(in word: inout Word, at index: Int, for command: Command?) throws(ShellError) {
     lint(wordAt: index, of: command)
-    // The requests in a here-document are split into words first, so that a value cannot add a word.
+    // A here-document of requests is expanded later, word by word, so that a variable's value cannot add a word.
     if settings.isStrict, word.origin != .hereDocument || command?.syntax != .requests {
       word.openTemplate()
     } else if word.template == .jsonWithGaps {

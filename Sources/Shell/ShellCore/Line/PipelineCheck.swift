@@ -27,11 +27,12 @@ struct PipelineCheck: Sendable {
     kill -USR1 $$;; esac; };
     """
 
+  /// Turns `a | head` into `{ etch_mark FILE; a || etch_check $? 'a' '' FILE; } | etch_read FILE head`.
   init(_ line: String, _ outline: SystemLineOutline) {
     var bytes = Array(line.utf8)
     var directory: String?
-    var markers: [Int: String] = [:]
-    var insertions: [Int: String] = [:]
+    var markers: [Int: String] = [:]  // The path of each reader's marker file, by the reader's byte offset.
+    var insertions: [Int: String] = [:]  // The text to insert, by byte offset.
     for range in outline.pipedCommands {
       let command = String(decoding: bytes[range], as: UTF8.self)
       let rest = String(decoding: bytes[range.upperBound...], as: UTF8.self)
@@ -71,7 +72,7 @@ struct PipelineCheck: Sendable {
     // A pattern without matches is an empty list, which is valid input for counting or looping.
     let listsPattern = command.contains(/^\s*ls\s.*[*?]/)
     if listsPattern, rest.contains(/^[^;&]*\|\s*(wc|xargs|while)\b/) { return "1 2" }
-    // These programs exit with 1 for "no match" or "false", which xargs turns into 123.
+    // These programs exit with 1 for "no match" or "false", which xargs turns into 123. `$PROGRAM` may be one of them.
     let isPredicate = command.contains(
       /(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|which|command -v|jq -\w*e\w*)\s|^\s*"?\$/)
     return isPredicate ? "1 123" : ""

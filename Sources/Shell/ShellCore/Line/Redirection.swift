@@ -65,6 +65,7 @@ package final class Redirection: Sendable {
     }
   }
 
+  /// Runs the command with its output piped to `line` in the system shell, and throws if either of them fails.
   private static func pipe(
     _ effects: Effects, to line: SystemLine, _ sign: Word, _ session: Session, _ output: Console?,
     _ invoke: @escaping @Sendable (Console?) async throws -> Void
@@ -90,13 +91,13 @@ package final class Redirection: Sendable {
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }
-    // Other commands start the program at their first output, so that an early failure leaves the file unchanged.
-    if isWaiting { _ = sink.program }
+    // The program normally starts at the first output, so that an early failure leaves the file unchanged.
+    if isWaiting { _ = sink.program }  // Start it now, because the first output may take long.
     let replacedFile = line.files(with: session.variables, onlyReplaced: true).last
     var spool: OutputSpool?
     if let replacedFile, line.isOnlyFile, effects.onlyCopiesKeys {
       spool = OutputSpool(replacing: replacedFile, errors: session.console)
-      // No program needs the screen, so it can show the progress.
+      // No program runs while the output is spooled, so the command can show its progress on the terminal.
       session.console.takeTerminalBack()
     }
     let console = Console(
@@ -114,7 +115,7 @@ package final class Redirection: Sendable {
     let hasProgramExited = command.isCancelled && !Task.isCancelled
     console.flush()
     if result.hasCompleteOutput { try await spool?.send(to: sink.program) }
-    if !sink.hasBegun { try result.get() }
+    if !sink.hasBegun { try result.get() }  // After a failure without output, don't start the program.
     await withTaskCancellationHandler {
       await sink.program.end()
     } onCancel: {
@@ -134,7 +135,7 @@ package final class Redirection: Sendable {
     let status = await sink.program.status
     if isSkipped { session.note(Warning("the command was not run, because its output file cannot be written")) }
     guard status != ExitStatus.success else { return }
-    // The program has printed its own error, or its status only means "not found", as grep does.
+    // At the prompt, add no message: the program has printed its own, or its status only means "not found".
     if session.mode == .prompt, sink.program.startFailure == nil { throw ExitAfterReport(status: status) }
     throw ShellError("exit status \(status)", cause: sink.program.startFailure, status: status, at: sign)
   }

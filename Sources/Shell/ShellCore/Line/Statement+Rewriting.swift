@@ -40,7 +40,7 @@ extension Statement {
     if last.isKeyword(";") { return statement }
     var shortened = last.part(last.bytes.indices.dropLast())
     shortened.quotedSource?.removeLast()
-    // In `'a;';`, the remaining semicolon is quoted.
+    // A word with quotes may now end inside them: the semicolon that remains of `'a;';` is literal.
     shortened.endsBare = last.origin == .bare
     statement.words.append(shortened)
     return statement
@@ -98,6 +98,7 @@ extension Word {
     if template == .json || template == .jsonWithGaps { return text }
     guard variableParts.isEmpty else { return Quoting.quoted(self) }
     if origin == .bare || activeSymbols.isEmpty { return Quoting.quoted(bytes, always: origin != .bare) }
+    // Quote the text between the unquoted symbols, such as wildcards: `'my app/'*`.
     var text = ""
     var start = 0
     for end in activeSymbols + [bytes.count] {

@@ -45,19 +45,20 @@ package struct SystemLine: Sendable {
 
   /// The first variable in a target's name that is set neither by etch, the environment nor the line itself.
   func unknownName(in variables: Variables) -> String? {
-    let words = text.split { !$0.isLetter && !$0.isNumber && !"_${".contains($0) }
+    // A name that also appears without `$` or `${`, as in `f=1` or `for f in`, is assumed to be set by the line.
+    let tokens = text.split { !$0.isLetter && !$0.isNumber && !"_${".contains($0) }
     return outline.targets.flatMap(\.name.references).map(\.name).first {
-      variables.values[$0] == nil && environmentVariable($0) == nil && !words.contains($0[...])
+      variables.values[$0] == nil && environmentVariable($0) == nil && !tokens.contains($0[...])
     }
   }
 
   /// True if the line begins with a redirection that is certain to fail.
   func isFileUnwritable(with variables: Variables) -> Bool {
     guard isOnlyFile, unknownName(in: variables) == nil else { return false }
-    let first = SystemLine(String(text.prefix { !"|;&".contains($0) }))
-    // Only the system shell knows the result of an expansion.
-    if first.text.contains(where: "`(".contains) { return false }
-    return first.files(with: variables).contains { path in
+    let firstCommand = SystemLine(String(text.prefix { !"|;&".contains($0) }))
+    // Give up on command substitutions and other expansions, because only the system shell knows their result.
+    if firstCommand.text.contains(where: "`(".contains) { return false }
+    return firstCommand.files(with: variables).contains { path in
       if path.contains(where: "$~*?[{".contains) { return false }
       let isDirectory = access(path + "/", F_OK) == 0
       if isDirectory { return true }

@@ -33,18 +33,19 @@ struct SystemLineOutline: Sendable {
     var isEscaped = false
     var isFirstList = true
     for (index, byte) in bytes.enumerated() {
-      let before = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
+      let previousByte = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
       if isEscaped || (byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'")) {
         isEscaped.toggle()
       } else if quote != nil {
         if byte == quote { quote = nil }
       } else if "'\"`".utf8.contains(byte) {
         quote = byte
-      } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(before) {
+      } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(previousByte) {
         return
       } else if " \t\n;&|<>()".utf8.contains(byte) {
+        // This delimiter ends a file name, unless it is only a blank between the `>` and the name.
         if let start = targetStart, !bytes[start..<index].trimmed.isEmpty || !RequestLine.isBlank(byte) {
-          // The name of `> out-$(date)` is known only when the line runs.
+          // Skip a name such as `out-$(date)`, which is known only when the line runs.
           if byte != UInt8(ascii: "(") { addTarget(bytes, start..<index) }
           targetStart = nil
         }
@@ -56,7 +57,7 @@ struct SystemLineOutline: Sendable {
             Level(listStart: index + 1, commandStart: index + 1, isTested: levels[levels.count - 1].isTested))
         } else if byte == UInt8(ascii: ")"), levels.count > 1 {
           levels.removeLast()
-        } else if ";&|".utf8.contains(byte), !"<>".utf8.contains(before) {
+        } else if ";&|".utf8.contains(byte), !"<>".utf8.contains(previousByte) {  // Not `2>&1` or `>|`.
           endCommand(at: index, in: bytes, &levels[levels.count - 1])
           let endsTopLevelList = levels.count == 1 && levels[0].blockStarts.isEmpty && levels[0].listStart == index + 1
           if isFirstList, endsTopLevelList {
@@ -97,7 +98,7 @@ struct SystemLineOutline: Sendable {
       pipedCommands.removeAll { [start = level.listStart] in $0.lowerBound >= start }
     } else if separator == UInt8(ascii: "|") {
       readerStarts.insert(index + 1)
-      // A program whose errors are thrown away is expected to fail.
+      // Skip a program with `2>/dev/null`, because the user expects it to fail.
       if !level.isTested, start < index, !command.contains(/2>\s*\/dev\/null/) { pipedCommands.append(start..<index) }
     } else if !isDoubled {
       level.listStart = index + 1

@@ -18,6 +18,7 @@ extension CommandTable {
       guard let sign = parsed.words.dropLast().last?.bytes.last else { return false }
       return "=<>".utf8.contains(sign)
     case .requests:
+      // Only the transaction's last request matters.
       let separator = parsed.words.lastIndex { $0.endsInSemicolon || $0.isKeyword("then") || $0.isKeyword("else") }
       var words = parsed.words
       if let separator { words.removeSubrange(...separator) }

@@ -64,7 +64,7 @@ extension LineReader {
   /// Checks a command as a whole.
   mutating func lint(_ parsed: CommandTable.Parsed, _ words: ArraySlice<Word>) {
     guard let first = words.first, let last = words.last, !first.isArgument else { return }
-    // In a transaction a semicolon ends a request.
+    // Warn about a trailing semicolon, except in a transaction, where it ends a request.
     if last.endsInSemicolon, parsed.command.readsFlags, parsed.command.syntax != .requests {
       let word = SecretMask(Array(words), table: table, showsValues: settings.showsSecrets).applied(to: last.shown)
       warnings.append(
@@ -91,8 +91,8 @@ extension Warning {
   /// A warning for an operator without a space after it: `<file`, `|jq`, `2>/dev/null`.
   fileprivate init?(attachedOperatorIn word: Word, isSecret: @autoclosure () -> Bool) {
     guard let sign = word.attachedOperator else { return nil }
-    let isKnown = Statement.Tail.Operator(rawValue: sign) != nil
-    let fix = isKnown ? "add a space after the \(sign)" : "redirect the whole etch command in your system shell"
+    let isSupported = Statement.Tail.Operator(rawValue: sign) != nil
+    let fix = isSupported ? "add a space after the \(sign)" : "redirect the whole etch command in your system shell"
     self = .syntax(
       """
       \(isSecret() ? "this argument" : word.shown) is treated as text, not as a \
@@ -101,7 +101,7 @@ extension Warning {
       remedy: "\(fix), or quote the argument to keep it as typed", at: word)
   }
 
-  /// A warning for an operator inside a name: `get /a|jq .port`, `put /a< FILE`. Keys may contain these characters, so
+  /// A warning for an operator inside a name: `get /a|jq .port`, `put /a< FILE`. Keys may contain `|`, `<` or `>`, so
   /// a key gets the warning only if another argument follows it.
   fileprivate init?(embeddedOperatorIn parsed: CommandTable.Parsed, at index: Int) {
     let word = parsed.words[index]
@@ -109,18 +109,18 @@ extension Warning {
     guard index < parameters.count, word.origin == .bare || !word.valueParts.isEmpty, word.sign == nil,
       word.attachedOperator == nil,
       parameters[index].isKey || [.directory, .file].contains(parameters[index].kind),
-      let place = word.bytes.indices.first(where: { place in
-        "|<>".utf8.contains(word.bytes[place]) && !word.valueParts.contains { $0.contains(place) }
+      let offset = word.bytes.indices.first(where: { offset in
+        "|<>".utf8.contains(word.bytes[offset]) && !word.valueParts.contains { $0.contains(offset) }
       })
     else { return nil }
-    let sign = Character(Unicode.Scalar(word.bytes[place]))
+    let sign = Character(Unicode.Scalar(word.bytes[offset]))
     let isFollowed = index + 1 < parsed.words.count
-    let endsInOperator = word.bytes[place...].allSatisfy { $0 == word.bytes[place] }
+    let endsInOperator = word.bytes[offset...].allSatisfy { $0 == word.bytes[offset] }
     let next = parameters.dropFirst(index + 1).first
-    // The program's argument would be read as the end of a range.
+    // In `get /a|jq .port`, `.port` would be read as the end of a range. `get a|1 a|9` is a real range.
     let makesRange =
       sign == "|" && next?.isOptional == true && next?.isKey == true
-      && !parsed.words.last!.bytes.contains(word.bytes[place])
+      && !parsed.words.last!.bytes.contains(word.bytes[offset])
     let isPipeInFileName = parameters[index].kind == .file && sign == "|"
     guard isPipeInFileName || (isFollowed && (endsInOperator || makesRange)) else { return nil }
     self = .syntax(
@@ -131,16 +131,16 @@ extension Warning {
 
   /// A warning for a shell expansion that etch doesn't support: `$(date)`, `${name:-default}`.
   fileprivate init?(expansionIn word: Word) {
-    let keep = "to keep the text as typed, use single quotes"
+    let quotingAdvice = "to keep the text as typed, use single quotes"
     let parts = word.variableParts.map { String(decoding: word.bytes[$0], as: UTF8.self) }
     if parts.contains(where: { $0.contains("$(") }) {
       self = .syntax(
         "command substitution with $(…) is not supported",
-        remedy: "save the output with `let NAME = !PROGRAM`, then use $NAME; \(keep)", at: word)
+        remedy: "save the output with `let NAME = !PROGRAM`, then use $NAME; \(quotingAdvice)", at: word)
     } else if parts.contains(where: { $0.contains(/\$\{#?\w+[-:=?+#%\/]/) }) {
       self = .syntax(
         "${…} supports only a variable name, not shell modifiers such as ${NAME:-default}",
-        remedy: "evaluate the expression with `let NAME = !echo \"${…}\"`, then use $NAME; \(keep)", at: word)
+        remedy: "evaluate the expression with `let NAME = !echo \"${…}\"`, then use $NAME; \(quotingAdvice)", at: word)
     } else {
       return nil
     }
@@ -154,17 +154,17 @@ extension Warning {
     let known = variables.values
     let definedName = opened.references.map(\.name).first { known[$0] != nil || getenv($0) != nil }
     if word.template != nil {
-      // JSON and configuration files have their own uses for `$`.
+      // Warn only about a defined variable, because JSON and configuration files have their own uses for `$`.
       guard let name = definedName else { return nil }
-      let keep = word.origin == .hereDocument ? "<<'EOF'" : "single quotes"
+      let quotingAdvice = word.origin == .hereDocument ? "<<'EOF'" : "single quotes"
       let flags = known[name] == nil ? "--strict -v \(name)" : ":set strict on"
       self = .syntax(
         "$\(name) is not expanded here because strict mode is off",
-        remedy: "to expand the variable, use `\(flags)`; to keep the text as typed, use \(keep)", at: word)
+        remedy: "to expand the variable, use `\(flags)`; to keep the text as typed, use \(quotingAdvice)", at: word)
       return
     }
     guard !variables.areInUse, let first = opened.references.first?.name else { return nil }
-    // The name may be a part of a password.
+    // In a secret, show a placeholder for an undefined name, which may be part of the password.
     let name = definedName ?? (isSecret() ? "NAME" : first)
     self = .syntax(
       "$\(name) is not expanded, because etch expands variables only after one is set with `let` or -v",
@@ -183,9 +183,11 @@ extension Word {
     guard origin == .bare, endsBare, bytes.count > 1 else { return nil }
     let first = bytes[0]
     let greater = UInt8(ascii: ">")
-    guard first == UInt8(ascii: "<") || first == greater || first == UInt8(ascii: "|") || bytes[1] == greater,
+    let mayHaveOperator =
+      first == UInt8(ascii: "<") || first == greater || first == UInt8(ascii: "|") || bytes[1] == greater
+    guard mayHaveOperator,  // Spares most words the slow regex.
       let (_, sign) = text.prefixMatch(of: /(?:(<(?!.*>)|\||>>?)(?=[\w\/.~$&]))|[12&]>/)?.output
     else { return nil }
-    return sign.map(String.init) ?? "2>"
+    return sign.map(String.init) ?? "2>"  // Also stands for `1>` and `&>`.
   }
 }

@@ -21,7 +21,7 @@ extension CommandTable {
     of word: [UInt8], after words: ArraySlice<Word>, _ settings: Settings, _ variables: Variables = Variables(),
     entersDefinitions: Bool = true
   ) -> WordRole {
-    // Strict mode would reject variables whose values the caller doesn't know.
+    // Turn off strict mode, which would reject variables whose values the caller doesn't know.
     var settings = settings
     settings.isStrict = false
     // Marked as quoted, so that the word is never read as an operator.

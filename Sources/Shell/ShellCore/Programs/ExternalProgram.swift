@@ -15,7 +15,7 @@ package struct ExternalProgram {
   }
 
   private var clientCalls: [Substring] {
-    // In `grep etch` and `cp etch /usr/bin`, the name is only an argument.
+    // Match the name as the program, or before a subcommand or flag, but not in `grep etch` or `cp etch /usr/bin`.
     let asProgram = /^\s*(xargs(\s+-\S+)*\s+)?(\S*\/)?(etch|etcdctl)(\s|$)/
     let withArguments = /[\s'"\/](etch|etcdctl)\s+(--?)?[a-z]/
     return text.split(whereSeparator: "|;&(`\n".contains).filter { call in

@@ -35,7 +35,8 @@ package struct ProgramWarnings {
     let wasKilled = status > 128
     if wasKilled { return }
     if afterSignal { session.warnAfterwards(.programWasInterrupted(status: status)) }
-    if session.script[\.place] == nil, Self.hasUnreadInput {
+    let ranScript = session.script[\.place] != nil
+    if !ranScript, Self.hasUnreadInput {
       session.warnAfterwards(
         Warning(
           "the program did not read its standard input",

@@ -16,7 +16,7 @@ extension Session {
   package var endpointVariables: [(String, String)] {
     let urls = node.urls
     if urls.isEmpty { return [] }
-    // No certificate is valid for the wildcard address.
+    // Use the loopback address with TLS, because no certificate is valid for the wildcard address.
     let endpoints = urls.joined(separator: ",").replacing("https://0.0.0.0:", with: "https://127.0.0.1:")
     var variables = [(Self.endpointsVariable, endpoints)]
     guard node.isDefaultForPrograms else { return variables }
@@ -58,7 +58,7 @@ extension Session {
 
   /// Warns if an etch or etcdctl that a program runs would not reach this session's cluster.
   func warnIfAnotherClusterIsUsed(by external: ExternalProgram) throws(ShellError) {
-    guard program == .etch, !node.isDefaultForPrograms, let other = otherCluster(usedBy: external),
+    guard program == .etch, !node.isDefaultForPrograms, let cause = otherCluster(usedBy: external),
       !external.selectsCluster
     else { return }
     let remedy =
@@ -68,13 +68,13 @@ extension Session {
     let message = "external programs may connect to a different cluster"
     if external.readsOutput, external.runsEtcdClient {
       // The piped client would take keys from this cluster and act on another, so the prompt refuses the line.
-      try warn(Warning(message, cause: other, remedy: remedy, refusal: .typed))
+      try warn(Warning(message, cause: cause, remedy: remedy, refusal: .typed))
     } else if external.runsEtcdClient {
-      try warn(Warning(message, cause: other, remedy: remedy))
+      try warn(Warning(message, cause: cause, remedy: remedy))
     } else {
-      // Most programs don't use etcd.
+      // Only print a note, because most programs don't use etcd.
       try notePossibleMistake(
-        Warning(message, cause: other, remedy: remedy, repetition: external.readsOutput ? .once : .always))
+        Warning(message, cause: cause, remedy: remedy, repetition: external.readsOutput ? .once : .always))
     }
   }
 
@@ -98,6 +98,7 @@ extension Session {
     return "without --endpoints, etch and etcdctl connect to \(Connection.defaultEndpoints[0])"
   }
 
+  /// True if one of `endpoints` belongs to this session's cluster. Over SSH, its local addresses don't count.
   func isReached(at endpoints: [String]) -> Bool {
     func address(_ endpoint: String) -> String {
       String(ClusterIdentity.address(endpoint)).replacing(/^(localhost|0\.0\.0\.0):/, with: "127.0.0.1:")

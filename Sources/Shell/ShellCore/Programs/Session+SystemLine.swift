@@ -21,10 +21,11 @@ extension Session {
     ChildProcess.Owner(console: console, warn: warnAtOnce) { [jobs] in holdsOwnLock() || !jobs.holders.isEmpty }
   }
 
-  /// - Parameter output: receives what the program prints; nil for the process's own output.
+  /// Runs a line with `sh`, printing on `output` if there is one, and returns its exit status.
   package func run(
     _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
   ) async throws(ShellError) -> Int32 {
+    // Each line gets a new shell, so etch itself must track `PROGRAM &` for a later `wait`.
     if conventions.stopsWithJobs, output == nil, line.isWait || line.isBackground {
       if line.isWait { try await jobs.backgroundPrograms.wait() } else { try startInBackground(line) }
       return ExitStatus.success
@@ -36,8 +37,7 @@ extension Session {
     defer { console.takeTerminalBack() }
     let child = try ChildProcess.start(
       ["sh", "-c", check?.text ?? line.text, "sh"] + arguments, adding: variables, for: programOwner,
-      printingOn: output,
-      withErrors: false, input: programInput)
+      printingOn: output, withErrors: false, input: programInput)
     // At the prompt, the terminal sends Ctrl-C to the program, which decides what it means.
     return conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
   }

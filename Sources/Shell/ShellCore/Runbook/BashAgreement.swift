@@ -6,8 +6,8 @@ import ShellLanguage
 ///
 /// Two kinds of differences are accepted, because the author's intent is clear:
 ///
-///     value(/a) = 1       put /a "$N" with N=-Xmx2g       would fail in Bash
-///     {"a": 1}            put /a $N with N='a b'          Bash would alter the value; etch prints a note
+/// - Lines that would fail in Bash: `value(/a) = 1`, or `put /a "$N"` with N=-Xmx2g.
+/// - Values that Bash would alter, for which etch prints a note: `{"a": 1}`, or `put /a $N` with N='a b'.
 struct BashAgreement {
   struct Difference: Error {
     /// Names the syntax without quoting the line, which may contain a password.
@@ -34,8 +34,8 @@ struct BashAgreement {
   /// - Returns: the first difference that deserves only a note.
   func check(_ line: Line) throws(Difference) -> Difference? {
     let parsed = try? line.command.get().layers.last
-    let hasOwnSyntax = parsed?.hasUnquotedComparison == true && line.tailCount == 0
-    let words = hasOwnSyntax ? line.statement.words : line.statement.commandWords
+    let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.tailCount == 0
+    let words = usesEtchSyntax ? line.statement.words : line.statement.commandWords
     var tolerated: [Difference?] = []
     for word in words {
       if word.origin == .hereDocument {
@@ -43,11 +43,11 @@ struct BashAgreement {
       } else if word.isUnquotedJSON {
         tolerated.append(try check(json: word, of: parsed))
       } else {
-        try Self.checkIsOneWord(word, allowing: hasOwnSyntax ? word.comparisonSigns : "()")
+        try Self.checkIsOneWord(word, allowing: usesEtchSyntax ? word.comparisonSigns : "()")
         tolerated.append(try check(word, of: parsed))
       }
     }
-    if !hasOwnSyntax { try checkTail(of: line.statement) }
+    if !usesEtchSyntax { try checkTail(of: line.statement) }
     return tolerated.compactMap(\.self).first
   }
 
@@ -108,26 +108,31 @@ struct BashAgreement {
   private func check(_ word: Word, of parsed: CommandTable.Parsed?) throws(Difference) -> Difference? {
     func refuse(_ syntax: String) -> Difference { Difference(syntax: syntax, word: word) }
     let text = BashText([word])
-    if let other = text.expansions.first(where: { !$0.hasPrefix("$'") }) { throw Self.difference(for: other, in: word) }
+    if let unsupported = text.expansions.first(where: { !$0.hasPrefix("$'") }) {
+      throw Self.difference(for: unsupported, in: word)
+    }
     if word.bytes.contains(0) { throw refuse("a NUL byte in an argument") }
     if word.beginsWithQuotedJSON { throw .unquotedJSON(word) }
     if text.hasBraceExpansion { throw refuse("brace expansion") }
 
-    let argument = parsed?.words.firstIndex { $0.hasPosition(of: word) }
+    let argumentIndex = parsed?.words.firstIndex { $0.hasPosition(of: word) }
     // etch expands `~/` only in the name of a file.
     if let parsed, text.hasTildeExpansion, !parsed.namesFileInHome(word) { throw refuse("`~` in this place") }
 
-    if let parsed, let argument, parsed.command.parameter(at: argument).kind == .value, !text.variables.isEmpty,
-      parsed.redirection?.input == nil, !text.unquoted.contains(where: Word.isWildcard)
+    if let parsed, let argumentIndex, parsed.command.parameter(at: argumentIndex).kind == .value,
+      !text.variables.isEmpty, parsed.redirection?.input == nil, !text.unquoted.contains(where: Word.isWildcard)
     {
-      return try check(value: word, text, at: argument, of: parsed)
+      return try check(value: word, text, at: argumentIndex, of: parsed)
     }
     let value = try expanded(word)
-    let isBeforeDashes = if let parsed, let argument { argument < parsed.leadingWordCount } else { parsed == nil }
+    var isBeforeDashes = parsed == nil  // Without a parsed command, any word could be read as a flag.
+    if let parsed, let argumentIndex { isBeforeDashes = argumentIndex < parsed.leadingWordCount }
     let becomesFlag = value.origin == .variable && Word(value.bytes).looksLikeFlag && isBeforeDashes
     if becomesFlag || unquotedValues(in: text).contains(" --".utf8) { throw .flagInVariable(word) }
     if var difference = splitting(of: word, text, into: value) {
-      if let parsed, let argument, parsed.command.parameter(at: argument).kind == .value { difference.remedy = nil }
+      if let parsed, let argumentIndex, parsed.command.parameter(at: argumentIndex).kind == .value {
+        difference.remedy = nil
+      }
       throw difference
     }
     return nil
@@ -135,14 +140,15 @@ struct BashAgreement {
 
   /// Checks a value with variables. Unquoted spaces only get a note, since an error could stop a script halfway.
   private func check(
-    value word: Word, _ text: BashText, at argument: Int, of parsed: CommandTable.Parsed
+    value word: Word, _ text: BashText, at argumentIndex: Int, of parsed: CommandTable.Parsed
   ) throws(Difference) -> Difference? {
     let value: Word
     do { value = try expanded(word) } catch { return error }
     let isSplit = unquotedValues(in: text).contains(where: Self.isBlank)
     let pieces = isSplit ? value.bytes.split(whereSeparator: Self.isBlank) : [value.bytes[...]]
     let reader = FlagReader(flags: parsed.command.flags + GlobalFlags.all, commandName: nil)
-    if argument < parsed.leadingWordCount, pieces.contains(where: { reader.lastFlag(in: Word(Array($0))) != nil }) {
+    if argumentIndex < parsed.leadingWordCount, pieces.contains(where: { reader.lastFlag(in: Word(Array($0))) != nil })
+    {
       throw .flagInVariable(word)
     }
     var difference = splitting(of: word, text, into: value)
@@ -185,7 +191,7 @@ struct BashAgreement {
         withoutDocument.redirection?.input == nil, !word.bytes.isEmpty
       else { throw Difference(syntax: "a here-document that gives the command no input", word: word) }
     }
-    if word.quotedSource != nil { return }
+    if word.quotedSource != nil { return }  // Neither shell expands anything after `<<'EOF'`.
     let text = BashText(word.bytes, isHereDocument: true)
     if let expansion = text.expansions.first { throw Self.difference(for: expansion, in: word) }
     guard text.escaped.isDisjoint(with: "`\\\n".utf8) else {
@@ -235,7 +241,7 @@ extension Word {
 }
 
 extension BashText {
-  /// True for `~`, `~/a` and `~USER`, also within a word that looks like an assignment.
+  /// True for `~`, `~/a`, `~USER`, `~+`, `~-` and `~0`, also within a word that looks like an assignment.
   fileprivate var hasTildeExpansion: Bool {
     guard unquoted.contains(UInt8(ascii: "~")) else { return false }
     let paths = Word(unquoted).assignment?.value.bytes.split(separator: UInt8(ascii: ":")) ?? [unquoted[...]]

@@ -15,7 +15,7 @@ package indirect enum LineKind: Sendable {
   /// - Parameter exported: the variables from earlier `export` lines.
   package init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, exported: [String: Word] = [:]) {
     self = .own
-    let words = statement.words.drop { $0.isKeyword("$") }
+    let words = statement.words.drop { $0.isKeyword("$") }  // A shell prompt that was copied with the line.
     guard let name = words.first?.text, settings.aliases[name] == nil else { return }
     if name == "export", words.contains(where: \.namesClientVariable) {
       self = .export(Array(words.dropFirst()))
@@ -26,7 +26,7 @@ package indirect enum LineKind: Sendable {
       self = .client(pasted)
       return
     }
-    // etch's commands hand their pipeline to the system shell, so a client there is fine. `echo` takes `|` as text.
+    // Ignore clients in an etch command's pipeline, which the system shell runs. `echo` has none: its `|` is text.
     let hasPipeline = table.beginsCommand(name) && table[name]?.syntax != .literal
     if Self.callsClient(BashText(hasPipeline ? statement.commandWords : statement.words).unquoted, table) {
       self = .compound
@@ -63,7 +63,7 @@ package indirect enum LineKind: Sendable {
       guard texts.dropLast().contains(where: isClientName) else { return false }
       let words = texts.map { Word(Array($0)) }.drop { leadingWords.contains($0.text) }
       guard let pasted = PastedCommand(Statement(words: Array(words)), table, Settings()) else { return false }
-      // `echo done; etch has finished` is only text.
+      // Require a known command after `etch`, because `echo done; etch has finished` is only text.
       return pasted.isForEtcdctl || pasted.statement.words.contains { table.beginsCommand($0.text) }
     }
   }

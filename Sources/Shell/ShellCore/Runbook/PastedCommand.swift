@@ -40,9 +40,10 @@ package struct PastedCommand: Sendable {
     statement = typed.replacingCommand(with: command)
 
     // The pipeline after `< FILE` is rebuilt from its words for the system shell, so restore their original quotes.
-    let isComparison = command.last?.bytes.last == UInt8(ascii: ")")
+    let isComparison = command.last?.bytes.last == UInt8(ascii: ")")  // `mod(/a) < 3` reads no file.
     guard typed.tail?.kind == .read, !isComparison else { return }
-    for (index, word) in statement.words.enumerated().dropFirst(command.count + 2) where word.origin == .quoted {
+    let pipelineStart = command.count + 2  // After `<` and the file.
+    for (index, word) in statement.words.enumerated().dropFirst(pipelineStart) where word.origin == .quoted {
       statement.words[index] = Word(word.quotedSource ?? word.bytes, line: word.line, column: word.column)
     }
   }
@@ -82,14 +83,15 @@ package struct PastedCommand: Sendable {
         kept.append(word)
         continue
       }
-      var ownFlags = table.commonFlags + [GlobalFlags.version.flag]
-      var otherFlags = GlobalFlags.connection + V2GlobalFlags.flags
+      var flagsToKeep = table.commonFlags + [GlobalFlags.version.flag]
+      var flagsToRemove = GlobalFlags.connection + V2GlobalFlags.flags
       if case .argument(let command, _) = table.role(of: [], after: kept[...], Settings()) {
-        ownFlags += command.flags
+        flagsToKeep += command.flags
       } else if program == .etch {
-        otherFlags = GlobalFlags.program + otherFlags
+        flagsToRemove = GlobalFlags.program + flagsToRemove
       }
-      guard let (flag, inlineValue) = FlagReader(flags: ownFlags + otherFlags, commandName: nil).lastFlag(in: word)
+      guard
+        let (flag, inlineValue) = FlagReader(flags: flagsToKeep + flagsToRemove, commandName: nil).lastFlag(in: word)
       else {
         kept.append(word)
         continue
@@ -97,12 +99,12 @@ package struct PastedCommand: Sendable {
       let nextWord = flag.needsValue && inlineValue == nil ? remaining.popFirst() : nil
       let impliedValue = flag.kind == .bool ? "true" : flag.valueIfOmitted
       let value = inlineValue.map { word.part($0.indices) } ?? nextWord ?? Word(impliedValue ?? "")
-      if ownFlags.contains(where: { $0.name == flag.name }) {
+      if flagsToKeep.contains(where: { $0.name == flag.name }) {
         kept.append(word)
         if let nextWord { kept.append(nextWord) }
       } else if GlobalFlags.program.contains(where: { $0.name == flag.name }) {
         launchFlag = flag
-      } else if flag.name == "output" {
+      } else if flag.name == "output" {  // etcdctl v2's name for `-w`.
         kept += [Word("-w"), value]
       } else {
         removedWords += [word, nextWord].compactMap(\.self)

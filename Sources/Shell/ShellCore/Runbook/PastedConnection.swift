@@ -8,7 +8,7 @@ import ShellLanguage
 /// The check never contacts the named endpoints. It compares addresses, because separate clusters can have the same ID.
 struct PastedConnection {
   private let session: Session
-  private var named = Connection()
+  private var requested = Connection()
   private var context: String?
   /// The value of `--ssh`. A line without the flag was written for the session's SSH host.
   private var sshValue: String?
@@ -30,7 +30,7 @@ struct PastedConnection {
     variableNames = environment.keys.filter { Self.flag(forVariable: $0) != nil }.sorted()
     for source in [fromEnvironment, flags] {
       var values = FlagValues()
-      // The session is already logged in, so the password is not needed.
+      // Drop the password, also from `USER:PASSWORD`, because the session is already logged in.
       for (flag, value) in source where flag.name != GlobalFlags.password.flag.name {
         var value = value
         if flag.role == .account { value = value.part(value.bytes.prefix { $0 != UInt8(ascii: ":") }.indices) }
@@ -43,11 +43,11 @@ struct PastedConnection {
         }
         try values.set(flag, to: expanded.bytes, word: expanded)
       }
-      try named.apply(values)
+      try requested.apply(values)
       sshValue = values.given(GlobalFlags.ssh)
       context = values.given(GlobalFlags.context) ?? context
     }
-    if sshValue != nil, context == nil { named.retarget(to: named.endpoints) }
+    if sshValue != nil, context == nil { requested.retarget(to: requested.endpoints) }
   }
 
   private static func flag(forVariable name: String) -> Flag? {
@@ -61,21 +61,21 @@ struct PastedConnection {
   func verify(needsSameEndpoints: Bool) async throws {
     let current = session.node.isEmbedded ? Connection() : session.connection
     if let context, context != current.context { throw mismatch("another context", run: ["use \(context)"]) }
-    if !named.discovery.domain.isEmpty {
-      throw mismatch("a discovery domain (--discovery-srv)", run: [.system("etch \(arguments: named.arguments())")])
+    if !requested.discovery.domain.isEmpty {
+      throw mismatch("a discovery domain (--discovery-srv)", run: [.system("etch \(arguments: requested.arguments())")])
     }
-    if sshValue != nil, named.sshHost != current.sshHost { throw mismatch("another SSH host", run: connectCommand) }
-    if let source = named.localSource {
-      let hasOtherEndpoints = named.endpoints.isEmpty && !current.usesConfiguredEndpoints
+    if sshValue != nil, requested.sshHost != current.sshHost { throw mismatch("another SSH host", run: connectCommand) }
+    if let source = requested.localSource {
+      let hasOtherEndpoints = requested.endpoints.isEmpty && !current.usesConfiguredEndpoints
       if source != current.localSource || hasOtherEndpoints {
         throw mismatch("another configuration", run: connectCommand)
       }
     }
-    if !named.endpoints.isEmpty, await !session.isConnected(to: named.endpoints, exactly: needsSameEndpoints) {
+    if !requested.endpoints.isEmpty, await !session.isConnected(to: requested.endpoints, exactly: needsSameEndpoints) {
       throw mismatch("other endpoints", run: connectCommand)
     }
     for field in [\Connection.user, \.token, \.certificateFile, \.caFile, \.serverName] {
-      guard let value = named[keyPath: field], value != current[keyPath: field] else { continue }
+      guard let value = requested[keyPath: field], value != current[keyPath: field] else { continue }
       if field == \.caFile, value == current.localConfiguration?.ca?.path { continue }
       if field == \.certificateFile, await isEquivalentToConfiguredCertificate(value, of: current) { continue }
       throw mismatch("another user or other certificates", run: connectCommand)
@@ -86,23 +86,23 @@ struct PastedConnection {
   private func isEquivalentToConfiguredCertificate(_ path: String, of current: Connection) async -> Bool {
     guard current.certificateFile == nil, let configuration = current.localConfiguration else { return false }
     if path == configuration.certificate?.path { return true }
-    guard let ca = configuration.ca, named.caFile == ca.path else { return false }
+    guard let ca = configuration.ca, requested.caFile == ca.path else { return false }
     return (try? await session.etcd.authStatus(AuthStatusRequest()).enabled) == false
   }
 
   /// The `connect` command to suggest. It omits the password, which `connect` asks for.
   private var connectCommand: [SuggestedCommand] {
-    var endpoints = named.endpoints
-    if endpoints.isEmpty, named.localSource == nil {
+    var endpoints = requested.endpoints
+    if endpoints.isEmpty, requested.localSource == nil {
       endpoints = session.node.isEmbedded ? Connection.defaultEndpoints : session.connection.endpoints
     }
     var identity = Connection()
     for field in [\Connection.user, \.certificateFile, \.keyFile, \.caFile, \.serverName] {
-      identity[keyPath: field] = named[keyPath: field]
+      identity[keyPath: field] = requested[keyPath: field]
     }
     var arguments = endpoints.isEmpty ? [] : [endpoints.joined(separator: ",")]
     if let sshValue { arguments += ["--\(GlobalFlags.ssh.flag.name)", sshValue] }
-    if let local = named.localArgument { arguments.append(local) }
+    if let local = requested.localArgument { arguments.append(local) }
     arguments += identity.arguments()
     return ["connect \(arguments: arguments)"]
   }
@@ -114,16 +114,15 @@ struct PastedConnection {
     }
     var error = ShellError(
       "the command was not run, because it specifies \(subject)", cause: cause,
-      remedy: "connect first, and then repeat the command",
-      run: commands)
+      remedy: "connect first, and then repeat the command", run: commands)
     if session.script[\.isSeed] {
       error.remedy = "remove the line's connection settings, or give the embedded node that address with --listen"
       error.commands = []
     } else if session.mode == .script, hasExportedVariables {
-      // The values of exported variables don't belong in a log.
+      // Suggest no command, because it would put the values of exported variables into the script's log.
       error.remedy = "set these variables before you start etch, or pass the corresponding flags to etch"
       error.commands = []
     }
-    return SecretMask((["connect"] + named.endpoints).map { Word($0) }, table: session.table).applied(to: error)
+    return SecretMask((["connect"] + requested.endpoints).map { Word($0) }, table: session.table).applied(to: error)
   }
 }

@@ -32,7 +32,7 @@ struct PastedTail {
     let onlyRedirectionsUntilNextCommand = /(?:[\d&]?>[>&|]? ?(?:>\(.*\)|[^\s|&;<>()]++) ?)*(?:$|[|;]|&&)/
     guard text.prefixMatch(of: onlyRedirectionsUntilNextCommand) != nil else { return "an argument or input" }
     for (separator, words) in laterCommands where ["exit", "exec", "return"].contains(words[0]) {
-      // A failing `exit` is supported, because its status stops the etch script too.
+      // A failing `exit` is supported, because it stops the etch script too. `|| exit` passes on a failure's status.
       let status = words.dropFirst().first.flatMap { Int($0) }
       let isFailure = if let status { status != 0 } else { separator == "||" }
       if words[0] != "exit" || !isFailure { return "`\(words[0])`" }
@@ -55,7 +55,7 @@ struct PastedTail {
   /// The commands after `;`, `&&` and `||`. Those in a pipeline or in parentheses run in subshells, and are left out.
   private var laterCommands: [(separator: Substring, words: [Substring])] {
     var text = text
-    // A regular expression would take quadratic time for parentheses that are never closed.
+    // Replace subshells with the placeholder `_`. A regex would take quadratic time for unclosed parentheses.
     if let open = text.firstIndex(of: "("), let close = text[open...].lastIndex(of: ")") {
       text.replaceSubrange(open...close, with: " _")
     }

@@ -31,7 +31,7 @@ extension Runbook {
       if case .failure(let error) = line.command, let explained = explaining(error, ifMeantForBash: line) {
         throw line.masked(explained, in: session)
       }
-      if pendingNote == nil { pendingNote = noteOnMeaning(of: line) }
+      if pendingNote == nil { pendingNote = noteIfBashDiffers(on: line) }
     case .client(let pasted):
       hasClientLines = true
       // A syntax warning, such as for an unexpanded `$NAME`, means that Bash would differ, so it is an error here.
@@ -40,8 +40,8 @@ extension Runbook {
         try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
       }
     case .export(let words):
-      if let other = words.first(where: { !$0.namesClientVariable }) {
-        try session.notePossibleMistake(Warning("`export` sets only ETCDCTL_ variables in etch", at: other))
+      if let unsupported = words.first(where: { !$0.namesClientVariable }) {
+        try session.notePossibleMistake(Warning("`export` sets only ETCDCTL_ variables in etch", at: unsupported))
       }
       return false
     }
@@ -53,7 +53,7 @@ extension Runbook {
     return true
   }
 
-  /// What an accepted pipe or redirection may still do differently in Bash.
+  /// Describes how an accepted pipe or redirection behaves differently than in Bash; nil if it doesn't.
   private func caveat(about tail: PastedTail, of pasted: PastedCommand, _ line: Line) -> String? {
     if tail.changesShell {
       return "a separate shell runs the rest of this line, so it has no effect on the following lines"
@@ -86,24 +86,24 @@ extension Runbook {
       error.cause = error.cause ?? "this is etch's own `\(name)`, and not the system's"
       return error
     }
-    guard !session.table.beginsCommand(name),
-      !name.allSatisfy(\.isLetter) || PastedTail.shellBuiltins.contains(name[...]) || ChildProcess.isInstalled(name)
-    else { return nil }
+    if session.table.beginsCommand(name) { return nil }
+    let isPlainWord = name.allSatisfy(\.isLetter) && !PastedTail.shellBuiltins.contains(name[...])
+    if isPlainWord, !ChildProcess.isInstalled(name) { return nil }  // Probably a mistyped etch command.
     error.cause = error.cause ?? "etch does not support a system shell's other commands and assignments"
     let isPlainAssignment = !error.commands.isEmpty && agreement.isExact(line)
     let hasSpecificRemedy = isPlainAssignment || CommandSpelling.first(matching: words) != nil
     return hasSpecificRemedy ? error : withGeneralRemedy(error)
   }
 
-  private func noteOnMeaning(of line: Line) -> Warning? {
+  private func noteIfBashDiffers(on line: Line) -> Warning? {
     guard let parsed = try? line.command.get(), let first = line.statement.words.first(where: { $0.text != "time" })
     else { return nil }
     let name = first.text
     if Self.sharedCommands.contains(name) {
-      let hasOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
-      if !hasOption, line.warnings.isEmpty, agreement.isExact(line) { return nil }
+      let hasEchoOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
+      if !hasEchoOption, line.warnings.isEmpty, agreement.isExact(line) { return nil }
     } else if parsed.command.runsSystemLine {
-      // In Bash, `! COMMAND` negates the exit status.
+      // Only `! COMMAND` with a space needs the note, because in Bash that negates the exit status.
       guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }
     } else if !Self.differentCommands.contains(name) {
       return nil

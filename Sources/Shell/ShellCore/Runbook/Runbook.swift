@@ -65,10 +65,10 @@ package struct Runbook: Sendable {
     let needsSameEndpoints =
       layers.contains { Self.memberCommands.contains($0.command.name) }
       && !line.statement.words.contains { $0.text == "--cluster" }
-    let named = try PastedConnection(
+    let requested = try PastedConnection(
       environment: pasted.environment, flags: pasted.connectionFlags, in: connected ?? session,
       exported: session.script.exported, expand: expanded)
-    if connected != nil { try await named.verify(needsSameEndpoints: needsSameEndpoints) }
+    if connected != nil { try await requested.verify(needsSameEndpoints: needsSameEndpoints) }
     if pasted.isRangeImplied, let keys = layers.first?.words, keys.count == 2, !keys[1].bytes.isEmpty {
       let message = Warning.impliedRange(from: Quoting.quoted(keys[0].bytes), to: Quoting.quoted(keys[1].bytes))
       session.note(Warning(message, at: keys[1], repetition: .once))
@@ -77,7 +77,7 @@ package struct Runbook: Sendable {
 
   /// Records exported variables. They don't change the connection, but later pasted lines are checked against them.
   private func export(_ words: [Word]) async throws {
-    // Even a refused line counts, since the script may keep going.
+    // Record the variables before the checks, because `--keep-going` continues after a refused line.
     for (name, value) in words.compactMap(\.assignment) { session.script.exported[name] = expanded(value) ?? value }
     for word in words {
       try BashAgreement.checkIsOneWord(word)
@@ -114,15 +114,15 @@ package struct Runbook: Sendable {
 
   /// Runs a pasted command as a shell script would: without a current directory, and with Bash running its pipes.
   package func run(asEtcdctl: Bool, _ body: () async throws -> Void) async throws {
-    let before = session.settings
+    let savedSettings = session.settings
     session.change { settings in
       settings.isEtcdctlLine = asEtcdctl
       settings.pipesThroughBash = Self.isBashInstalled
     }
     defer {
       session.change { settings in
-        settings.isEtcdctlLine = before.isEtcdctlLine
-        settings.pipesThroughBash = before.pipesThroughBash
+        settings.isEtcdctlLine = savedSettings.isEtcdctlLine
+        settings.pipesThroughBash = savedSettings.pipesThroughBash
       }
     }
     let directory = session.viewpoint.directory
@@ -141,8 +141,8 @@ package struct Runbook: Sendable {
     case (.client, nil, _) where difference.mayHideFlags:
       error = ShellError(
         "the command was not run, because it uses backticks or takes flags from a variable", at: difference.word)
-    case (.client, _, .failure(.trailingOperator(difference.word))): break
-    case (.client, _, .failure(let own)), (.compound, _, .failure(let own)): error = own
+    case (.client, _, .failure(.trailingOperator(difference.word))): break  // The difference already describes it.
+    case (.client, _, .failure(let parseError)), (.compound, _, .failure(let parseError)): error = parseError
     default: break
     }
     error.cause = "in a line for Bash, etch does not support \(difference.syntax)"

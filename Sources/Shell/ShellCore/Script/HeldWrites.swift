@@ -27,7 +27,7 @@ package struct HeldWrites {
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
     if administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) {
       script.skippedSteps.add(parsed, session.variables)
-      report(parsed.command.name)
+      reportSkipped(parsed.command.name)
       return true
     }
     for file in parsed.filesToRead {
@@ -43,12 +43,13 @@ package struct HeldWrites {
   /// Returns true, after telling the user, if this is a dry run that skips the system shell line.
   func skips(_ line: SystemLine, named name: String, isKept: Bool) throws(ShellError) -> Bool {
     guard settings.writes.isDryRun else { return false }
+    // A dry run may run a program whose output `let` captures, provided that it redirects to no file.
     if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {
       if let file = script.skippedSteps.file(namedIn: line) { throw skippedFileError(file, at: nil) }
       return false
     }
     script.skippedSteps.add(line, session.variables)
-    report(name)
+    reportSkipped(name)
     return true
   }
 
@@ -64,11 +65,11 @@ package struct HeldWrites {
   }
 
   /// Prints the outcome as a final line of JSON, if the output format is JSON.
-  private func report(_ fields: Record) {
+  private func printJSONOutcome(_ fields: Record) {
     if settings.format == .ndjson || settings.format == .json { console.write(fields.jsonLine) }
   }
 
-  private func report(_ step: String) {
+  private func reportSkipped(_ step: String) {
     let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""
     console.writeErrorLine("\(place)the dry run skips \(step)")
   }
@@ -76,8 +77,8 @@ package struct HeldWrites {
   /// Throws if the overlay is in use, because its contents can't move to another connection.
   func checkOverlayIsUnused() async throws(ShellError) {
     guard let overlay = session.overlay else { return }
-    let isGuarded = settings.writes.isAtomic ? await overlay.hasRead : false
-    guard await overlay.hasWritten || isGuarded else { return }
+    let dependsOnReads = settings.writes.isAtomic ? await overlay.hasRead : false  // The commit checks what was read.
+    guard await overlay.hasWritten || dependsOnReads else { return }
     throw ShellError(
       """
       \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot change its cluster or user after it has \
@@ -130,13 +131,13 @@ package struct HeldWrites {
     let skippedCount = script.skippedSteps.count
     let rewrites = rewrittenCount == 0 ? "" : "; \(keyCount(rewrittenCount)) would be rewritten unchanged"
     let stepsWere = skippedCount == 1 ? "step was" : "steps were"
-    let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(stepsWere) skipped"
-    report([
+    let skippedSuffix = skippedCount == 0 ? "" : "; \(skippedCount) \(stepsWere) skipped"
+    printJSONOutcome([
       "dry run": .flag(true), "created": .count(created), "overwritten": .count(overwritten),
       "deleted": .count(deleted), "rewritten": .count(rewrittenCount), "left out": .count(skippedCount),
     ])
     console.writeErrorLine(
-      "dry run: this would \(summary)\(isFailed ? ", and the script would fail" : "")\(rewrites)\(rest)")
+      "dry run: this would \(summary)\(isFailed ? ", and the script would fail" : "")\(rewrites)\(skippedSuffix)")
   }
 
   private func commit(_ overlay: OverlayEtcd) async throws(ShellError) {
@@ -156,7 +157,7 @@ package struct HeldWrites {
     do {
       let revision = try await writes.commit(on: overlay.writable)
       console.writeErrorLine("\(keyCount(writes.count)) written at revision \(revision)")
-      report(["committed": .count(writes.count), "revision": .count(revision)])
+      printJSONOutcome(["committed": .count(writes.count), "revision": .count(revision)])
     } catch {
       throw explained(error, of: writes)
     }

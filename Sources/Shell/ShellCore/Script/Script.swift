@@ -28,10 +28,9 @@ package struct Script: Sendable {
     session.holdWritesBack()
     let body: @Sendable () async -> Int32 = {
       var statusOfLines = await run(inOrder: readers)
-      if let reader = readers.first, followUp == nil, statusOfLines == ExitStatus.success,
-        session.script[\.place] == nil
-      {
-        statusOfLines = await run {
+      let ranNoLines = session.script[\.place] == nil
+      if let reader = readers.first, followUp == nil, statusOfLines == ExitStatus.success, ranNoLines {
+        statusOfLines = await reportingErrors {
           try session.notePossibleMistake(Warning("\(reader.name) contains no commands, so nothing was done"))
           return ExitStatus.success
         }
@@ -40,7 +39,7 @@ package struct Script: Sendable {
       let status = await HeldWrites(session: session).settle(after: statusOfJobs, show)
       guard let followUp, status == ExitStatus.success else { return status }
       session.node.seedDidRun()
-      return await finish(after: run(followUp), waitsForPrograms: false, toleratesOutage: true)
+      return await finish(after: reportingErrors(followUp), waitsForPrograms: false, toleratesOutage: true)
     }
     let task = session.script.canceller.start {
       // Passing `executorPreference: nil` would still make each `await` take a lock.
@@ -71,9 +70,9 @@ package struct Script: Sendable {
     return status
   }
 
-  private func run(_ followUp: FollowUp) async -> Int32 {
+  private func reportingErrors(_ body: FollowUp) async -> Int32 {
     do {
-      return try await followUp()
+      return try await body()
     } catch {
       return session.report(error)
     }
@@ -131,7 +130,7 @@ extension Session {
     }
   }
 
-  /// Records that keys, users or roles have changed.
+  /// Records that keys, users or roles have changed. At the prompt, the first change to a temporary copy gets a note.
   func recordWrite() {
     let isFirstWrite = script.recordWrite()
     guard isFirstWrite, node.kind == .temporaryCopy, mode == .prompt else { return }

@@ -4,7 +4,7 @@ import ShellFlags
 import ShellLanguage
 import ShellTerminal
 
-/// Consecutive lines that each put or delete one key, and wait to be sent together: `--batch`.
+/// Implements `--batch`: queues consecutive lines that each put or delete one key, and sends them together.
 struct ScriptBatch {
   struct Write {
     let line: Line
@@ -28,13 +28,14 @@ struct ScriptBatch {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
-    // A key with an empty variable or a wildcard needs checks that only an unbatched run makes.
-    let examinesWildcards = settings.expandsPatterns || settings.warningsAsErrors == .all
     guard !settings.showsTiming, line.warnings.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
-      parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout),
-      !parsed.words[0].hasEmptyVariableAsSegment, !(examinesWildcards && parsed.words[0].hasActiveWildcard)
+      parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
+    // A key with an empty variable or a wildcard needs checks that only an unbatched run makes.
+    if parsed.words[0].hasEmptyVariableAsSegment { return nil }
+    let examinesWildcards = settings.expandsPatterns || settings.warningsAsErrors == .all
+    if examinesWildcards, parsed.words[0].hasActiveWildcard { return nil }
     let invocation = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,
       etcd: ReadOnlyEtcd(position.etcd))
@@ -80,7 +81,7 @@ struct ScriptBatch {
       }
     case .failure(let failure):
       guard let first = sent.first, let last = sent.last else { return }
-      if !failure.isRefusal { record(first, nil) }
+      if !failure.isRefusal { record(first, nil) }  // The write may have been applied.
       var error = ShellError(await first.invocation.explained(failure))
       if count > 1 {
         let batchCause =

@@ -31,7 +31,7 @@ struct ScriptInput: LineInput {
       if let firstWordAfterComments, !beginsCommand(firstWordAfterComments) { return self }
       if try await piped.hasMore() { return piped }
     }
-    // A single word may be a password, even if a command has that name.
+    // The next line is data unless it is a command or a comment. A single word is always data: it may be a password.
     if let next, next.count <= 1 || (!beginsCommand(next[0]) && next[0] != "#") { return self }
     if let piped { return piped }
     throw ShellError(

@@ -64,6 +64,7 @@ package struct ScriptRunner {
         return outcome.status == ExitStatus.success ? ExitStatus.interrupted : outcome.status
       }
       guard let statement = await nextStatement(&batch, &outcome) else { continue }
+      // The reader looks ahead, so warn only once the script has reached the invalid line.
       if !hasWarnedOfEncoding, let number = reader.firstNonUTF8Line, number < reader.nextLineNumber || !reader.hasMore {
         hasWarnedOfEncoding = true
         await send(&batch, &outcome)
@@ -111,7 +112,7 @@ package struct ScriptRunner {
     let line = runbook.read(statement).line
     runbook.recordBlock(openedBy: line)
     var error = ShellError.badArguments("this line was skipped because it continues a refused line")
-    // The next lines may be this command's input, or must not run after its `exit`.
+    // Stop the script if the skipped command is `exit`, or if the next lines may be its input.
     let layers = (try? line.command.get().layers) ?? []
     let endsScript = layers.contains { $0.mayReadNextLines || $0.command.name == "exit" }
     if endsScript { error.cause = Self.notRun }
@@ -179,9 +180,7 @@ package struct ScriptRunner {
 
   private static let notRun = "this line and the following lines were not run"
 
-  /// Reports what has happened to the jobs since the last line.
-  ///
-  /// - Returns: true if the statement is to run.
+  /// Records the script's position, and reports failed jobs. Returns false if such a failure stops the script.
   private func begin(_ statement: Statement, _ outcome: inout Outcome) -> Bool {
     session.script.reach(line: statement.line, of: reader.name)
     do {
@@ -205,7 +204,7 @@ package struct ScriptRunner {
     if keepsCluster, let parsed = try? line.command.get(), parsed.effects.contains(.connects),
       parsed.command.group != .auth || outcome.status != ExitStatus.success
     {
-      // The logins and writes that follow were meant for the other cluster.
+      // Count this as a failure, so that later logins and writes, which were meant for that cluster, are skipped too.
       outcome.status = ExitStatus.error
       return session.note(
         Warning("`\(parsed.command.name)` in ~/.etchrc is skipped, because a flag selects the cluster"))
@@ -216,7 +215,7 @@ package struct ScriptRunner {
           try await run(line, pasted: pasted)
         }
       } else if pasted == nil, interrupts == nil {
-        try await session.run(line, on: output)
+        try await session.run(line, on: output)  // A shortcut for the common case.
       } else {
         try await run(line, pasted: pasted)
       }
@@ -230,8 +229,9 @@ package struct ScriptRunner {
           "the script still uses \(session.node.name), because `\(parsed.command.name)` failed")
       }
       var error = error
-      if let own = error as? ShellError, interpreter == nil, pasted == nil, let reviewer = session.script.reviewer {
-        error = reviewer.advising(own, about: statement, in: session)
+      if let lineError = error as? ShellError, interpreter == nil, pasted == nil, let reviewer = session.script.reviewer
+      {
+        error = reviewer.advising(lineError, about: statement, in: session)
       }
       end(statement, with: explained(error), &outcome)
     }
@@ -240,17 +240,17 @@ package struct ScriptRunner {
   /// If the script was halted by a signal or a lost lock, returns that reason instead of the line's own error.
   private func explained(_ error: any Error) -> any Error {
     guard var reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
-    let own = ShellError(any: error)
+    let lineError = ShellError(any: error)
     // Keep the progress of a rolling operation, and the command that resumes it.
-    reason.footnote = own.footnote
-    if !own.commands.isEmpty {
-      reason.remedy = own.remedy
-      reason.commands = own.commands
+    reason.footnote = lineError.footnote
+    if !lineError.commands.isEmpty {
+      reason.remedy = lineError.remedy
+      reason.commands = lineError.commands
     }
-    if own.message == FencedEtcd.refusal.message {
-      return reason.adding(cause: own.cause ?? "the write on this line was rejected")
+    if lineError.message == FencedEtcd.refusal.message {
+      return reason.adding(cause: lineError.cause ?? "the write on this line was rejected")
     }
-    return reason.adding(cause: own.cause ?? "this line had already started and may have taken effect")
+    return reason.adding(cause: lineError.cause ?? "this line had already started and may have taken effect")
   }
 
   private func end(_ statement: Statement, with error: (any Error)?, _ outcome: inout Outcome) {
@@ -274,7 +274,7 @@ package struct ScriptRunner {
       error.commands = []
     }
     let text = session.describe(error).drop { $0 == " " }
-    session.console.writeErrorLine(place(error, statement) + text)
+    session.console.writeErrorLine(errorPrefix(error, statement) + text)
     session.script[\.lastFailure] = error
     if outcome.status == ExitStatus.success { outcome.status = error.status }
   }
@@ -315,7 +315,7 @@ package struct ScriptRunner {
   }
 
   /// `file:line:column: `
-  private func place(_ error: ShellError, _ statement: Statement) -> String {
+  private func errorPrefix(_ error: ShellError, _ statement: Statement) -> String {
     if reader.isTyped { return "Error: " }
     let line = error.line ?? statement.line
     let column = error.column ?? statement.words.first?.column ?? 1

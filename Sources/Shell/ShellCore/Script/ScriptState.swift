@@ -53,7 +53,7 @@ package final class ScriptState: Sendable {
 
   func reach(line: Int, of name: String) { state.withLock { $0.place = (name, line) } }
 
-  /// - Returns: true for the first write.
+  /// Sets ``hasWritten``, and returns true for the first write.
   func recordWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
 
   package func willRevoke(_ lease: Int64) { state.withLock { _ = $0.revokedLeases.insert(lease) } }

@@ -1,7 +1,7 @@
 import Platform
 import ShellLanguage
 
-/// The steps that a dry run or `--check` has skipped. The files that they would have written are not to be trusted.
+/// The steps that a dry run or `--check` has skipped. Files that they would have written are missing or stale.
 package struct SkippedSteps: Sendable {
   package private(set) var count = 0
   /// True if a skipped step was an external program, which may write any file.
@@ -39,8 +39,10 @@ package struct SkippedSteps: Sendable {
 extension CommandTable.Parsed {
   /// The files that the command names, as words and in flags.
   var files: [Word] {
-    let given = zip(command.parameters, words).compactMap { parameter, word in parameter.kind == .file ? word : nil }
-    return (given + filesInFlags).filter { $0.text != "-" }
+    let inArguments = zip(command.parameters, words).compactMap { parameter, word in
+      parameter.kind == .file ? word : nil
+    }
+    return (inArguments + filesInFlags).filter { $0.text != "-" }
   }
 
   private var filesInFlags: [Word] {

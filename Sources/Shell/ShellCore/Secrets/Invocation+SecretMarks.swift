@@ -8,13 +8,13 @@ import ShellOutput
 extension Invocation {
   /// The most keys to link for values that aren't known to be secret, of which a script may copy millions.
   private static let ordinaryLinksMax = 10_000
-  /// The most sources to link to one such key, because showing the key follows all of its links.
+  /// The most sources to link to a key that isn't known to be secret, because showing the key follows all of its links.
   private static let ordinarySourcesMax = 100
 
   /// Records that `value`, which was built from `variables`, is written to `key`.
   package func traceWrite(of value: Data, to key: Data, from variables: [TracedValue]) {
     traceComparison(of: key, with: value, from: variables)
-    // Variables that already have strong evidence need no links to their sources.
+    // Link only the sources of variables with weak evidence. From `.name` upwards, the secret is already known.
     let sources = Set(variables.filter { $0.evidence < .name }.flatMap(\.sourceKeys))
     guard !sources.isEmpty else { return }
     let secrets = variables.filter(\.isSecret)
@@ -39,11 +39,11 @@ extension Invocation {
   }
 
   fileprivate func link(_ key: Data, to sources: Set<[UInt8]>, copying copy: Data?, isSecret: Bool) {
-    let isNeeded = isSecret || session.settings.writes.isDryRun
+    let ignoresLimits = isSecret || session.settings.writes.isDryRun  // A dry run prints the written values.
     session.script.changeSecretMarks { marks in
       let hasRoom =
         marks.linkCount < Self.ordinaryLinksMax && marks.sourceCount(of: Array(key)) < Self.ordinarySourcesMax
-      if isNeeded || hasRoom { marks.link(Array(key), to: sources, copying: copy) }
+      if ignoresLimits || hasRoom { marks.link(Array(key), to: sources, copying: copy) }
     }
   }
 }

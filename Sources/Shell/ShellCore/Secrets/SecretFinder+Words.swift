@@ -21,7 +21,8 @@ extension SecretFinder {
     let head = item.text.prefix { $0 != "=" && $0 != " " }
     var name = String(head.unicodeScalars.drop { $0.properties.isDash })
     var start = head.utf8.count < item.word.bytes.count ? head.utf8.count + 1 : nil
-    if ["-c", "-u", "-v"].contains(where: head.hasPrefix), name.count > 1, !Self.isNear(name, "user") {
+    let hasAttachedValue = ["-c", "-u", "-v"].contains(where: head.hasPrefix) && name.count > 1
+    if hasAttachedValue, !Self.isNear(name, "user") {  // `-user` is a mistyped `--user`, not `-u ser`.
       name = String(name.prefix(1))
       start = 2
     }
@@ -30,8 +31,8 @@ extension SecretFinder {
     // The argument in `date -u +%H:%M` is not an account.
     if name == "u", valueItem.text.hasPrefix("+") { return [] }
     let offset = start ?? 0
-    let noun = String(name.split(separator: "-").last ?? "")
-    if name == "u" || noun == "username" || Self.isNear(noun, "user") {
+    let lastNamePart = String(name.split(separator: "-").last ?? "")
+    if name == "u" || lastNamePart == "username" || Self.isNear(lastNamePart, "user") {
       return password(inAccount: valueItem, from: offset)
     }
     if name == "v" || name == GlobalFlags.variable.flag.name { return secrets(inVariable: valueItem, from: offset) }
@@ -40,7 +41,8 @@ extension SecretFinder {
       return nested.holdsSecret(line) ? valueItem.secret(from: offset) : []
     }
     // Some flags only sound secret: `--key` takes a file, and `--initial-cluster-token` a name.
-    let takesPassword = Self.isNear(noun, "password") || (Secrets.isSecretName(name.utf8) && noun != "auth")
+    let takesPassword =
+      Self.isNear(lastNamePart, "password") || (Secrets.isSecretName(name.utf8) && lastNamePart != "auth")
     let isExempt = name.hasPrefix("no-") || name.hasSuffix("cluster-token") || name == GlobalFlags.showSecrets.flag.name
     return takesPassword && !isExempt ? valueItem.secret(from: offset) : []
   }
@@ -76,10 +78,10 @@ extension SecretFinder {
   /// `logn joe x`, `user ad joe x`, `useradd joe:x`, and redis-cli's `auth joe x`.
   func secrets(inUnknownCommand names: [Item]) -> [Secret] {
     let name = names[0].text.lowercased()
-    // The word after `auth` is no password if it resembles a subcommand.
+    // The word after `auth` is not a password if it resembles a subcommand.
     if name == "auth" {
-      let meant = NearMiss.best(for: names.last?.text ?? "", among: ["enable", "disable", "status"])
-      return meant == nil ? names.dropFirst().flatMap { $0.secret() } : []
+      let subcommand = NearMiss.best(for: names.last?.text ?? "", among: ["enable", "disable", "status"])
+      return subcommand == nil ? names.dropFirst().flatMap { $0.secret() } : []
     }
     let accounts = names.filter { item in
       let user = item.text.prefix { $0 != ":" }
@@ -133,7 +135,7 @@ extension SecretFinder {
       }
       var found = assignment(in: item)
       if key != nil || item.word.origin == .hereDocument { found = value(item, named: key.map(fullKey) ?? []) }
-      // A flag's value may stand between a secret's name and the secret.
+      // Treat this word as the next key, unless the current key names a secret, whose value may still follow.
       if found.isEmpty, !Secrets.isSecretName(key?.word.bytes ?? []) { key = item }
       if item.word.endsInSemicolon { key = nil }
       return found
@@ -147,8 +149,8 @@ extension SecretFinder {
 
   /// The words that were built from a secret variable, except for the names of keys and files.
   func secretVariables(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
-    let built = items.filter(\.word.hasSecretVariable)
-    if showsValues || built.isEmpty { return [] }
+    let tainted = items.filter(\.word.hasSecretVariable)
+    if showsValues || tainted.isEmpty { return [] }
     var keys = zip(names, command.parameters).filter { item, parameter in
       let mayBeKey = parameter.kind == .revision && item.word.bytes.contains(UInt8(ascii: "/"))
       let isName = parameter.isKey || parameter.kind == .directory || parameter.kind == .file || mayBeKey
@@ -159,7 +161,7 @@ extension SecretFinder {
       keys = zip(names, names.dropFirst()).compactMap { word, next in table.beginsCommand(word.text) ? next : nil }
       keys += names.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }
     }
-    return built.filter { item in !keys.contains { $0.index == item.index } }.flatMap { $0.secret() }
+    return tainted.filter { item in !keys.contains { $0.index == item.index } }.flatMap { $0.secret() }
   }
 
   /// A word that has both a credential's name and its value.

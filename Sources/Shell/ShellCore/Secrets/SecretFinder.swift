@@ -100,10 +100,10 @@ package struct SecretFinder {
     return finder
   }
 
-  /// - Parameter rest: the words from the next operator on.
+  /// Identifies one command of a line, and finds its secrets. `rest` has the words from the next operator on.
   private func secrets(inCommand typed: ArraySlice<Item>, before rest: ArraySlice<Item>) -> [Secret] {
     guard depth < Self.depthLimit else { return typed.flatMap { $0.secret() } }
-    // A line may be copied with its prompt, whose last word can be a directory.
+    // Skip a prompt (`etch:… /app/>`) that was copied with the line, and resolve keys from its directory.
     if typed.first?.text.hasPrefix("etch:") == true,
       let end = typed.prefix(4).firstIndex(where: { $0.text.hasSuffix(">") })
     {
@@ -171,14 +171,14 @@ package struct SecretFinder {
     }
     let fromVariables = secretVariables(in: items, names: names, of: command)
     if command.effects.contains(.runsPrograms) { return fromVariables + secrets(inProgram: items) }
-    // The arguments of a read are names and patterns, and so is anything after `--`.
+    // Don't look for settings after `--`, or in the arguments of a read, which are only names and patterns.
     let flags = items.prefix { $0.text != "--" }
     let onlyFlags = command.effects == .readsKeys || (showsValues && command.effects.contains(.writesKeys))
     let found = fromVariables + secrets(inSettings: flags, onlyFlags: onlyFlags)
     // `user delete joe:x` is an easy mistake after `user add joe:x`.
     let namesUser = command.name.hasPrefix("user ") && command.parameters.count == 1
     if namesUser || command.parameters.contains(where: \.isAccount) { return found + secrets(inAccount: names[...]) }
-    // `export ETCDCTL_PASSWORD = x`
+    // A shell's `export ETCDCTL_PASSWORD = x` is read as etch's `export`, which is a backup command.
     if command.effects.contains(.backsUp), names.contains(where: \.word.namesClientVariable) {
       return found + names.filter { $0.word.assignment == nil && !$0.word.namesClientVariable }.flatMap { $0.secret() }
     }

@@ -12,7 +12,7 @@ package struct SecretMask {
   private var replacements: [(secret: String, shown: String)] = []
   private var secrets: Set<String> = []
 
-  /// - Parameter showsValues: hides only the passwords of logins.
+  /// - Parameter showsValues: true to hide only the passwords of logins.
   package init(_ words: [Word], table: CommandTable, showsValues: Bool = false) {
     var finder = SecretFinder(table: table)
     finder.showsValues = showsValues
@@ -26,16 +26,18 @@ package struct SecretMask {
       secrets.insert(text)
       if secret.range != word.bytes.indices { replace(word.bytes, with: word.masking([secret.range])) }
       if let verbatim = word.verbatim { replace(verbatim, with: word.masking([secret.range])) }
-      // The error for an unknown flag ends at the first `=`.
+      // Also mask the part before the first `=`, because the error for an unknown flag quotes only that.
       if word.looksLikeFlag, bytes == word.bytes {
         replace(Array(bytes.prefix { $0 != UInt8(ascii: "=") }), with: Secrets.mask)
       }
       // A short or plain secret may also occur in the message's own wording, where masking would reveal it. So mask it
       // only between the delimiters with which messages quote arguments.
-      let isOrdinary = text.count < 4 || text.allSatisfy { $0.isLetter || $0.isNumber }
-      let contexts = [("\"", "\""), (" ", "\""), ("=", ""), ("= ", ""), (":", "@"), ("echo ", ""), ("-password ", "")]
+      let isShortOrPlain = text.count < 4 || text.allSatisfy { $0.isLetter || $0.isNumber }
+      let argumentDelimiters = [
+        ("\"", "\""), (" ", "\""), ("=", ""), ("= ", ""), (":", "@"), ("echo ", ""), ("-password ", ""),
+      ]
       let isInKeyName = word.hasSecretVariable && otherWords.contains { $0.bytes.contains(bytes) }
-      let delimiters = (isOrdinary || isInKeyName) ? contexts : [("", "")]
+      let delimiters = (isShortOrPlain || isInKeyName) ? argumentDelimiters : [("", "")]
       for (before, after) in delimiters {
         replace(bytes, with: Secrets.mask, between: before, after)
       }
@@ -56,7 +58,7 @@ package struct SecretMask {
   }
 
   package func applied(to text: String) -> String {
-    // The spaces let a secret match at either end.
+    // Pad the text temporarily, so that a secret with spaces as its delimiters also matches at either end.
     let padded = replacements.reduce(" \(text) ") { $0.replacing($1.secret, with: $1.shown) }
     return String(padded.trimmingPrefix(" ").dropLast(padded.hasSuffix(" ") ? 1 : 0))
   }

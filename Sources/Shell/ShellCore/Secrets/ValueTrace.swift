@@ -37,11 +37,12 @@ package final class ValueTrace: Sendable {
   /// Returns the command's output together with the evidence that it is secret.
   package func result(_ output: [UInt8]) -> TracedValue {
     let state = state.withLock { $0 }
-    // If a program's output is still a document with recognisably secret fields, it needn't be hidden as a whole.
-    let isEdited = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
+    // If a program's output is still a document with recognisably secret fields, it isn't hidden as a whole.
+    let isStillDocument = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
+    // Nor is a field that a preview would show, as jq prints it: with quotes and a newline.
     let isVisibleField = state.visibleFields.contains(
       output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
-    let documentEvidence = (isEdited || isVisibleField) ? SecretEvidence.none : state.inDocuments
+    let documentEvidence = (isStillDocument || isVisibleField) ? SecretEvidence.none : state.inDocuments
     let evidence = max(state.inOtherValues, documentEvidence)
     if evidence == .none, state.inEmptyValues != .none {
       return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)
@@ -60,7 +61,7 @@ package final class ValueTrace: Sendable {
     }
   }
 
-  /// - Parameter marked: what the session knows about the value.
+  /// - Parameter marked: the evidence that earlier commands of the session have recorded for this key.
   fileprivate func add(_ kv: KeyValue, marked: SecretEvidence, under policy: SecretPolicy) {
     state.withLock { state in
       state.inOtherValues = max(state.inOtherValues, marked)
@@ -118,7 +119,7 @@ extension Invocation {
     }
   }
 
-  /// True if the line has the key, or its prefix, as an argument. A transaction's keys are still as typed.
+  /// True if the line has the key, or its prefix, as an argument. Words are also tried as relative keys, for `txn`.
   private func names(_ key: Data) -> Bool {
     let hasPrefix = flags[Scope.prefix] || flags[Scope.directory] || command.effects.contains(.backsUp)
     return words.flatMap { [$0.bytes, viewpoint.key($0.bytes)] }.contains { name in

@@ -13,8 +13,8 @@ package struct VariableUses {
 
   /// The most lines with an empty variable to keep. Each value is compared with all of them.
   private static let linesMax = 100
-  /// A variable's value that is shorter than this must match a whole word, since it could occur in one by chance.
-  private static let shortestInWord = 4
+  /// A shorter value must match a whole word, because it could occur inside another word by chance.
+  private static let minimumSubstringLength = 4
 
   private var uses: [Use] = []
   /// The lines with an empty variable, which can't be found by its text. Nil if there are more than ``linesMax``.
@@ -46,9 +46,10 @@ package struct VariableUses {
       return lines.contains { $0.contains(text: value) || value.contains(text: $0) }
     }
     // A YAML parser may have ended the value at a space or comma inside the variable's text.
-    if text.starts(with: value), " \t\r\n,".utf8.contains(text.dropFirst(value.count).first ?? 0) { return true }
+    let byteAfterValue = text.dropFirst(value.count).first ?? 0
+    if text.starts(with: value), " \t\r\n,".utf8.contains(byteAfterValue) { return true }
     guard value.contains(text: Data(text)) else { return false }
-    let mayBeChance = text.count < Self.shortestInWord && variable.evidence < .variable
+    let mayBeChance = text.count < Self.minimumSubstringLength && variable.evidence < .variable
     if mayBeChance, text.allSatisfy(Word.isNameCharacter) {
       return value.split { !Word.isNameCharacter($0) }.contains { $0.elementsEqual(text) }
     }

@@ -9,7 +9,7 @@ package struct DataDirectory: Sendable {
 
   package init(_ path: String) {
     self.path = path
-    // If the path is unreadable, a file, or inside a data directory, starting the node reports that.
+    // Starting the node rejects a path that is unreadable or inside a data directory (it has `wal`), so neither is new.
     do {
       isNew = try !PosixDisk().exists(path) || Set(PosixDisk().list(path)).isDisjoint(with: Self.firstEntries + ["wal"])
     } catch {

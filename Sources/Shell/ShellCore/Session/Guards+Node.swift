@@ -14,7 +14,7 @@ extension Guards {
   /// Warns or throws if a backup, health check or maintenance command is about to run on a new, empty node.
   func checkNodeHasData(for parsed: CommandTable.Parsed) async throws(ShellError) {
     let node = session.node
-    // A person sees in the prompt which node is being checked.
+    // A health check at the prompt needs no warning, because the prompt shows which node is in use.
     let isCheckedByPerson = parsed.effects.contains(.judgesHealth) && session.mode == .prompt
     if node.kind == .temporaryCopy, parsed.effects.contains(.judgesHealth) {
       session.console.writeErrorLine("note: this checks only the temporary copy, not the cluster that it came from")

@@ -44,6 +44,7 @@ package struct Guards {
       for program in parsed.externalPrograms { try session.warnIfAnotherClusterIsUsed(by: program) }
     }
     try checkKeys(of: parsed, mayWrite: effects.writes || parsed.flags[DryRun.flag])
+    // After `at`, tell the user about a command that ignores the past revision.
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
       parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory
     {
@@ -101,8 +102,7 @@ package struct Guards {
       throw ShellError(
         "\(command.name) needs remote nodes; this is the embedded one",
         plainly: "\(command.name) needs a remote cluster, but this session uses an embedded node",
-        remedy: "connect to a cluster with `connect ENDPOINTS`",
-        status: ExitStatus.unsupported)
+        remedy: "connect to a cluster with `connect ENDPOINTS`", status: ExitStatus.unsupported)
     case .lab where node.lab == nil && node.labSocket == nil:
       let message =
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)"
@@ -120,21 +120,18 @@ package struct Guards {
       var remedy = "start an embedded cluster of five nodes, or use `--nodes 1` and grow it with `member add`"
       if !node.isEmbedded { remedy = "if another etch runs this cluster, type the command at its prompt; or \(remedy)" }
       throw ShellError(
-        message, remedy: remedy,
-        run: [.system("\(session.executablePath) --nodes 5")],
-        status: ExitStatus.unsupported)
+        message, remedy: remedy, run: [.system("\(session.executablePath) --nodes 5")], status: ExitStatus.unsupported)
     case .session where session.mode == .oneShot:
       throw ShellError(
         "\(command.name) works only at the prompt and in scripts",
-        remedy: LaunchAdvice.remedy(forSessionCommand: command.name),
-        status: ExitStatus.unsupported)
+        remedy: LaunchAdvice.remedy(forSessionCommand: command.name), status: ExitStatus.unsupported)
     default: break
     }
   }
 
   /// Warns or throws if a variable, usually an empty one, makes the command use other keys than intended.
   package func checkKeys(of parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
-    // All of these mistakes come from variables, which most lines of a long script don't have.
+    // Fast path for long scripts: a variable can affect the keys only through a word, a flag or an earlier `cd`.
     let hasVariables = parsed.words.indices.contains {
       !parsed.words[$0].valueParts.isEmpty || parsed.words[$0].origin == .variable
     }
@@ -148,7 +145,7 @@ package struct Guards {
     if !parsed.flags.isEmpty { words += command.flags.filter { $0.kind == .key }.compactMap(parsed.flags.word) }
     for word in words where word.hasEmptyVariableAsSegment && !reported.contains(word) {
       let warning = Warning.emptyVariable(in: word, of: command)
-      // In `$root/config`, the root may well be optional, and a read does no harm.
+      // An empty `$root` in `$root/config` may be intended, so it only gets a note. So does a read, which is harmless.
       let isOnlyRoot = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
       if isOnlyRoot {
         session.note(warning)
@@ -163,7 +160,8 @@ package struct Guards {
   /// - Returns: the words that got a warning.
   private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) -> [Word] {
     let isPattern = parsed.words.first?.hasActiveWildcard == true && session.expandsPatterns
-    if parsed.flags.isEmpty, parsed.command.maximumWords < .max, !isPattern { return [] }
+    let maySelectMany = !parsed.flags.isEmpty || parsed.command.maximumWords == .max || isPattern
+    guard maySelectMany else { return [] }
     var reported: [Word] = []
     let command = parsed.command
     let isRanged = isPattern || command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }

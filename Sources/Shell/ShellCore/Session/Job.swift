@@ -66,10 +66,11 @@ package final class Job: Sendable {
     guard case .watch(let stream, let range, let filter, let start) = role else { return }
     // A revision lower than one already seen means that the cluster was just restored, so let the watch notice that.
     if revision < max(start - 1, state.withLock { $0.lastEvent }) { try await stream.remote?.catchUp() }
-    let shown = state.withLock { $0.lastEvent }
-    if shown >= revision { return }
+    let lastPrinted = state.withLock { $0.lastEvent }
+    if lastPrinted >= revision { return }
     // Include the last printed event in the search, because on old etcd releases a search without events is slower.
-    let last = try await etcd.lastChange(in: range, filter, from: shown > 0 ? shown : start, through: revision)
+    let last = try await etcd.lastChange(
+      in: range, filter, from: lastPrinted > 0 ? lastPrinted : start, through: revision)
     while try await !wait(for: .seconds(5), until: { $0.lastEvent >= last.revision }) {
       // This request throws if the cluster is unreachable, whereas the watch would wait forever.
       _ = try await etcd.currentRevision()
@@ -95,7 +96,6 @@ package final class Job: Sendable {
     return true
   }
 
-  /// Returns when the job has ended.
   func ended() async {
     let task = state.withLock { $0.task }
     await task?.value

@@ -93,7 +93,7 @@ package final class Jobs: Sendable {
     job.cancel()
   }
 
-  /// The first failure that the script hasn't been told of.
+  /// Removes and returns the oldest failure that has not been reported to the script.
   func takeFailure() -> ShellError? { state.withLock { $0.failures.isEmpty ? nil : $0.failures.removeFirst() } }
 
   /// The jobs that hold a lock on which a script depends.
@@ -139,7 +139,7 @@ package final class Jobs: Sendable {
       let now = try await etcd.currentRevision()
       for job in watches { try await job.catchUp(with: now, on: etcd) }
     } catch let error as EtcdError where error.is(.userEmpty) {
-      // The script has enabled authentication, and can use only the watches that are open.
+      // After `auth enable` without a login, new requests fail, so ask the open watches for their progress instead.
       for job in watches { if case .watch(let stream, _, _, _) = job.role { try? await job.awaitProgress(of: stream) } }
     } catch {
       throw ShellError(any: error).rewording { "a watch may have missed its last events: \($0)" }
@@ -172,7 +172,7 @@ package final class Jobs: Sendable {
     do {
       try await fence(etcd)?.check()
     } catch {
-      // After `auth enable` without a user, only the jobs can notice a loss, when they renew their leases.
+      // Skip the check after `auth enable` without a login. The jobs still notice a loss when they renew their leases.
       if !error.is(.userEmpty) { throw error }
     }
   }
@@ -198,7 +198,7 @@ extension Session {
   package func reportLoss(ofLease id: Int64) throws(ShellError) {
     if script[\.revokedLeases].contains(id) { return }
     let message = "lease \(leaseText(id)) has expired or was revoked"
-    // A script may also revoke its lease through a program, such as etcdctl.
+    // Only print a note if the script has run a program, such as etcdctl, which may have revoked the lease.
     guard mode == .script, script[\.hasRunProgram] else { throw ShellError(message) }
     try notePossibleMistake(Warning(message))
   }

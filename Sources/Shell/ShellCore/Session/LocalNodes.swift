@@ -69,13 +69,11 @@ public struct LocalNodes: Sendable {
     }
   }
 
-  /// The IDs after a restore.
   public typealias RestoredIdentity = (memberID: UInt64, clusterID: UInt64)
 
   /// The members in a snapshot. If `isOutdated`, a member that is listed as unstarted may have started since.
   public typealias MemberList = (members: [Member], isOutdated: Bool)
 
-  /// Returns the flags of `etch serve`.
   package var serveFlags: @Sendable () -> [Flag] = { [] }
   package let boot: @Sendable (Start, EmbeddedOptions) async throws -> Node
   package let restore: @Sendable (SnapshotRestore) throws -> RestoredIdentity

@@ -15,6 +15,7 @@ extension Session {
     var advertised = Self.addresses(list.members.flatMap(\.clientUrls))
     // If the session reaches the cluster through a proxy or tunnel, the advertised addresses may mean other servers.
     guard !advertised.isDisjoint(with: current) else { return false }
+    // Ignore a remote cluster's loopback addresses, which would lead to another server on this machine.
     if !current.allSatisfy(ClusterIdentity.isLocal) { advertised = advertised.filter { !ClusterIdentity.isLocal($0) } }
     return wanted.isSubset(of: current.union(advertised))
   }

@@ -29,7 +29,7 @@ extension Session {
 
   func identifyCluster() async -> ClusterIdentity {
     var identity = await ClusterIdentity(of: etcd, sshHost: connection.sshHost)
-    // The session may have failed over to another member.
+    // Add the configured endpoints too, because the client may have failed over to another member.
     identity.add(connection.clusterIdentity)
     return identity
   }

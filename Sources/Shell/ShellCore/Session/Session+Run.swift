@@ -27,9 +27,8 @@ extension Session {
     return try line.command.get()
   }
 
-  /// - Parameter other: receives the output in place of the session's console.
-  package func run(_ statement: Statement, on other: Console? = nil) async throws {
-    try await run(line(statement), on: other)
+  package func run(_ statement: Statement, on output: Console? = nil) async throws {
+    try await run(line(statement), on: output)
   }
 
   /// Runs a typed `put` that takes its value from another command and its pipeline.
@@ -43,30 +42,29 @@ extension Session {
     try await run(parsed)
   }
 
-  func run(_ line: Line, on other: Console?) async throws {
+  func run(_ line: Line, on output: Console?) async throws {
     if isTypedAtPrompt { beginUndoGroup(for: line) }
     do {
-      try await run(try review(line), on: other)
+      try await run(try review(line), on: output)
     } catch {
       throw line.masked(error, in: self)
     }
   }
 
-  /// - Parameters:
-  ///   - viewpoint: the position to resolve keys from, if not the session's own.
-  ///   - other: receives the output in place of the session's console.
-  package func run(_ parsed: CommandTable.Parsed, from viewpoint: Viewpoint? = nil, on other: Console? = nil)
+  /// Checks and runs a command with its redirection. `viewpoint` and `output` default to the session's own.
+  package func run(_ parsed: CommandTable.Parsed, from viewpoint: Viewpoint? = nil, on output: Console? = nil)
     async throws
   {
     var position = position
     if let viewpoint { position.viewpoint = viewpoint }
     let guards = Guards(self, position.settings, position.viewpoint)
     let effects = parsed.effects
-    let isKept = other?.result != nil
+    let isKept = output?.result != nil
     try guards.admit(parsed, effects, isKept: isKept)
     if parsed.usesNode {
       try guards.warnOfNode()
-      if !effects.isDisjoint(with: .needsExistingData) || (effects.contains(.readsKeys) && parsed.redirection != nil) {
+      let mayBeBackup = effects.contains(.readsKeys) && parsed.redirection != nil  // `get --prefix / > FILE`
+      if !effects.isDisjoint(with: .needsExistingData) || mayBeBackup {
         try await guards.checkNodeHasData(for: parsed)
       }
     }
@@ -76,15 +74,16 @@ extension Session {
       script[\.hasRunProgram] = true
     }
     guard let redirection = parsed.redirection else {
-      return try await invoke(parsed, effects, at: position, on: other)
+      return try await invoke(parsed, effects, at: position, on: output)
     }
-    try await redirection.run(parsed, in: self, on: other) { [self, position] console in
+    try await redirection.run(parsed, in: self, on: output) { [self, position] console in
       try await invoke(parsed, effects, at: position, on: console)
     }
   }
 
+  /// Runs a command that has passed the guards, with its pager and timeout, and records its writes for `undo`.
   private func invoke(
-    _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on other: Console?
+    _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on output: Console?
   ) async throws {
     let settings = position.settings
     // A command such as `txn` may turn out to write once it has read its requests.
@@ -94,8 +93,8 @@ extension Session {
     if settings.treatsWarningsAsErrors { try checkLateWarning() }
     try await checkCluster(before: parsed, mayWrite: mayWrite, settings)
 
-    let console = other ?? console
-    let page = other == nil && isPaged(parsed, settings) ? Page(on: console) : nil
+    let console = output ?? console
+    let page = output == nil && isPaged(parsed, settings) ? Page(on: console) : nil
     var etcd: any Etcd = mayWrite ? (jobs.fence(position.etcd) ?? position.etcd) : ReadOnlyEtcd(position.etcd)
     var recorder: WriteRecorder?
     if mayWrite, conventions.keepsJournal, !effects.contains(.undoes) {
@@ -106,13 +105,13 @@ extension Session {
     let invocation = Invocation(
       parsed, session: self, viewpoint: position.viewpoint,
       console: page.map { Console(sink: $0, to: .terminal(isColored: console.isColored)) } ?? console,
-      divertedOutput: other, etcd: etcd)
+      divertedOutput: output, etcd: etcd)
 
     let start = settings.showsTiming ? ContinuousClock.now : nil
     var failure: (any Error)?
-    let timeout = conventions.isUnlimited(parsed.command) ? CommandTimeout.unlimited : position.commandTimeout
+    let defaultTimeout = conventions.isUnlimited(parsed.command) ? CommandTimeout.unlimited : position.commandTimeout
     do {
-      let timeout = parsed.flags.given(GlobalFlags.commandTimeout) ?? timeout
+      let timeout = parsed.flags.given(GlobalFlags.commandTimeout) ?? defaultTimeout
       if parsed.command.effects.isDisjoint(with: Self.waitingEffects) {
         try await run(invocation, on: page, within: timeout)
       } else {
@@ -123,9 +122,9 @@ extension Session {
     } catch {
       failure = error
     }
-    let took = start?.duration(to: .now)
+    let elapsed = start?.duration(to: .now)
 
-    if let write = recorder?.write { record(write, of: parsed.command, effects) }
+    if let write = recorder?.write { recordForUndo(write, of: parsed.command, effects) }
     // Save the values for `undo` before waiting for the pager, which may stay open beyond the next compaction.
     let undoWarning = isTypedAtPrompt ? await savePreviousValues() : nil
     if let page { await page.end() }
@@ -135,7 +134,7 @@ extension Session {
     if effects.isDisjoint(with: Self.openEndedEffects), recorder?.isInterrupted == true {
       console.writeErrorLine("\nthe write was already in progress and may have been applied")
     }
-    if let took { failure = console.showTime(took, after: failure) }
+    if let elapsed { failure = console.showTime(elapsed, after: failure) }
     if let failure { throw failure }
     if settings.treatsWarningsAsErrors { try checkLateWarning() }
   }
@@ -168,13 +167,13 @@ extension Session {
     }
   }
 
-  private func record(_ write: consuming RecordedWrite, of command: Command, _ effects: Effects) {
+  private func recordForUndo(_ write: consuming RecordedWrite, of command: Command, _ effects: Effects) {
     // A lock's key is deleted with its lease, so `undo` can skip the command.
     if command.group == .locks { write.mayHaveChangedKeys = false }
     // Locks, leases and maintenance don't count as writes here, because they leave no data to back up.
-    let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
+    let wroteKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
     record(write)
-    if hasKeys || command.group == .auth { recordWrite() }
+    if wroteKeys || command.group == .auth { recordWrite() }
   }
 }
 
@@ -187,14 +186,14 @@ extension Invocation {
 
   /// Runs the command inside a wrapper. An alias is parsed again on each run, to get its variables' current values.
   ///
-  /// - Parameter other: receives the output in place of the wrapper's pipe, file or console.
-  package func runInner(on other: Console? = nil) async throws {
+  /// - Parameter output: receives the output in place of the wrapper's pipe, file or console.
+  package func runInner(on output: Console? = nil) async throws {
     guard var inner else { preconditionFailure("\(command.name) has no command inside it") }
     if let statement = inner.aliasUse {
       let redirection = inner.redirection
       inner = try session.line(statement).command.get()
       inner.redirection = redirection
     }
-    try await session.run(inner, on: other ?? divertedOutput)
+    try await session.run(inner, on: output ?? divertedOutput)
   }
 }

@@ -26,7 +26,7 @@ extension Session {
 
   private func requiresRootRole(_ command: SuggestedCommand) -> Bool {
     guard let definition = definition(of: command) else { return false }
-    // `make-mirror` is the only maintenance command that keeps running, and it only reads keys from this cluster.
+    // Exempt `make-mirror`, the only maintenance command that keeps running, because it only reads from this cluster.
     if definition.effects.contains(.keepsRunning) { return false }
     return Self.administrativeGroups.contains(definition.group)
       && !definition.effects.isDisjoint(with: [.administers, .backsUp])
@@ -57,9 +57,7 @@ extension Session {
     let words = command.text.split(separator: " ").prefix(2)
     return table[words.joined(separator: " ")] ?? words.first.flatMap { table[String($0)] }
   }
-}
 
-extension Session {
   /// What to try if a revision has been compacted; nil for kine and a node in memory, which have no WAL.
   package var replayAdvice: String? {
     if node.etcd.isKine || (node.isEmbedded && node.dataDirectory == nil) { return nil }

@@ -45,7 +45,7 @@ extension Session {
   }
 
   /// Copies the values that the last command replaced into memory.
-  /// The values of an interrupted command are saved after the next command.
+  /// After an interrupt this does nothing, and the next command's call saves the values.
   ///
   /// - Returns: a warning if some values weren't saved, so that a compaction would prevent `undo`.
   func savePreviousValues() async -> String? {

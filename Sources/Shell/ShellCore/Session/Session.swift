@@ -16,7 +16,6 @@ package final class Session: Sendable {
   /// The kind of lines that `txn` reads.
   package enum TransactionPart: Sendable { case comparisons, requests }
 
-  /// The node in use.
   package struct Node: Sendable {
     /// Every kind except `remote` is an embedded node.
     package enum Kind: Sendable {
@@ -135,8 +134,7 @@ package final class Session: Sendable {
   package init(
     node: Node, console: Console, input: any LineInput, mode: Mode, table: CommandTable,
     settings: Settings = Settings(), program: ProgramName = .etch, executablePath: String = "etch",
-    isUnderSudo: Bool = false,
-    localNodes: LocalNodes = .none,
+    isUnderSudo: Bool = false, localNodes: LocalNodes = .none,
     historyFile: String? = nil, startupFile: String? = nil, credentials: Connection = Connection(),
     connection: Connection = Connection(),
     findContext: @escaping ContextFinder = { name, _ in throw ShellError("no context \(name.shown)", at: name) },
@@ -155,7 +153,7 @@ package final class Session: Sendable {
     self.findContext = findContext
     jobs = Jobs(console: console, of: conventions.stopsWithJobs ? script : nil)
     state = Mutex(State(node: node, settings: settings, inputs: [input], connection: connection))
-    for warning in node.warnings { script.recordShown(warning.problem) }
+    for warning in node.warnings { script.recordShown(warning.problem) }  // The caller has reported them.
   }
 
   package var mode: Mode { conventions.mode }
@@ -202,7 +200,7 @@ package final class Session: Sendable {
   /// The directory before the last `cd`.
   package var previousDirectory: [UInt8] { state.withLock { $0.previousDirectory } }
 
-  /// - Parameter isInDoubt: true if an empty variable may have left out the last part of its name.
+  /// - Parameter isInDoubt: true if an empty variable may have left out the last part of the directory's name.
   package func changeDirectory(to directory: [UInt8], isInDoubt: Bool = false) {
     state.withLock { state in
       state.previousDirectory = state.viewpoint.directory
@@ -383,7 +381,7 @@ package final class Session: Sendable {
     let isSameCluster = oldIdentity.map(identity.isCertainly) ?? false
     let old = oldIdentity.map { (self.connection.context ?? node.name, $0) }
     withWriteLog { $0.switchCluster(from: old, to: (connection.context ?? next.name, identity)) }
-    let left = state.withLock { state in
+    let previousNode = state.withLock { state in
       defer {
         state.node = next
         state.connection = connection
@@ -400,7 +398,7 @@ package final class Session: Sendable {
     script.nodeWarning = nil
     holdWritesBack()
     if !changesOnlyUser || !isSameCluster { updateReadOnlyMode(for: identity) }
-    await close(left)
+    await close(previousNode)
   }
 
   /// Identifies the remote cluster in use, and remembers it if its context is read-only.
@@ -417,7 +415,7 @@ package final class Session: Sendable {
   var guardedClusters: [String: ClusterIdentity] {
     state.withLock { state in
       let defined = state.settings.contexts.filter { conventions.guardsUnusedContexts && $1.readOnlyContext != nil }
-      return state.guardedClusters.merging(defined.mapValues(\.clusterIdentity)) { used, _ in used }
+      return state.guardedClusters.merging(defined.mapValues(\.clusterIdentity)) { visited, _ in visited }
     }
   }
 

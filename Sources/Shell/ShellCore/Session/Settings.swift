@@ -77,14 +77,14 @@ package struct Settings: Sendable {
   ///
   ///     alias ll lease list -l        ll -w json  ->  lease list -l -w json
   package func expanded(_ words: [Word]) -> [Word] {
-    guard !aliases.isEmpty, let first = words.first, let meant = aliases[first.text] else { return words }
-    // Errors in the command are reported at the alias.
-    let placed = meant.map { word in
+    guard !aliases.isEmpty, let first = words.first, let definition = aliases[first.text] else { return words }
+    // Give each word the alias's position, so that errors point at what the user typed.
+    let relocated = definition.map { word in
       var word = word
       word.line = first.line
       word.column = first.column
       return word
     }
-    return placed + words.dropFirst()
+    return relocated + words.dropFirst()
   }
 }

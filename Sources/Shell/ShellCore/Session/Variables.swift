@@ -51,8 +51,10 @@ package struct Variables: Sendable {
     values[name] = value
     areInUse = true
     var trace = trace ?? TracedValue(value)
-    let own = Secrets.evidence(forVariable: name, holding: Data(value))
-    if own != .none { trace = TracedValue(value, evidence: max(own, trace.evidence), sourceKeys: trace.sourceKeys) }
+    let ownEvidence = Secrets.evidence(forVariable: name, holding: Data(value))
+    if ownEvidence != .none {
+      trace = TracedValue(value, evidence: max(ownEvidence, trace.evidence), sourceKeys: trace.sourceKeys)
+    }
     let needsTracing = trace.evidence != .none || !trace.sourceKeys.isEmpty
     traced[name] = needsTracing ? trace : nil
   }
@@ -64,7 +66,7 @@ package struct Variables: Sendable {
     }
   }
 
-  /// Those of the ``traced`` values that a line for the system shell uses.
+  /// The ``traced`` values of the variables that a system shell line refers to.
   func tracedValues(namedIn line: String) -> [TracedValue] {
     traced.filter { Self.isNamed($0.key, in: line) }.map(\.value)
   }
@@ -78,7 +80,7 @@ package struct Variables: Sendable {
       if let value = values[name] { return value }
       throw unknown(name, in: word)
     }
-    // An empty range at the end lets later checks see the empty variable inside this one.
+    // If the last value ended in an empty variable, add an empty part, so that the checks for empty variables find it.
     if isOpenEnded, let end = word.valueParts.last?.upperBound { word.valueParts.append(end..<end) }
   }
 
@@ -89,19 +91,20 @@ package struct Variables: Sendable {
   }
 
   private func unknown(_ name: String, in word: Word) -> ShellError {
-    let known = advice(forUnknown: name)
-    let keep = word.origin == .hereDocument ? "\\$ or use <<'EOF'" : "`\(Quoting.quoted(word.bytes))`"
-    return .badArguments("there is no variable \(name)", remedy: "\(known) For a literal $, write \(keep)", at: word)
+    let suggestion = advice(forUnknown: name)
+    let literalSpelling = word.origin == .hereDocument ? "\\$ or use <<'EOF'" : "`\(Quoting.quoted(word.bytes))`"
+    return .badArguments(
+      "there is no variable \(name)", remedy: "\(suggestion) For a literal $, write \(literalSpelling)", at: word)
   }
 
   /// The variables as environment entries for a system shell line. Omits values that are binary or too long, and throws
   /// if the line uses such a variable.
   func forPrograms(in line: String) throws(ShellError) -> [(String, String)] {
-    var given: [(String, String)] = []
+    var environment: [(String, String)] = []
     for (name, value) in values {
       let text = String(validating: value, as: UTF8.self)
       if let text, value.count < Self.programLimit, !value.contains(0) {
-        given.append((name, text))
+        environment.append((name, text))
       } else if Self.isNamed(name, in: line) {
         throw ShellError(
           "a program can't be given the variable \(name)",
@@ -112,10 +115,10 @@ package struct Variables: Sendable {
           remedy: "pass the value through a pipe or a file instead, as in `get KEY | PROGRAM`")
       }
     }
-    return given
+    return environment
   }
 
-  /// True if the line has `$NAME` or `${NAME`.
+  /// True if the line has `$NAME`, `${NAME…}` or `${#NAME}`.
   private static func isNamed(_ name: String, in line: String) -> Bool {
     line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst().contains { text in
       text.drop { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "#") }.prefix(while: Word.isNameCharacter)

@@ -12,7 +12,7 @@ import ShellLanguage
 package struct Viewpoint: Sendable, Equatable {
   /// The current directory with its trailing slash. It is empty at the top level, which unlike `/` covers all keys.
   package var directory: [UInt8] = [] {
-    didSet { if directory.count <= 1 { cameFromSlash = !directory.isEmpty } }
+    didSet { if directory.count <= 1 { cameFromSlash = !directory.isEmpty } }  // At `/` or at the top level.
   }
   /// True if the user reached the current directory through `/`. This decides whether `..` leads to `/` or the top.
   private(set) var cameFromSlash = false
@@ -31,7 +31,7 @@ package struct Viewpoint: Sendable, Equatable {
 
   /// The key that a typed word stands for.
   package func key(_ typed: [UInt8]) -> [UInt8] {
-    // A zero byte is etcd's mark for the first or last possible key.
+    // Keep an absolute key as it is, and also a zero byte, which is etcd's mark for the first or last possible key.
     if typed.first == Self.separator || typed == [0] { return typed }
     let segments = typed.split(separator: Self.separator, omittingEmptySubsequences: false)
     guard !directory.isEmpty, let first = segments.first, Self.isDotSegment(first) else { return directory + typed }

@@ -7,7 +7,7 @@ import ShellTerminal
 ///
 /// Issue a warning before the action that it is about, so that `--warnings-as-errors` can prevent that action.
 package struct Warning: Sendable {
-  /// When the warning is an error even without `--warnings-as-errors`.
+  /// When the warning is an error even without `--warnings-as-errors`. `typed` means a line typed at the prompt.
   package enum Refusal: Sendable { case always, strictOrTyped, strict, typed, never }
 
   package enum Repetition: Sendable {
@@ -160,6 +160,5 @@ extension Invocation {
     try session.warn(Warning(mask.applied(to: message)))
   }
 
-  /// Prints a note that only informs.
   package func note(_ message: String) { session.note(Warning(message)) }
 }

@@ -42,10 +42,10 @@ package struct WriteLog: Sendable {
     hasForgottenWrites = false
     if let old { previousClusters.append((old, journal)) }
     // Also match by name, because a cluster's ID is unknown if it was unreachable when the session left it.
-    let known = previousClusters.lastIndex { cluster, _ in
+    let index = previousClusters.lastIndex { cluster, _ in
       new.identity.isCertainly(cluster.identity) || (new.name == cluster.name && new.identity.mayBe(cluster.identity))
     }
-    journal = if let known { previousClusters.remove(at: known).journal } else { Journal() }
+    journal = if let index { previousClusters.remove(at: index).journal } else { Journal() }
   }
 }
 
@@ -58,7 +58,7 @@ extension Session {
   /// The commands that save all keys as they were at a revision.
   package func rescueCommands(for revision: Int64) -> [SuggestedCommand] {
     let export: SuggestedCommand = "export '' --rev \(revision) > before.ndjson"
-    // The empty prefix covers all keys only at the top level.
+    // Leave the directory first, because the empty prefix covers all keys only at the top level.
     return viewpoint.directory.isEmpty ? [export] : ["cd", export]
   }
 

@@ -108,8 +108,7 @@ package final class Command: Sendable {
     flags: [any CommandFlag] = [], promptFlags: [any CommandFlag] = [], details: String = "", examples: [String] = [],
     effects: Effects = [],
     except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind = .any,
-    place: Place = .anywhere,
-    syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
+    place: Place = .anywhere, syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
     optionsType: (any CommandOptions.Type)? = nil, asking loss: Loss? = nil,
     run body: @escaping @Sendable (Invocation) async throws -> Void
@@ -172,11 +171,10 @@ package final class Command: Sendable {
   /// True if the command parses the word as a flag. A negative number may be a revision or a value instead.
   package func takesAsFlag(_ word: Word) -> Bool {
     guard word.looksLikeFlag else { return false }
-    if parameters.last?.kind == .value, !word.isArgument, word.bytes.dropFirst().allSatisfy("0123456789.".utf8.contains)
-    {
-      return false
-    }
-    return TypedRevision(word.bytes) == nil || !parameters.contains { $0.kind == .revision }
+    let acceptsNegativeValue = parameters.last?.kind == .value && !word.isArgument  // Not on etch's command line.
+    if acceptsNegativeValue, word.bytes.dropFirst().allSatisfy("0123456789.".utf8.contains) { return false }
+    let isRevision = TypedRevision(word.bytes) != nil && parameters.contains { $0.kind == .revision }
+    return !isRevision
   }
 
   /// The parameter of the argument at a position. The last one may take several.

@@ -68,28 +68,28 @@ extension CommandTable {
     let globals = globals ?? commonFlags
     var flags = FlagValues()
     var position = words.startIndex
-    var early: [Word] = []
-    try skipFlags(words, &position, globals, &flags, &early)
+    var earlyFlags: [Word] = []
+    try skipFlags(words, &position, globals, &flags, &earlyFlags)
     guard position < words.endIndex else { throw .noCommand }
     let first = words[position]
     position += 1
 
     if let command = soleCommands[first.bytes] {
-      return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
+      return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: earlyFlags, end: position)
     }
     let name = canonicalFirstWord(first.text)
     let family = family(name)
     let command: Command
     if !family.isEmpty {
-      let afterFirst = (position, early)
-      try skipFlags(words, &position, globals, &flags, &early)
+      let afterFirst = (position, earlyFlags)
+      try skipFlags(words, &position, globals, &flags, &earlyFlags)
       let second = position < words.endIndex ? words[position] : nil
       if let second, let found = self["\(name) \(canonicalSecondWord(second.text, name))"] {
         command = found
         position += 1
       } else if let found = self[name] {
         command = found
-        (position, early) = afterFirst
+        (position, earlyFlags) = afterFirst
       } else if let help = self["help"], flags[GlobalFlags.help] || program != .etch {
         // As in etcdctl, a family without a valid subcommand shows its help.
         return Head(parsed: Parsed(command: help, words: [first]), first: first, end: words.endIndex)
@@ -105,7 +105,7 @@ extension CommandTable {
       if let meant = first.plainFlag { throw Self.typographicDash(first, meant) }
       throw unknownCommand(first, before: Array(words[position...]))
     }
-    return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
+    return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: earlyFlags, end: position)
   }
 
   /// The command that the words name, even if the rest of them is invalid.
@@ -176,8 +176,9 @@ extension CommandTable {
     case .etch: return isKnown(typed.lowercased()) ? typed.lowercased() : typed
     case .etcdctl:
       // Try the commands of etcdctl 3.5 first, so that newer commands don't make its abbreviations ambiguous.
-      let first = only(EtcdctlCommands.names.map(Self.firstWord), beginningWith: typed)
-      return first != typed ? first : only(EtcdctlCommands.laterNames.map(Self.firstWord), beginningWith: typed)
+      let first = uniqueMatchOrTyped(EtcdctlCommands.names.map(Self.firstWord), beginningWith: typed)
+      return first != typed
+        ? first : uniqueMatchOrTyped(EtcdctlCommands.laterNames.map(Self.firstWord), beginningWith: typed)
     case .etcdutl: return typed
     }
   }
@@ -187,24 +188,25 @@ extension CommandTable {
     if self["\(first) \(typed)"] != nil { return typed }
     switch program {
     case .etch: return self["\(first) \(typed.lowercased())"] != nil ? typed.lowercased() : typed
-    case .etcdctl: return only(family(first).map { String($0.name.dropFirst(first.count + 1)) }, beginningWith: typed)
+    case .etcdctl:
+      return uniqueMatchOrTyped(family(first).map { String($0.name.dropFirst(first.count + 1)) }, beginningWith: typed)
     case .etcdutl: return typed
     }
   }
 
   private static func firstWord(_ name: String) -> String { String(name.prefix { $0 != " " }) }
 
-  private func only(_ names: [String], beginningWith typed: String) -> String {
+  private func uniqueMatchOrTyped(_ names: [String], beginningWith typed: String) -> String {
     let matching = Set(names.filter { $0.hasPrefix(typed) })
     return matching.count == 1 ? matching.first! : typed
   }
 
   private func skipFlags(
     _ words: ArraySlice<Word>, _ position: inout Int, _ globals: [Flag], _ flags: inout FlagValues,
-    _ early: inout [Word]
+    _ earlyFlags: inout [Word]
   ) throws(ShellError) {
     while position < words.endIndex, words[position].looksLikeFlag {
-      try readEarlyFlag(words, &position, globals, into: &flags, others: &early)
+      try readEarlyFlag(words, &position, globals, into: &flags, others: &earlyFlags)
     }
   }
 
@@ -219,18 +221,18 @@ extension CommandTable {
     others: inout [Word]
   ) throws(ShellError) {
     let start = position
-    var changed = flags
-    if (try? FlagReader(flags: known, commandName: nil).read(words, &position, into: &changed)) != nil {
-      flags = changed
+    var trialFlags = flags
+    if (try? FlagReader(flags: known, commandName: nil).read(words, &position, into: &trialFlags)) != nil {
+      flags = trialFlags
       return
     }
     position = start
-    // Count the shorthands of `ls`, `grep` etc. only if the line names them, so that `-o json get KEY` is an error.
+    // Accept the flags of `ls`, `grep` etc. only if the line names that command, so that `-o json get KEY` is an error.
     let owners = commands.filter { command in
       command.group != .navigation || words.contains { self[$0.text.lowercased()] === command }
     }
     let all = known + owners.flatMap(\.flags)
-    try FlagReader(flags: all, commandName: nil).read(words, &position, into: &changed)
+    try FlagReader(flags: all, commandName: nil).read(words, &position, into: &trialFlags)
     others += words[start..<position]
   }
 }
@@ -239,7 +241,7 @@ extension CommandTable.Parsed {
   /// The number of words before `--`.
   package var leadingWordCount: Int { wordsBeforeDashes ?? words.count }
 
-  private var isBeforeCommand: Bool { command.flags.contains { $0.role == .command && flags.isGiven($0) } }
+  private var hasFlagThatTakesCommand: Bool { command.flags.contains { $0.role == .command && flags.isGiven($0) } }
 
   /// Separates flags from positional arguments.
   ///
@@ -273,7 +275,7 @@ extension CommandTable.Parsed {
         guard let onInvalidFlag else { throw error }
         onInvalidFlag(flagPosition)
       }
-      if words.isEmpty, isBeforeCommand { return words += rest[position...] }
+      if words.isEmpty, hasFlagThatTakesCommand { return words += rest[position...] }
     }
   }
 
@@ -331,8 +333,8 @@ extension CommandTable.Parsed {
     let extra = words[command.maximumWords]
     let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
     var error = ShellError.badArguments(command.wordsMessage ?? plainMessage, plainly: plainMessage, at: extra)
-    if let found = commandSeparator {
-      error.remedy = "write each command on its own line; if `\(found.text)` is meant as text, quote it"
+    if let separator = commandSeparator {
+      error.remedy = "write each command on its own line; if `\(separator.text)` is meant as text, quote it"
     } else {
       error.usage = command.usage
       if mayLackQuotes { error.remedy = "quote any argument that contains spaces" }

@@ -12,7 +12,8 @@ extension CommandTable {
     for word in words {
       areFlagsOver = areFlagsOver || word.bytes == [UInt8(ascii: "-"), UInt8(ascii: "-")]
       if program == .etch, !word.isArgument {
-        if !areFlagsOver || word.verbatim != nil { try word.checkTyping() }
+        let losesQuotesOrBackslashes = word.verbatim != nil
+        if !areFlagsOver || losesQuotesOrBackslashes { try word.checkTyping() }
       } else if !areFlagsOver, let meant = word.plainFlag, Self.isFlag(meant, among: flags() + GlobalFlags.all) {
         throw Self.typographicDash(word, meant)
       }

@@ -6,43 +6,41 @@ import Vocabulary
 
 extension CommandTable {
   package func unknownCommand(_ word: Word, before arguments: [Word] = []) -> ShellError {
-    let near = NearMiss.best(for: word.text, among: commands.flatMap { [$0.name] + $0.aliases } + firstWords)
+    let similar = NearMiss.best(for: word.text, among: commands.flatMap { [$0.name] + $0.aliases } + firstWords)
     if program != .etch {
       let name = program.rawValue
       return ShellError(
         "unknown command \"\(word.shown)\" for \"\(name)\"",
-        remedy: near.map { "did you mean \($0)?" } ?? "run '\(name) --help' for usage", at: word)
+        remedy: similar.map { "did you mean \($0)?" } ?? "run '\(name) --help' for usage", at: word)
     }
     if let equals = word.bytes.firstIndex(of: UInt8(ascii: "=")), Word.isVariableName(word.bytes[..<equals]) {
       let name = String(decoding: word.bytes[..<equals], as: UTF8.self)
       let value = Quoting.quoted(word.bytes[(equals + 1)...])
       return unknownCommand(word, assigning: value, to: name)
     }
+    func unknown(remedy: String) -> ShellError {
+      ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
+    }
     if ProgramName(rawValue: word.text) != nil {
-      return ShellError(
-        "unknown command \"\(word.shown)\"", remedy: "type the command without the leading `\(word.text)`", at: word
-      )
+      return unknown(remedy: "type the command without the leading `\(word.text)`")
     }
     if word.text == ">" || word.text.hasPrefix("etch:") {
-      return ShellError(
-        "unknown command \"\(word.shown)\"", remedy: "if you copied this line, leave out the prompt", at: word)
+      return unknown(remedy: "if you copied this line, leave out the prompt")
     }
     if word.looksLikeEndpoint {
       let way = word.isArgument ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
-      return ShellError("unknown command \"\(word.shown)\"", remedy: "to connect to a cluster, \(way)", at: word)
+      return unknown(remedy: "to connect to a cluster, \(way)")
     }
     // The word may be a command from another tool, such as `cat` or `ping`, for which etch has an equivalent.
     let spelling = CommandSpelling.first(matching: [word] + arguments)
     var names = HelpTopics.commands(for: word.text)
-    if names.isEmpty, let near { names = [near] }
+    if names.isEmpty, let similar { names = [similar] }
     let resemblesCommand = spelling?.usage != nil || !names.isEmpty
     if let remedy = LaunchAdvice.remedy(forCommand: word, resemblesCommand: resemblesCommand) ?? spelling?.remedy {
-      return ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
+      return unknown(remedy: remedy)
     }
     let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
-    return ShellError(
-      "unknown command \"\(word.shown)\"",
-      remedy: names.isEmpty ? "use `help` to list the commands" : "did you mean \(list)?", at: word)
+    return unknown(remedy: names.isEmpty ? "use `help` to list the commands" : "did you mean \(list)?")
   }
 
   /// The error for an assignment in the style of other shells: `port=8080`, `let port = 8080`.
@@ -72,8 +70,8 @@ extension CommandTable {
         plainly: "\(name) needs a subcommand: \(names.joined(separator: ", "))", at: first)
     }
     let advice = CommandSpelling.first(matching: [first] + rest)?.remedy
-    let near = NearMiss.best(for: second.text, among: names)
-    let correction = near.map { "did you mean \(name) \($0)?" }
+    let similar = NearMiss.best(for: second.text, among: names)
+    let correction = similar.map { "did you mean \(name) \($0)?" }
     let remedy = advice ?? correction ?? "the subcommands of \(name) are: \(names.joined(separator: ", "))"
     return ShellError("unknown command \"\(name) \(second.shown)\"", remedy: remedy, at: second)
   }

@@ -44,9 +44,7 @@ package struct Parameter: Sendable {
     case nodeGroups
     /// A lease's hexadecimal ID.
     case lease
-    /// A user's name.
     case user
-    /// A role's name.
     case role
     /// The number of a background watch.
     case watch
@@ -125,7 +123,6 @@ package struct Parameter: Sendable {
     return parameter
   }
 
-  /// A key prefix.
   package static func prefix(optional: Bool = false) -> Parameter {
     var parameter = Parameter("prefix", .key, .reads, optional: optional)
     parameter.isPrefix = true

@@ -26,6 +26,7 @@ enum CompletionScript: String, CaseIterable {
   }
 }
 
+/// Selects the commands and flags to complete. An extension for each shell turns them into a script.
 struct CompletionScriptWriter {
   let table: CommandTable
   let serveFlags: [Flag]
@@ -50,6 +51,7 @@ struct CompletionScriptWriter {
     }
   }
 
+  /// The distinct first words of the commands. `family` holds the subcommands, such as `lease grant` for `lease`.
   var firstWords: [(word: String, summary: String, family: [Command])] {
     var seen: Set<String> = []
     return commands.compactMap { command in
@@ -71,7 +73,8 @@ struct CompletionScriptWriter {
 
   /// The values of a single-word command's first argument, or nil if they are not a fixed set.
   func choices(_ command: Command) -> [String]? {
-    if command.readsFlags, command.parameters.first?.kind == .command { return topics }
+    let takesHelpTopic = command.readsFlags && command.parameters.first?.kind == .command
+    if takesHelpTopic { return topics }
     guard case .choice(let words)? = command.parameters.first?.kind, !command.name.contains(" ") else { return nil }
     return words
   }
@@ -93,19 +96,19 @@ struct CompletionScriptWriter {
   /// Every flag that takes a value, once. Its kind may differ between commands; see ``commandValueFlags``.
   var valueFlags: [Flag] {
     var seen: Set<String> = []
-    return (programFlags + globalFlags + table.globalFlags + commands.flatMap(\.flags) + serveFlags).filter {
-      $0.needsValue && seen.insert($0.name).inserted
-    }
+    let ignoredFlags = table.globalFlags.filter(\.isIgnored)  // Never offered, but a script must skip their values.
+    let allFlags = programFlags + globalFlags + ignoredFlags + commands.flatMap(\.flags) + serveFlags
+    return allFlags.filter { $0.needsValue && seen.insert($0.name).inserted }
   }
 
   /// The command flags that take a different kind of value than the flag of the same spelling in ``valueFlags``.
   var commandValueFlags: [(command: Command, flag: Flag)] {
-    let usual = valueFlags
+    let usualFlags = valueFlags
+    func hasUnusualKind(_ flag: Flag) -> Bool {
+      usualFlags.contains { $0.kind != flag.kind && !Set(spellings($0)).isDisjoint(with: spellings(flag)) }
+    }
     return commands.flatMap { command in
-      command.flags.filter { flag in
-        flag.needsValue
-          && usual.contains { $0.kind != flag.kind && spellings($0).contains(where: spellings(flag).contains) }
-      }.map { (command, $0) }
+      command.flags.filter { $0.needsValue && hasUnusualKind($0) }.map { (command, $0) }
     }
   }
 

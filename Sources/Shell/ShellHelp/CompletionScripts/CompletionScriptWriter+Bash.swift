@@ -2,9 +2,11 @@ import ShellCore
 import ShellFlags
 
 extension CompletionScriptWriter {
+  /// The bash script. It finds the command's words, `$first` and `$second`. Four `case` statements then complete, in
+  /// order: command-specific flag values, other flag values, the command's name, and its flags and arguments.
   var bash: String {
-    let files = valueFlags.filter { $0.kind == .file }.flatMap(spellings)
-    let others = valueFlags.filter { flag in
+    let fileFlags = valueFlags.filter { $0.kind == .file }.flatMap(spellings)
+    let freeTextFlags = valueFlags.filter { flag in
       if case .choice = flag.kind { return false }
       return flag.kind != .file && !isContext(flag)
     }.flatMap(spellings)
@@ -54,8 +56,8 @@ extension CompletionScriptWriter {
     }
     text += """
           --\(GlobalFlags.context.flag.name)) _\(name)_words "$(\(Self.listContexts))"; return ;;
-          \(files.joined(separator: "|"))) _\(name)_paths -f; return ;;
-          \(others.joined(separator: "|"))) return ;;
+          \(fileFlags.joined(separator: "|"))) _\(name)_paths -f; return ;;
+          \(freeTextFlags.joined(separator: "|"))) return ;;
         esac
         case $first,$second in
           ,)
@@ -73,14 +75,14 @@ extension CompletionScriptWriter {
     }
     text += "  esac\n  case $first,$second in\n"
     for command in commands {
-      let isFile = command.parameters.contains { $0.kind == .file }
+      let takesFile = command.parameters.contains { $0.kind == .file }
       text += "    \(pattern(of: command)))\n"
       let flags = command.flags.isEmpty ? "" : flagWords(offered(command.flags)) + " "
       text += "      if [[ $current == -* ]]; then _\(name)_words \"\(flags)$everywhere\""
       if let choices = choices(command) {
         text += "; elif [[ -z $second ]]; then _\(name)_words '\(choices.joined(separator: " "))'"
       }
-      text += isFile ? "; else _\(name)_paths -f; fi ;;\n" : "; fi ;;\n"
+      text += takesFile ? "; else _\(name)_paths -f; fi ;;\n" : "; fi ;;\n"
     }
     return text + """
         esac

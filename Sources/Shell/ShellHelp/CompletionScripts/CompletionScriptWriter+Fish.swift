@@ -1,6 +1,7 @@
 import ShellFlags
 
 extension CompletionScriptWriter {
+  /// The fish script. Its condition `…_after WORDS` holds directly after those words, and `…_at WORDS` anywhere later.
   var fish: String {
     var text = """
       # fish completion for \(name), written by `\(name) completion fish`.
@@ -72,6 +73,7 @@ extension CompletionScriptWriter {
     return text
   }
 
+  /// The options of `complete` for a flag: `-r` requires a value, `-F` offers files, and `-x` is `-r` without files.
   private func fishFlag(_ flag: Flag) -> String {
     let short = flag.shorthand.map { "-s \($0) " } ?? ""
     let value =

@@ -87,6 +87,7 @@ extension CompletionScriptWriter {
     return "\(indent)_arguments $everywhere \\\n\(flags)\(indent)  '*:word:\(action)'\n"
   }
 
+  /// The flag's specification for `_arguments`, such as `'*--cert=[summary]:file:_files'`.
   private func zshFlag(_ flag: Flag) -> String {
     let summary = flag.summary.replacing("'", with: "'\\''").replacing("[", with: "\\[").replacing("]", with: "\\]")
       .replacing(":", with: "\\:")

@@ -6,7 +6,7 @@ import GoText
 struct FieldsForm {
   /// Writes IDs in hexadecimal, as etcdctl does since 3.6.
   private let hex: Bool
-  private let release: MinorVersion
+  private let release: MinorVersion  // The etcdctl release whose output to match.
 
   init(hex: Bool = false, release: MinorVersion = .etcd35) {
     self.hex = hex && release >= .etcd36
@@ -102,8 +102,7 @@ struct FieldsForm {
     case .roleGet(_, let response):
       header(response.header, to: &out)
       for permission in response.perm {
-        // etcdctl prints two spaces here.
-        out.line("\"PermType\" :  \(permission.permType.name)")
+        out.line("\"PermType\" :  \(permission.permType.name)")  // etcdctl prints two spaces here.
         quoted("Key", permission.key, to: &out)
         quoted("RangeEnd", permission.rangeEnd, to: &out)
       }
@@ -125,7 +124,8 @@ struct FieldsForm {
 
   private func header(_ header: ResponseHeader, to out: inout ByteWriter) {
     out.line("\"ClusterID\" : \(id(header.clusterID))\n\"MemberID\" : \(id(header.memberID))")
-    if header.revision != 0 || release < .etcd36 { out.line("\"Revision\" : \(header.revision)") }
+    let printsZeroRevision = release < .etcd36
+    if header.revision != 0 || printsZeroRevision { out.line("\"Revision\" : \(header.revision)") }
     out.line("\"RaftTerm\" : \(header.raftTerm)")
   }
 

@@ -9,13 +9,13 @@ import SwiftProtobuf
 struct JSONForm {
   /// Writes member IDs in hexadecimal. etcdctl 3.7 does so in all member commands, and older ones in `member list`.
   var hex = false
-  var release = MinorVersion.etcd35
+  var release = MinorVersion.etcd35  // The etcdctl release whose output to match.
 
-  private var hasHexIDs: Bool { hex && release >= .etcd37 }
+  private var isEtcd37Hex: Bool { hex && release >= .etcd37 }
 
   func write(_ output: CommandOutput, to out: inout ByteWriter) {
     switch output {
-    case .memberList(let response, _) where hex && release < .etcd37: listWithHexIDs(response, to: &out)
+    case .memberList(let response, _) where hex && release < .etcd37: legacyHexMemberList(response, to: &out)
     case .endpointHealth(let endpoints):
       out.json(endpoints) { health, json in
         json.string("endpoint", health.endpoint)
@@ -27,7 +27,7 @@ struct JSONForm {
       out.json(endpoints) { entry, json in
         json.string("Endpoint", entry.endpoint)
         var status = entry.status
-        // etch's server sends these fields of etcd 3.6 even when it reports version 3.5, whose etcdctl lacks them.
+        // Clear the fields that etcd 3.6 added, because etch's server sends them even when it reports version 3.5.
         if !entry.isDetailed {
           status.storageVersion = ""
           status.dbSizeQuota = 0
@@ -94,11 +94,11 @@ struct JSONForm {
       json.headerFields(response.header)
       json.array("leases", response.leases) { lease, json in json.number("id", lease.id) }
 
-    case .memberAdd(let response) where hasHexIDs: json.hexMembers(response.header, response.members, response.member)
-    case .memberList(let response, _) where hasHexIDs: json.hexMembers(response.header, response.members)
-    case .memberRemove(_, let response) where hasHexIDs: json.hexMembers(response.header, response.members)
-    case .memberUpdate(_, let response) where hasHexIDs: json.hexMembers(response.header, response.members)
-    case .memberPromote(_, let response) where hasHexIDs: json.hexMembers(response.header, response.members)
+    case .memberAdd(let response) where isEtcd37Hex: json.hexMembers(response.header, response.members, response.member)
+    case .memberList(let response, _) where isEtcd37Hex: json.hexMembers(response.header, response.members)
+    case .memberRemove(_, let response) where isEtcd37Hex: json.hexMembers(response.header, response.members)
+    case .memberUpdate(_, let response) where isEtcd37Hex: json.hexMembers(response.header, response.members)
+    case .memberPromote(_, let response) where isEtcd37Hex: json.hexMembers(response.header, response.members)
 
     case .snapshotStatus(let status):
       json.number("hash", Int64(status.hash))
@@ -115,7 +115,7 @@ struct JSONForm {
   }
 
   /// Writes `member list --hex` as etcdctl does up to 3.6: with empty fields, and in 3.5 with the name `clientURLS`.
-  private func listWithHexIDs(_ response: MemberListResponse, to out: inout ByteWriter) {
+  private func legacyHexMemberList(_ response: MemberListResponse, to out: inout ByteWriter) {
     let clientURLs = release < .etcd36 ? "clientURLS" : "clientURLs"
     out.json { json in
       json.object("header") { json in
@@ -205,7 +205,7 @@ extension JSONObject {
   fileprivate mutating func hexMembers(_ header: ResponseHeader, _ members: [Member], _ added: Member? = nil) {
     func write(_ member: Member, to json: inout JSONObject) {
       var rest = member
-      rest.id = 0
+      rest.id = 0  // Zero fields are omitted, so the ID is not written a second time.
       json.string("ID", memberText(member.id))
       json.fields(of: rest)
     }
@@ -238,7 +238,7 @@ extension JSONObject {
       case (.string, _?) where field.isRepeated: strings(field.name, parts.map { String(decoding: $0, as: UTF8.self) })
       case (.string, .bytes(let wire)): text(field.name, Data(wire))
       case (.bytes, .bytes(let wire)): bytes(field.name, Data(wire))
-      case (.bool, _?): bool(field.name, true)
+      case (.bool, _?): bool(field.name, true)  // False is never encoded.
       case (.uint64, .number(let value)): nonzero(field.name, value)
       case (_, .number(let value)): nonzero(field.name, Int64(bitPattern: value))
       default: break

@@ -24,14 +24,13 @@ struct TableForm {
 
     let rule = "+" + widths.map { String(repeating: "-", count: $0 + 2) }.joined(separator: "+") + "+"
     if var terminal, let width = terminal.width, rule.count > width {
-      // The caller escapes the control characters in this format, which would include colours.
+      // Turn colours off, because the caller escapes all control characters in this format.
       terminal.color = false
       if case .records = output { return TerminalForm(style: terminal).write(output, to: &out) }
       return TerminalForm(style: terminal).write(.records(table.forTerminal), to: &out)
     }
     out.line(rule)
-    out.line(
-      "|" + zip(headings, widths).map { " " + centred($0, in: $1) + " " }.joined(separator: "|") + "|")
+    out.line("|" + zip(headings, widths).map { " " + centred($0, in: $1) + " " }.joined(separator: "|") + "|")
     out.line(rule)
     for row in rows {
       for line in 0..<(row.map(\.count).max() ?? 0) {
@@ -60,7 +59,7 @@ package func wrapped(_ text: String, at limit: Int) -> [String] {
   // best[i]: the lowest cost of the words from i on, and the end of the line that starts with word i.
   var best = Array(repeating: (cost: 0, end: words.count), count: words.count + 1)
   for start in stride(from: words.count - 1, through: 0, by: -1) {
-    var width = -1
+    var width = -1  // The first word has no space before it.
     best[start].cost = .max
     for end in (start + 1)...words.count {
       width += 1 + words[end - 1].columnCount

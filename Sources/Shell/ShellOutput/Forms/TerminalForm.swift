@@ -70,7 +70,8 @@ struct TerminalForm: KeyLines {
   private func short(_ value: Data) -> String {
     let text = Quoting.pastable(value, keepsLines: true)
     if text.isEmpty { return "''" }
-    return style.decodes && text.hasPrefix("$'") ? readable(value).escapingControls : text
+    let isEscaped = text.hasPrefix("$'")
+    return style.decodes && isEscaped ? readable(value).escapingControls : text
   }
 
   private func key(_ key: Data, to out: inout ByteWriter) {

@@ -41,7 +41,8 @@ enum Abbreviation: Sendable, Equatable {
       { "…" + String($0.dropFirst(sharedCount)).truncated(to: width - 1) },
       { "…" + $0.suffix(columns: width - 1) },
     ]
-    if self != .text { cuts.insert({ Self.withoutDomain($0).truncated(to: width) }, at: 0) }
+    // For hosts, try dropping the domain before any other cut.
+    if self == .hostName || self == .address { cuts.insert({ Self.withoutDomain($0).truncated(to: width) }, at: 0) }
     for cut in cuts {
       let shortened = texts.map { $0.columnCount > width ? cut($0) : $0 }
       if Set(shortened).count == distinctCount { return shortened }
@@ -67,7 +68,7 @@ enum Abbreviation: Sendable, Equatable {
 
   /// The number of characters in the whole words with which all texts begin.
   private static func sharedWordsLength(of texts: [String]) -> Int {
-    guard let first = texts.min(), let last = texts.max() else { return 0 }
+    guard let first = texts.min(), let last = texts.max() else { return 0 }  // A prefix of these two is common to all.
     let shared = zip(first, last).prefix { $0 == $1 }.map { character, _ in character }
     guard let lastSeparator = shared.lastIndex(where: { !$0.isLetter && !$0.isNumber }) else { return shared.count }
     return lastSeparator + 1

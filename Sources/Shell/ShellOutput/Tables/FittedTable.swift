@@ -53,7 +53,8 @@ package struct FittedTable {
     limit = style.width ?? .max
     for (position, name) in records.names.enumerated() {
       let cells = rows.map { $0[position].text(on: style).escapingControls }
-      if !rows.isEmpty, !records.layout.keepsEmptyColumns, cells.allSatisfy(\.isEmpty) { continue }
+      let isBlank = !cells.isEmpty && cells.allSatisfy(\.isEmpty)
+      if isBlank, !records.layout.keepsEmptyColumns { continue }
       columns.append(
         Column(position: position, heading: name.uppercased(), rule: records.rule(at: position), cells: cells))
     }
@@ -97,7 +98,7 @@ package struct FittedTable {
     }
   }
 
-  /// Dropping or shortening a wide column may have made room for a narrow one that was dropped earlier.
+  /// Brings back dropped columns that fit now that a wider one has been dropped or shortened.
   private mutating func restoreColumnsThatFit() {
     while let index = hidden.firstIndex(where: { !$0.isUninformative && total(\.width) + Self.gap + $0.width <= limit })
     {
@@ -148,6 +149,7 @@ package struct FittedTable {
 }
 
 extension Records {
+  /// The layout's rule for a column. By default, the first column and columns of keys are never dropped.
   fileprivate func rule(at position: Int) -> TableLayout.Column {
     if let rule = layout.columns[names[position]] { return rule }
     if case .key = rows.first?[position] { return .essential }

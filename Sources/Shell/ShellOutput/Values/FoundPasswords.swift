@@ -5,9 +5,8 @@ import ShellLanguage
 /// The passwords in the secret fields of a document, which its other fields may repeat.
 struct FoundPasswords {
   /// The minimum length of a password that is matched as a substring. Shorter ones would match by chance.
-  private static let shortestInWord = 6
-  /// The minimum length of a password that is matched as a whole word.
-  private static let shortestAsWord = 4
+  private static let minimumSubstringLength = 6
+  private static let minimumWordLength = 4
   /// The maximum number of substrings for which it is fast enough to search every field.
   private static let countMax = 1000
 
@@ -29,11 +28,12 @@ struct FoundPasswords {
       return
     }
     if secret.meaning == .text, !text.isEmpty { wholeTexts.insert(text) }
-    let isPassword = evidence == .name && (secret.meaning == .text || text.count >= Self.shortestInWord)
+    // A field with a credential's name is a password as a whole, unless it is a short non-string such as `true`.
+    let isPassword = evidence == .name && (secret.meaning == .text || text.count >= Self.minimumSubstringLength)
     for password in Secrets.passwords(in: text) + (isPassword ? [text[...]] : []) {
-      if password.count >= Self.shortestInWord {
+      if password.count >= Self.minimumSubstringLength {
         substrings.insert(Array(password))
-      } else if password.count >= Self.shortestAsWord {
+      } else if password.count >= Self.minimumWordLength {
         words.insert(password)
       }
     }

@@ -74,6 +74,7 @@ package struct MaskedFields {
     }
   }
 
+  /// Parses a value, replaces its secrets, and records its format and passwords. Nil if it must be hidden as a whole.
   private mutating func withPlaceholders(_ value: Data, named key: Data) -> Document? {
     guard let structured = StructuredValue(value) else { return nil }
     var root = Secrets.rootName(forKey: key)
@@ -82,7 +83,7 @@ package struct MaskedFields {
     case .json: formats.append("JSON")
     case .yaml:
       formats.append("YAML")
-      // Below `/auth`, lines such as `joe: x` may be a list of passwords.
+      // Judge the fields by the key's name too, because below `/auth`, a line such as `joe: x` may hold a password.
       if [.withinTopic, .location].contains(SecretName(key)) { root = Array(key) }
     }
     let document = structured.document
@@ -120,12 +121,11 @@ package struct MaskedFields {
     func shown(_ field: Document, isHidden: Bool) -> Document {
       isHidden && field.bytes != [] ? .plain(Secrets.mask) : field.maskingScalars(where: isSecret)
     }
-    // If variables inserted secrets, the old value may have had them in any field. An old field is then shown only if
-    // it is a non-text scalar that still has a value and is not identified by a list index.
-    let wasText = change.old?.bytes == nil || change.old?.meaning == .text
-    let isAtPosition = change.path.contains { if case .item(let name) = $0 { Int(name) != nil } else { false } }
+    // If variables inserted secrets, their earlier values are unknown, so hide every old field that may have held one.
+    let wasTextOrContainer = change.old?.bytes == nil || change.old?.meaning == .text
+    let hasListIndex = change.path.contains { if case .item(let name) = $0 { Int(name) != nil } else { false } }
     let isGone = change.new == nil || change.new?.bytes == []
-    let mayBeOldSecret = !inserted.isEmpty && (isAtPosition || isGone || wasText)
+    let mayBeOldSecret = !inserted.isEmpty && (hasListIndex || isGone || wasTextOrContainer)
     let path = change.path.map { step -> FieldChange.Step in
       if case .item(let name) = step, isSecret(Array(name.utf8)) { .item(Secrets.mask) } else { step }
     }

@@ -18,7 +18,7 @@ package struct SecretMarks: Sendable {
   private struct Origin {
     var keys: Set<Key> = []
     /// The fingerprint of the value, if it was copied unchanged.
-    var copy: Int?
+    var copyFingerprint: Int?
   }
 
   /// The writes to a key that used a secret variable whose value was empty.
@@ -61,7 +61,7 @@ package struct SecretMarks: Sendable {
   /// - Parameter copy: the key's new value, if that is a source's value unchanged.
   package mutating func link(_ key: Key, to sources: Set<Key>, copying copy: Data?) {
     origins[key, default: Origin()].keys.formUnion(sources.subtracting([key]))
-    if let copy { origins[key]?.copy = copy.fingerprint() }
+    if let copy { origins[key]?.copyFingerprint = copy.fingerprint() }
   }
 
   /// Records that every key with the prefix `target` came from the corresponding key with the prefix `source`.
@@ -89,16 +89,17 @@ package struct SecretMarks: Sendable {
     return (sources.map { evidence(at: $0) } + fromNames).max() ?? .none
   }
 
-  /// The evidence that `value` is a secret because an empty secret has overwritten this key or one of its sources.
+  /// If an empty secret was written to this key or its sources, their other values probably hold the real secret.
+  /// Returns the evidence for that, or `.none` if `value` is itself one that was built from the empty secret.
   func evidence(forReplaced value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
     if emptySecretWrites.isEmpty { return .none }
-    let found = ([Array(key)] + ancestors(of: Array(key)).keys).compactMap { emptySecretWrites[$0] }
-    if found.contains(where: { $0.values.contains(value) }) { return .none }
-    return found.map(\.evidence).max() ?? .none
+    let writes = ([Array(key)] + ancestors(of: Array(key)).keys).compactMap { emptySecretWrites[$0] }
+    if writes.contains(where: { $0.values.contains(value) }) { return .none }
+    return writes.map(\.evidence).max() ?? .none
   }
 
   func isCopy(_ value: Data, at key: Key) -> Bool {
-    if let copy = origins[key]?.copy, copy == value.fingerprint() { return true }
+    if let fingerprint = origins[key]?.copyFingerprint, fingerprint == value.fingerprint() { return true }
     return prefixes.contains { $0.isCopy && key.starts(with: $0.target) }
   }
 
@@ -113,7 +114,7 @@ package struct SecretMarks: Sendable {
     }
     addWithSources([key])
     var byPrefix: [Key] = []
-    for (source, target, _) in prefixes.reversed() {
+    for (source, target, _) in prefixes.reversed() {  // Newest first, to follow a chain of moves backwards.
       let names = keys.filter { $0.starts(with: target) }.map { source + $0.dropFirst(target.count) }
       byPrefix += names
       addWithSources(names)

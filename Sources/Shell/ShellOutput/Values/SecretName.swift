@@ -22,8 +22,7 @@ enum SecretName {
   private static let credentialFragments = ["credential", "pass", "pwd", "secret", "token"].map { Array($0.utf8) }
   private static let unrelatedWords: Set = [
     "bypass", "compass", "oauth", "passed", "passenger", "passengers", "passes", "passing", "passive", "passport",
-    "passthrough", "passwordless",
-    "secretary", "tokenizer",
+    "passthrough", "passwordless", "secretary", "tokenizer",
   ]
   /// Terms that indicate a credential only as whole words, because they are short.
   private static let credentialWords: Set = [
@@ -66,19 +65,21 @@ enum SecretName {
     let words = Array(wordsBySegment.joined())
     let last = words.last ?? ""
     func parent(of index: Int) -> String { wordsBySegment[..<index].last?.last ?? "" }
-    let credential = segments.indices.first {
+    let credentialIndex = segments.indices.first {
       Self.namesCredential(segments[$0], words: wordsBySegment[$0], after: parent(of: $0))
     }
-    if let credential,
-      credential < segments.count - 1
-        || !Self.describesCredential(wordsBySegment[credential], after: parent(of: credential))
-    {
+    // Only the last segment can be exempt. Everything below a directory with a credential's name is a credential.
+    func isExempt(_ index: Int) -> Bool {
+      index == segments.count - 1 && Self.describesCredential(wordsBySegment[index], after: parent(of: index))
+    }
+    if let credentialIndex, !isExempt(credentialIndex) {
       self = .credential
-    } else if credential != nil, Self.locations.contains(last) {
+    } else if credentialIndex != nil, Self.locations.contains(last) {
       self = .location
     } else if Self.identifiers.contains(last) {
       let isEnvironmentFile = (segments.last ?? []).suffix(4).elementsEqual(".env".utf8)
-      self = (words.contains("session") || isEnvironmentFile) ? .ordinary : .identifier
+      let mayBeSecret = words.contains("session") || isEnvironmentFile  // `session_id` and `prod.env` are not public.
+      self = mayBeSecret ? .ordinary : .identifier
     } else if Self.isTopic(last) {
       self = .topic
     } else {
@@ -97,8 +98,9 @@ enum SecretName {
   private static func describesCredential(_ words: [String], after parent: String) -> Bool {
     guard let first = words.first, let last = words.last else { return false }
     if locations.contains(last) { return !isSecretAddress(words, after: parent) }
-    return properties.contains(last) || (["max", "min", "num"].contains(first) && last == "tokens")
-      || words.contains(["tokens", "per"]) || words.suffix(2) == ["key", "prefix"]
+    let isTokenCount =
+      (["max", "min", "num"].contains(first) && last == "tokens") || words.contains(["tokens", "per"])
+    return properties.contains(last) || isTokenCount || words.suffix(2) == ["key", "prefix"]
   }
 
   /// True for names such as `webhook_url`, where knowing the address is enough to use it.
@@ -114,8 +116,9 @@ enum SecretName {
       let hasFragment = Array(word.utf8).withUnsafeBytes { credentialFragments.contains(where: $0.contains(text:)) }
       if hasFragment || credentialWords.contains(word) || word.hasSuffix("pw") { return true }
       guard let ending = ["key", "keys"].first(where: word.hasSuffix), previous != "public" else { return false }
-      return kindsOfKey.contains(where: (previous + word).dropLast(ending.count).hasSuffix)
-        || (word == "key" && [".key", "_key", "_KEY"].contains { segment.contains($0.utf8) })
+      let textBeforeKey = (previous + word).dropLast(ending.count)  // Ends in `api` for both `api_key` and `apikey`.
+      if kindsOfKey.contains(where: textBeforeKey.hasSuffix) { return true }
+      return word == "key" && [".key", "_key", "_KEY"].contains { segment.contains($0.utf8) }
     }
   }
 

@@ -53,9 +53,10 @@ package struct SecretPolicy: Sendable {
       marks.inheritedEvidence(for: new, at: key) < needed, !isReplacedSecret(new, named: key, on: needed)
     else { return nil }
     var inserted = marks.secrets(at: Array(key), on: needed)
-    if inserted.isEmpty, marks.evidence(at: key) >= needed { return nil }
+    if inserted.isEmpty, marks.evidence(at: key) >= needed { return nil }  // Marked, but no specific secrets are known.
     if let old {
       guard marks.inheritedEvidence(for: old, at: key) < needed else { return nil }
+      // Pass on the empty secret, so that `MaskedFields` hides the old fields that may have held the real one.
       if isReplacedSecret(old, named: key, on: needed) { inserted.append([]) }
     }
     return MaskedFields(from: old, to: new, named: key, inserted: inserted)
@@ -64,10 +65,11 @@ package struct SecretPolicy: Sendable {
   private func isSecret(_ value: Data, named name: some Collection<UInt8>, on needed: SecretEvidence) -> Bool {
     if showsSecrets || value.isEmpty { return false }
     if marks.evidence(at: name) >= needed || marks.inheritedEvidence(for: value, at: name) >= needed { return true }
-    return needed == .appearance
-      ? Secrets.isSecret(value, named: name) : Secrets.evidence(for: value, named: name) >= needed
+    if needed == .appearance { return Secrets.isSecret(value, named: name) }
+    return Secrets.evidence(for: value, named: name) >= needed
   }
 
+  /// True if a secret variable was empty when it was written to this key, and `value` may hold the real secret.
   private func isReplacedSecret(_ value: Data, named name: some Collection<UInt8>, on needed: SecretEvidence) -> Bool {
     !showsSecrets && !value.isEmpty && marks.evidence(forReplaced: value, at: name) >= needed
   }

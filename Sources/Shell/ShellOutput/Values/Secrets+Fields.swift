@@ -24,12 +24,12 @@ extension Secrets {
   }
 
   static func evidence(inFieldsOf document: Document, at key: some Collection<UInt8>) -> SecretEvidence {
-    var found = SecretEvidence.none
+    var strongest = SecretEvidence.none
     _ = replacingSecrets(in: document, named: rootName(forKey: key)) { secret, evidence in
-      found = max(found, evidence)
+      strongest = max(strongest, evidence)
       return secret
     }
-    return min(found, .content)
+    return min(strongest, .content)  // For the key as a whole, even a field's name is only content.
   }
 
   /// The name that prefixes the field paths of a key's document. It is `webhook` if the key mentions one, so that a
@@ -58,12 +58,14 @@ extension Secrets {
       }
       return .list(shown)
     } else if let members = document.members {
-      let parent = path(labelledBy: ["name", "key", "type", "kind"].compactMap { document[$0] })
+      let labelledPath = path(labelledBy: ["name", "key", "type", "kind"].compactMap { document[$0] })
       let shown = members.map { member in
-        let path = (member.name == "name" ? name : parent) + "/".utf8 + member.key
+        let prefix = member.name == "name" ? name : labelledPath  // A `name` field does not label itself.
+        let path = prefix + "/".utf8 + member.key
         return Document.Member(member.key, replacingSecrets(in: member.value, named: path, by: replacement))
       }
       guard members.contains(where: hasGeneratedName) else { return .map(shown) }
+      // A random-looking field name may itself be a secret, so replace the whole map.
       ownEvidence = members.contains { hasRandomToken($0.key) } ? .token : .appearance
     }
     return ownEvidence == .none ? document : replacement(document, ownEvidence)

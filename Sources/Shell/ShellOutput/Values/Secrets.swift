@@ -43,7 +43,7 @@ package enum Secrets {
     }
     if let document = jsonDocument(in: value, named: name) { return evidence(inFieldsOf: document, at: name) }
     let found = max(EncryptedValue(value) == nil ? .none : .content, evidence(inText: Array(value), kind))
-    // Only the structure shows that `name: DB_PASSWORD` labels the next line.
+    // Parse suspicious YAML, because only its structure shows that `name: DB_PASSWORD` labels the next line.
     guard found == .appearance, case .yaml(let document) = StructuredValue(value) else { return found }
     return max(found, evidence(inFieldsOf: document, at: name))
   }
@@ -64,10 +64,10 @@ package enum Secrets {
   package static func evidence(forVariable name: String, holding value: Data) -> SecretEvidence {
     guard value.isEmpty ? isSecretName(name.utf8) : isCredential(value, named: name.utf8) else { return .none }
     // A mere `_KEY` suffix, as in `SORT_KEY=name`, is too weak for `.variable`, which changes output that scripts read.
-    let suffix = "_key"
-    let isOnlyKey =
+    let suffix = "_key"  // Unlike `_key`, `-key` counts only after words such as `api`, so test the name with that.
+    let hasOnlyKeySuffix =
       name.lowercased().hasSuffix(suffix) && SecretName((name.dropLast(suffix.count) + "-key").utf8) == .ordinary
-    return isOnlyKey && !isSecret(value, named: []) ? .content : .variable
+    return hasOnlyKeySuffix && !isSecret(value, named: []) ? .content : .variable
   }
 
   private static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
@@ -84,22 +84,24 @@ package enum Secrets {
     }
     // `LOCK_KEY=/lock` names an etcd key, not a cryptographic one.
     let variable = String(decoding: name, as: UTF8.self).lowercased()
-    let isKeyName = variable.hasSuffix("key") && !isSecretName(variable.replacing("_key", with: "-key").utf8)
-    return !isKeyName || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
+    let mayNameEtcdKey = variable.hasSuffix("key") && !isSecretName(variable.replacing("_key", with: "-key").utf8)
+    return !mayNameEtcdKey || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
   }
 
   static func evidence(inText bytes: [UInt8], _ name: SecretName) -> SecretEvidence {
-    let isNamed = mayBeCredential(bytes[...], name)
+    let hasSecretName = mayBeCredential(bytes[...], name)
+    // An identifier is expected to look random, so search it for tokens only if it contains `NAME=VALUE`.
     let hasToken = (name != .identifier || hasAssignment(bytes)) && hasRandomToken(bytes)
-    if isNamed, name != .withinTopic { return .name }
-    if isNamed, hasToken, !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
+    if hasSecretName, name != .withinTopic { return .name }
+    // A name such as `/auth/admin` is weaker evidence, so the value must also be a single line with a token.
+    if hasSecretName, hasToken, !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
     let pieces = bytes.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }
     let hasMarker = bytes.withUnsafeBytes { markers.contains(where: $0.contains(text:)) }
     if hasMarker || pieces.contains(where: hasAccount) { return .content }
     if hasToken { return max(.token, evidence(inAssignmentsOf: bytes)) }
     let head = String(decoding: Array(pieces.prefix(headLength).joined(separator: " ".utf8)), as: UTF8.self)
     let looksGenerated = name != .identifier && hasGeneratedToken(head.prefix(headLength))
-    return max(evidence(inAssignmentsOf: bytes), isNamed || looksGenerated ? .appearance : .none)
+    return max(evidence(inAssignmentsOf: bytes), hasSecretName || looksGenerated ? .appearance : .none)
   }
 
   /// True if the name suggests a credential, and the value doesn't rule that out. A password may well be `1234`.

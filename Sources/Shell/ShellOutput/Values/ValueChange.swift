@@ -51,15 +51,14 @@ package struct ValueChange {
   }
 
   /// The change on the line of its key if it fits there, and otherwise below.
-  ///
-  /// - Parameters:
-  ///   - head: stands before the change, and `tail` after it. Both may have colours.
+  /// `head` precedes the change and `tail` follows it. Both may have colours.
   package func lines(after head: String, before tail: String = "") -> [String] {
     let note = style.paint(notes.joined(separator: ", "), TerminalStyle.dim)
     func fits(_ line: String) -> Bool { !line.contains("\n") && line.withoutColors.columnCount <= width }
     func painted(_ part: [Piece]) -> String { part.map { $1.isEmpty ? $0 : style.paint($0, $1) }.joined() }
     func withNote(_ line: String) -> String { notes.isEmpty ? line : "\(line)  \(note)" }
-    let shown = parts.prefix(parts.count > Self.partsMax ? Self.partsMax - 1 : Self.partsMax).map(painted)
+    let shownCount = parts.count > Self.partsMax ? Self.partsMax - 1 : parts.count  // Leaves a line for "… and N more".
+    let shown = parts.prefix(shownCount).map(painted)
     let line = withNote(head + (shown.isEmpty ? "" : " " + shown.joined(separator: ", ")) + tail)
     if joinsParts, shown.count == parts.count, fits(line) { return [line] }
     var lines = [head + tail]
@@ -70,9 +69,7 @@ package struct ValueChange {
     guard !notes.isEmpty else { return lines }
     // The note goes after the only part if there is just one, or else after the head, or else on its own line.
     let candidateRows = lines.count == 2 ? [1, 0] : [0]
-    guard let row = candidateRows.first(where: { fits(withNote(lines[$0])) }) else {
-      return lines + ["  " + note]
-    }
+    guard let row = candidateRows.first(where: { fits(withNote(lines[$0])) }) else { return lines + ["  " + note] }
     lines[row] = withNote(lines[row])
     return lines
   }
@@ -97,7 +94,7 @@ package struct ValueChange {
 
   // MARK: Fields
 
-  /// - Returns: false if the fields don't show the change.
+  /// Fills `parts` and `notes` from the changed fields. Returns false if the values must be compared as text instead.
   private mutating func compare(_ old: StructuredValue, _ new: StructuredValue) -> Bool {
     guard old.document.repeatedMember == nil, new.document.repeatedMember == nil else { return false }
     var fields: [FieldChange]
@@ -122,7 +119,7 @@ package struct ValueChange {
 
   private static func comments(in yaml: Data) -> [Data] {
     yaml.split(separator: UInt8(ascii: "\n")).compactMap { line in
-      let line = Data(" ".utf8) + line
+      let line = Data(" ".utf8) + line  // So that " #" also finds a comment at the start of the line.
       return line.firstRange(of: Data(" #".utf8)).map { line[$0.lowerBound...] }
     }
   }
@@ -165,7 +162,8 @@ package struct ValueChange {
     var texts = [old, new].map { style.decodes && FragileForm(of: $0) == .protobuf ? Data(readable($0).utf8) : $0 }
     if texts[0] == texts[1] { texts = [old, new] }
     let isText = texts.allSatisfy { !Quoting.pastable($0, keepsLines: true).hasPrefix("$'") }
-    guard isText, texts.contains(where: { $0.dropLast().contains(UInt8(ascii: "\n")) }) else {
+    let isMultilineText = isText && texts.contains { $0.dropLast().contains(UInt8(ascii: "\n")) }
+    guard isMultilineText else {
       parts = [Self.arrow(from: Self.oneLine(texts[0]), to: Self.oneLine(texts[1]), within: width - 2)]
       return
     }
@@ -194,7 +192,9 @@ package struct ValueChange {
     let half = room / 2
     if old.utf8.count + new.utf8.count > room, old.columnCount + new.columnCount > room {
       let shared = zip(old, new).prefix { $0 == $1 }.count
-      let skipped = min(shared - half / 3, max(old.count, new.count) - half + 1)
+      let contextLength = half / 3
+      let overflow = max(old.count, new.count) - half + 1  // The ellipsis takes one column.
+      let skipped = min(shared - contextLength, overflow)
       texts = texts.map { (skipped > 1 ? "…" + $0.dropFirst(skipped) : $0).truncated(to: half) }
     }
     return [(texts[0], TerminalStyle.bad), (arrow, ""), (texts[1], TerminalStyle.good)]

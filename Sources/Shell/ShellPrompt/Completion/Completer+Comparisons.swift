@@ -10,11 +10,11 @@ extension Completer {
     guard let open = typed.firstIndex(of: UInt8(ascii: "(")) else {
       return Matches(words: Comparison.targets.map { .init($0 + "(", isWhole: false) })
     }
-    var found = await keys(Array(typed[(open + 1)...]))
-    for (index, key) in found.words.enumerated() {
-      found.words[index].bytes = typed[...open] + key.bytes + (key.isWhole ? [UInt8(ascii: ")")] : [])
+    var matches = await keys(Array(typed[(open + 1)...]))
+    for (index, key) in matches.words.enumerated() {
+      matches.words[index].bytes = typed[...open] + key.bytes + (key.isWhole ? [UInt8(ascii: ")")] : [])
     }
-    return found
+    return matches
   }
 
   /// Completes a comparison on a line of its own, in etcdctl's form: `mod("/app/po` to `mod("/app/port")`.
@@ -30,24 +30,25 @@ extension Completer {
     guard let open = head.firstIndex(of: quote), let (key, end) = try? GoString.parse(head + [quote], from: open) else {
       return choice(of: Comparison.targets.map { $0 + "(\"" }, from: 0, isWhole: false)
     }
-    // The parser was given an extra closing quote, so `end` is beyond the line if the key is still being typed.
+    // After the key's closing quote, offer `)` and then an operator.
     if end == head.count { return choice(of: [")"], from: end, isWhole: true) }
     if end < head.count {
       return choice(of: head[end] == UInt8(ascii: ")") ? Comparison.signs : [], from: end + 1, isWhole: true)
     }
 
-    let found = await keys(key)
-    let candidates = zip(found.words, found.labels).map { word, label in
+    // The key is still being typed: only the quote appended above closed it. Directories leave the quote open.
+    let matches = await keys(key)
+    let candidates = zip(matches.words, matches.labels).map { word, label in
       let quoted = GoValue.quoted(word.bytes)
       return Candidate(
         insertion: word.isWhole ? quoted + ")" : String(quoted.dropLast()), display: label, isWhole: word.isWhole,
         preview: word.preview)
     }
     var completion = Completion(
-      replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial, failure: found.failure,
-      note: found.note)
+      replacing: open..<head.count, candidates: candidates, isPartial: matches.isPartial, failure: matches.failure,
+      note: matches.note)
     // Take the common prefix before quoting, so that it cannot end inside an escape sequence.
-    if let start = Self.commonStart(of: found.words) {
+    if let start = Self.commonStart(of: matches.words) {
       completion.shared = String(GoValue.quoted(start).dropLast())
     }
     return completion

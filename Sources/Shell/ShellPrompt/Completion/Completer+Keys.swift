@@ -22,6 +22,7 @@ extension Completer {
     await search("key \(typed)") { [self] query in try await listKeys(typed, for: query) }
   }
 
+  /// Completes a name. With the cursor inside a word, prefers names that also end in the text after it (`line.rest`).
   func names(_ kind: NameKind, in line: TypedLine) async -> Matches {
     await search("\(kind) \(line.typed) \(line.rest) \(line.isBare)") { [self] query in
       if !line.rest.isEmpty, kind != .locks {
@@ -47,11 +48,12 @@ extension Completer {
     do throws(EtcdError) {
       try await listByPrefix(typed, kind, for: query)
     } catch {
-      // The user may still have access to the path that the text abbreviates.
+      // Postpone a denial, because the inexact search may still find a path that the user can read.
       guard error.code == .permissionDenied else { throw error }
       denial = error
     }
     let listed = query.found
+    // A truncated list doesn't show what all the keys have in common, so ask etcd how much Tab can safely insert.
     if listed.hasMore, kind != .locks, line?.isInsideWord != true {
       let start = await commonStart(ofAllKeys: typed, listed: listed.words)
       query.update { $0.certainStart = start }
@@ -76,16 +78,17 @@ extension Completer {
       query.update { $0.words.append(word(for: entry, below: prefix, typedAs: typed)) }
     }
     let etcd = session.permittedEtcd
+    let canUseCache = hasQuorum && viewpoint.revision == 0
     let hasMore =
-      hasQuorum && viewpoint.revision == 0
+      canUseCache
       ? try await listings.list(prefix, on: etcd, show)
       : try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum, show).hasMore
     query.update { $0.hasMore = hasMore }
-    guard kind == .pastKeys, !hasMore,
-      let earlier = session.lastWrite?.revisionBefore ?? session.revisionTimes.newest.map({ $0 - 1 }), earlier > 0
-    else { return }
+    guard kind == .pastKeys, !hasMore else { return }
+    let revisionBeforeWrite = session.lastWrite?.revisionBefore ?? session.revisionTimes.newest.map { $0 - 1 }
+    guard let revisionBeforeWrite, revisionBeforeWrite > 0 else { return }
     // List the keys from before the latest write. Errors are ignored, because that revision may be compacted.
-    _ = try? await KeyLister.list(prefix, on: etcd, at: earlier, hasQuorum: hasQuorum, show)
+    _ = try? await KeyLister.list(prefix, on: etcd, at: revisionBeforeWrite, hasQuorum: hasQuorum, show)
   }
 
   private func inexactKeys(_ typed: [UInt8], directoriesOnly: Bool) async throws(EtcdError) -> Matches {
@@ -102,7 +105,7 @@ extension Completer {
       hasMore: entries.count > KeyLister.limit, stoppedAfter: search.hasStopped ? search.keyCount : nil)
   }
 
-  /// Keeps the prefix as the user typed it, which may be relative to the session's directory.
+  /// Makes the completion for a key or directory, with `prefix` spelled as the user typed it, which may be relative.
   private func word(for entry: [UInt8], below prefix: [UInt8], typedAs typed: [UInt8]) -> Matches.Word {
     let isKey = entry.last != Self.separator || entry.count == prefix.count
     var word = Matches.Word(path: typed + entry.dropFirst(prefix.count), isWhole: isKey)

@@ -61,23 +61,24 @@ extension Completer {
       }
 
       /// Joins the word with the text after the cursor. Returns nil unless the word ends in that text's first segment.
+      /// For example, with the cursor at `/a|p/port`, the word `/app/` becomes `/app/port`.
       fileprivate func fitted(to line: TypedLine) -> Word? {
         if hasRest { return self }
         let slash = DirectoryPath.separator
         var segment = line.rest[...]
         if path != nil, let end = line.rest.firstIndex(of: slash) { segment = line.rest[...end] }
         var name = bytes[...]
-        if !isWhole, name.last == slash, segment.last != slash { name.removeLast() }
+        if !isWhole, name.last == slash, segment.last != slash { name.removeLast() }  // `/a|p` fits `/app/` too.
         let added = name.dropFirst(name.starts(with: line.typed) ? line.typed.count : 0)
-        // A leading slash after the cursor would match the trailing slash of every directory.
+        // Reject a cursor just before an absolute path, whose first slash would match the end of every directory.
         let isAbsolute = line.typed.isEmpty && segment.first == slash
         guard added.suffix(segment.count) == segment, !isAbsolute else { return nil }
         var word = self
         let remainder = line.rest[segment.endIndex...]
         word.bytes = Array(name + remainder)
         if let source {
-          let kept = String(source.dropLast(bytes.count - name.count))
-          word.source = remainder.isEmpty ? kept : kept + Quoting.name(remainder)
+          let nameSource = String(source.dropLast(bytes.count - name.count))
+          word.source = remainder.isEmpty ? nameSource : nameSource + Quoting.name(remainder)
         }
         return word
       }

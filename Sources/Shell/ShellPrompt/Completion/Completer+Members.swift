@@ -33,10 +33,10 @@ extension Completer {
   func nodeGroups(_ typed: [UInt8]) -> Matches {
     let isSeparator: (UInt8) -> Bool = ",|".utf8.contains
     let listSoFar = typed.lastIndex(where: isSeparator).map { Array(typed[...$0]) } ?? []
-    let given = listSoFar.split(whereSeparator: isSeparator)
-    let others = nodes().filter { !given.contains($0.bytes[...]) }
+    let listedNames = listSoFar.split(whereSeparator: isSeparator)
+    let unlisted = nodes().filter { !listedNames.contains($0.bytes[...]) }
     return Matches(
-      words: NameMatcher.best(of: others, for: typed[listSoFar.count...], name: \.bytes).map { node in
+      words: NameMatcher.best(of: unlisted, for: typed[listSoFar.count...], name: \.bytes).map { node in
         .init(listSoFar + node.bytes, node.description, isWhole: false, rule: .alreadyMatched)
       })
   }

@@ -14,7 +14,7 @@ extension Completer {
   /// segments lie between. Empty if there are too many keys to tell.
   func names(around line: TypedLine, directoriesOnly: Bool) async throws(EtcdError) -> [Matches.Word] {
     let prefix = session.viewpoint.key(line.typed)
-    // `.` and `..` resolve to a prefix that ends in a slash, which the typed text still lacks.
+    // Skip `.` and `..`: they resolve to a prefix that ends in a slash, so names can't be appended to the typed text.
     let lacksSlash = !line.typed.isEmpty && line.typed.last != prefix.last
     guard !lacksSlash, let keys = try await firstKeys(startingWith: prefix), !keys.more else { return [] }
     var seen: Set<[UInt8]> = []
@@ -68,10 +68,10 @@ extension Completer {
           $0.limit = 1
         }
       })
-    return zip(words, firstKeys).compactMap { word, found in
-      guard let kv = found.kvs.first, let lock = lockName(of: kv.key, on: kv.lease) else { return word }
-      if word.isWhole { return nil }
-      guard lock + [Self.separator] == viewpoint.key(word.bytes) else { return word }
+    return zip(words, firstKeys).compactMap { word, response in
+      guard let kv = response.kvs.first, let lock = lockName(of: kv.key, on: kv.lease) else { return word }
+      if word.isWhole { return nil }  // The key of a holder or waiter.
+      guard lock + [Self.separator] == viewpoint.key(word.bytes) else { return word }  // The lock is further down.
       var name = Matches.Word(path: word.bytes.dropLast(), isWhole: true)
       name.description = "held"
       return name
@@ -87,8 +87,7 @@ extension Completer {
     let start = Self.commonPrefix(of: listed.map { $0.bytes[...] }).prefix(typed.count + KeyLister.limit)
     guard start.count > typed.count else { return nil }
     func end(after count: Int) -> Data { KeyRange(prefix: Data(viewpoint.key(Array(start.prefix(count))))).end }
-    let lengths = typed.count..<start.count
-    let requests = lengths.map { length in
+    let requests = (typed.count..<start.count).map { length in
       RangeRequest(KeyRange(key: end(after: length + 1), end: end(after: length))) { $0.countOnly = true }
     }
     guard let responses = try? await read(requests) else { return nil }

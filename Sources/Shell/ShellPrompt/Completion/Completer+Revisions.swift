@@ -11,7 +11,8 @@ extension Completer {
     let now = Matches.Word("now", "the newest revision")
     guard let key else { return Matches(words: [now]) }
     guard typed.isEmpty || TypedRevision(typed) != nil else { return await pastKeys(in: line) }
-    var found = await search("changes \(key.bytes)") { [self] query in try await listChanges(of: key.bytes, for: query)
+    var found = await search("changes \(key.bytes)") { [self] query in
+      try await listChanges(of: key.bytes, for: query)
     }
     found.words.append(now)
     return found
@@ -26,7 +27,7 @@ extension Completer {
     else { return await names(.pastKeys, in: line) }
     return await search("past \(typed)") { [self] query in
       // Errors are ignored: the `@` may be part of a key's name, and the text before it a key that is not readable.
-      try? await listChanges(of: Array(typed[..<sign]), asLabels: true, for: query)
+      try? await listChanges(of: Array(typed[..<sign]), includingKey: true, for: query)
       if !query.found.words.contains(where: { $0.bytes.starts(with: typed) }) {
         query.update { $0 = Matches() }
         try await listKeys(typed, .pastKeys, for: query)
@@ -35,17 +36,16 @@ extension Completer {
   }
 
   /// Lists the newest changes of a key first, each with the value that was written.
-  ///
-  /// - Parameter asLabels: puts the key and an `@` before each revision.
-  private func listChanges(of key: [UInt8], asLabels: Bool = false, for query: CompletionQuery) async throws {
+  /// `includingKey` makes each word `KEY@REVISION`.
+  private func listChanges(of key: [UInt8], includingKey: Bool = false, for query: CompletionQuery) async throws {
     let viewpoint = session.viewpoint
     let history = KeyHistory(
       range: KeyRange(key: Data(viewpoint.key(key))), etcd: session.etcd, last: viewpoint.revision)
-    var values: [Data?] = []
+    var values: [Data?] = []  // One for each of the query's words; nil for a deletion.
     _ = try await history.read { entry in
-      let keyLabel = asLabels ? key + [UInt8(ascii: "@")] : []
+      let keyLabel = includingKey ? key + [UInt8(ascii: "@")] : []
       var word = Matches.Word(keyLabel + "\(entry.revision)".utf8, entry.type.name, rule: .prefixOnly)
-      if asLabels { word.source = Quoting.name(key, at: entry.revision) }
+      if includingKey { word.source = Quoting.name(key, at: entry.revision) }
       values.insert(entry.type == .put ? entry.kv.value : nil, at: 0)
       query.update { found in
         found.words.insert(word, at: 0)
@@ -57,13 +57,13 @@ extension Completer {
     }
     // Describe only the versions that stay in the menu, because checking each value for credentials is slow.
     for case (let index, let value?) in values.enumerated() {
-      let previous = values.dropFirst(index + 1).first ?? nil
+      let previous = index + 1 < values.count ? values[index + 1] : nil
       let text = description(of: value, after: previous, named: viewpoint.key(key))
       query.update { $0.words[index].description = text }
     }
   }
 
-  /// The versions of a long value mostly begin alike, so they are described by their changes, as in `log`.
+  /// Previews a value. A long one is described by its changes instead, because its versions mostly begin alike.
   private func description(of value: Data, after previous: Data?, named key: [UInt8]) -> String {
     let policy = session.secretPolicy
     // Large values are not compared, because one Tab compares every version in the menu.
@@ -72,6 +72,7 @@ extension Completer {
       [previous, value].allSatisfy({ $0.count <= comparedSizeMax && !policy.hides($0, named: key) })
     else { return ValuePreview.text(of: value, named: key, under: policy) }
     let change = ValueChange(from: previous, to: value, isNew: false, style: TerminalStyle(color: false))
-    return change.lines(after: "").flatMap { $0.split(separator: " ") }.joined(separator: " ")
+    let words = change.lines(after: "").flatMap { $0.split(separator: " ") }
+    return words.joined(separator: " ")  // One line without indentation, to fit a menu row.
   }
 }

@@ -63,20 +63,20 @@ final class Completer: Sendable {
     let translator = session.translator
     let expectation = translator.expectsFile(at: typed) ? .file : translator.expectation(at: typed)
     var value = typed
-    var flag = ""
+    var flag = ""  // The `--name=` before a value in the same word.
     if case .flagValue(_, let prefix) = expectation {
       flag = prefix
       value.typed.removeFirst(prefix.utf8.count)
     }
-    var found = await find(expectation, value)
-    found.keepBest(for: value.typed)
+    var matches = await find(expectation, value)
+    matches.keepBest(for: value.typed)
     var range = typed.start..<typed.end
     var suffix = typed.suffix
     if typed.isInsideWord {
-      let all = found
-      found.keepFitting(value)
-      if found.words.isEmpty, Self.mayEndAtCursor(typed, expectation) {
-        found = all
+      let unfitted = matches
+      matches.keepFitting(value)
+      if matches.words.isEmpty, Self.mayEndAtCursor(typed, expectation) {
+        matches = unfitted  // Complete only the text before the cursor, and split the word there.
         range = typed.start..<cursor
         suffix = " "
       }
@@ -84,9 +84,9 @@ final class Completer: Sendable {
     // The requests that `txn` asks for are split as in etcdctl, which knows quotes but no backslashes.
     let takesEscapes = session.transactionPart == nil
     let quote = OpenQuote(in: line, typed, cursor: cursor)
+    let areAllQuotable = matches.words.allSatisfy { $0.source == nil }  // Patterns and revisions are inserted verbatim.
     // In `'/ap▏'`, the user continues typing before the closing quote.
-    let staysInQuote =
-      quote != nil && typed.closesQuote && !typed.isInsideWord && found.words.allSatisfy { $0.source == nil }
+    let staysInQuote = quote != nil && typed.closesQuote && !typed.isInsideWord && areAllQuotable
     if staysInQuote { range = typed.start..<cursor }
     func insertion(of word: Matches.Word) -> String {
       if let quote, word.source == nil {
@@ -96,19 +96,20 @@ final class Completer: Sendable {
       }
       return flag + (takesEscapes ? word.insertion : Quoting.quoted(word.bytes))
     }
-    let candidates = zip(found.words, found.labels).map { word, label in
+    let candidates = zip(matches.words, matches.labels).map { word, label in
       Candidate(
         insertion: insertion(of: word) + suffix, display: label, description: word.description, isWhole: word.isWhole,
         preview: word.preview)
     }
     var completion = Completion(
-      replacing: range, candidates: candidates, isPartial: found.isPartial, failure: found.failure, note: found.note)
+      replacing: range, candidates: candidates, isPartial: matches.isPartial, failure: matches.failure,
+      note: matches.note)
     completion.isWorthWaitingFor = session.outage == nil
-    if !typed.closesQuote, found.words.allSatisfy({ $0.source == nil }) { completion.openQuote = quote?.mark }
+    if !typed.closesQuote, areAllQuotable { completion.openQuote = quote?.mark }
     if let quote {
-      completion.shared = Self.sharedStart(of: found).map { quote.open(flag.utf8 + $0) } ?? ""
-    } else if found.words.allSatisfy({ $0.path != nil }) {
-      completion.shared = Self.sharedStart(of: found).map { flag + ($0.isEmpty ? "" : Quoting.name($0)) }
+      completion.shared = Self.sharedStart(of: matches).map { quote.open(flag.utf8 + $0) } ?? ""
+    } else if matches.words.allSatisfy({ $0.path != nil }) {
+      completion.shared = Self.sharedStart(of: matches).map { flag + ($0.isEmpty ? "" : Quoting.name($0)) }
     }
     let hasUnsupportedEscape = !takesEscapes && (completion.shared ?? "").contains("\\")
     if typed.isInsideWord || hasUnsupportedEscape { completion.shared = "" }
@@ -129,16 +130,15 @@ final class Completer: Sendable {
   private func completeVariable(_ line: TypedLine, _ cursor: Int, before next: [UInt8]) -> Completion? {
     guard let typed = line.variable else { return nil }
     let isBraced = line.typed.dropLast(typed.count).last == UInt8(ascii: "{")
-    // The rest of the name, after the cursor. The underscore lets a digit pass even if nothing is typed yet.
-    let rest = next.prefix { Word.isVariableName(typed + [UInt8(ascii: "_"), $0]) }
+    let rest = next.prefix(while: Word.isNameCharacter)  // The part of the name after the cursor.
     let hasBrace = isBraced && next.dropFirst(rest.count).first == UInt8(ascii: "}")
     let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }
-    let found = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
-    if found.isEmpty { return nil }
+    let matches = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
+    if matches.isEmpty { return nil }
     let policy = SecretPolicy(showsSecrets: session.settings.showsSecrets, marks: session.variables.secretMarks)
     return Completion(
       replacing: (cursor - typed.count)..<(cursor + rest.count + (hasBrace ? 1 : 0)),
-      candidates: found.map { name, value in
+      candidates: matches.map { name, value in
         Candidate(
           insertion: isBraced ? name + "}" : name, display: "$" + name,
           description: ValuePreview.text(of: Data(value), named: name.utf8, under: policy),
@@ -147,12 +147,10 @@ final class Completer: Sendable {
   }
 
   /// The common prefix that Tab inserts for several words. It is unquoted, so it cannot end inside an escape sequence.
-  private static func sharedStart(of found: Matches) -> [UInt8]? {
-    let isComplete = !found.hasMore && found.note == nil
-    guard found.words.allSatisfy({ $0.source == nil }), isComplete || found.certainStart != nil else {
-      return nil
-    }
-    var start = found.certainStart ?? Array(commonPrefix(of: found.words.map { $0.bytes[...] }))
+  private static func sharedStart(of matches: Matches) -> [UInt8]? {
+    let isComplete = !matches.hasMore && matches.note == nil
+    guard matches.words.allSatisfy({ $0.source == nil }), isComplete || matches.certainStart != nil else { return nil }
+    var start = matches.certainStart ?? Array(commonPrefix(of: matches.words.map { $0.bytes[...] }))
     // Don't end in the middle of a UTF-8 sequence.
     while let last = start.last, last >= 0x80, String(validating: start, as: UTF8.self) == nil { start.removeLast() }
     return start
@@ -178,8 +176,7 @@ final class Completer: Sendable {
     // At the prompt, a path on its own reads the key.
     case .command where line.typed.first == DirectoryPath.separator: return await names(.keys, in: line)
     case .command: return commands(line.typed)
-    case .member(let family):
-      return Matches(words: family.map { .init($0.subcommandName, $0.summary) })
+    case .member(let family): return Matches(words: family.map { .init($0.subcommandName, $0.summary) })
     case .flag(let command): return line.isBare ? flags(of: command, line.typed) : Matches()
     case .flagValue(let flag, _):
       switch flag.kind {
@@ -190,8 +187,7 @@ final class Completer: Sendable {
       case .file: return FileLister.list(line.typed)
       case .integer, .duration, .text: return Matches()
       }
-    case .parameter(let parameter, let command, let words):
-      return await find(parameter, command, words, line)
+    case .parameter(let parameter, let command, let words): return await find(parameter, command, words, line)
     case .keyword(let words): return Matches(words: words.map { .init($0) })
     case .comparison: return await comparisons(line.typed)
     case .file: return FileLister.list(line.typed)

@@ -10,7 +10,7 @@ final class CompletionQuery: Sendable {
     var found = Completer.Matches()
     var end: ContinuousClock.Instant?
     var task: Task<Void, Never>?
-    var timers: [Task<Void, any Error>] = []
+    var timers: [Task<Void, any Error>] = []  // One per waiting caller. Cancelling a timer wakes its caller early.
   }
 
   /// The time for which an answer is reused.

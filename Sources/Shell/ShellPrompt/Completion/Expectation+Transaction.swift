@@ -5,17 +5,17 @@ import ShellLanguage
 extension CommandTable {
   /// The possible continuations of a transaction that is typed on one line.
   func expectation(inTransaction words: ArraySlice<Word>, typed: [UInt8]) -> Expectation {
-    let given = OneLineTransaction.withSemicolonsApart(Array(words))
-    let keywordIndex = given.lastIndex { word in OneLineTransaction.keywords.contains(where: word.isKeyword) }
-    let clause = keywordIndex.map { given[($0 + 1)...] } ?? given[...]
-    if let keywordIndex, ["if", "and"].contains(where: given[keywordIndex].isKeyword) {
+    let tokens = OneLineTransaction.withSemicolonsApart(Array(words))
+    let keywordIndex = tokens.lastIndex { word in OneLineTransaction.keywords.contains(where: word.isKeyword) }
+    let clause = keywordIndex.map { tokens[($0 + 1)...] } ?? tokens[...]
+    if let keywordIndex, ["if", "and"].contains(where: tokens[keywordIndex].isKeyword) {
       return expectation(inComparison: clause)
     }
     // A request that has begun is completed like the command of the same name.
     if !clause.isEmpty { return expectation(for: role(of: typed, after: clause, Settings()), typed: typed) }
     if keywordIndex != nil { return .keyword(OneLineTransaction.requests) }
     let firstWord = Parameter("request", .choice(["if"] + OneLineTransaction.requests), repeated: true)
-    return .parameter(firstWord, of: self["txn"]!, words: given)
+    return .parameter(firstWord, of: self["txn"]!, words: tokens)
   }
 
   /// A comparison is typed as `value(k) = 1` or as `value(k)=1`.

@@ -52,14 +52,17 @@ extension CommandTable {
     guard command.readsFlags else { return parameter(of: command, after: words) }
     let reader = flagReader(for: command)
     var parsed = Parsed(command: command)
-    var endsInInvalidFlag = false
-    try? parsed.readArguments(words[...], globals: commonFlags) { endsInInvalidFlag = $0 == words.count - 1 }
+    var endsInInvalidFlag = false  // A final flag that still lacks its value is reported as invalid.
+    try? parsed.readArguments(words[...], globals: commonFlags) { invalidFlagIndex in
+      endsInInvalidFlag = invalidFlagIndex == words.count - 1
+    }
     if endsInInvalidFlag, let last = words.last.flatMap(reader.lastFlag), last.inlineValue == nil {
       return .flagValue(last.flag, prefix: "")
     }
 
     let isFlag = parsed.wordsBeforeDashes == nil && typed.first == UInt8(ascii: "-")
-    if command.syntax == .requests, !isFlag || !parsed.words.isEmpty {
+    let isLeadingFlag = isFlag && parsed.words.isEmpty  // In `txn`, later flags belong to the requests.
+    if command.syntax == .requests, !isLeadingFlag {
       return expectation(inTransaction: parsed.words[...], typed: typed)
     }
     guard isFlag else { return parameter(of: command, after: parsed.words) }

@@ -15,10 +15,8 @@ enum FileLister {
     var names: [[UInt8]] = []
     while let entry = readdir(directory) {
       let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
-        let bytes = UnsafeRawPointer(pointer).assumingMemoryBound(to: UInt8.self)
-        return Array(
-          UnsafeBufferPointer(
-            start: bytes, count: strlen(UnsafeRawPointer(pointer).assumingMemoryBound(to: CChar.self))))
+        let length = strlen(UnsafeRawPointer(pointer).assumingMemoryBound(to: CChar.self))
+        return [UInt8](UnsafeRawBufferPointer(start: UnsafeRawPointer(pointer), count: Int(length)))
       }
       if name == [UInt8(ascii: ".")] || name == Array("..".utf8) { continue }
       let isHidden = name.first == UInt8(ascii: ".")

@@ -45,10 +45,10 @@ struct Highlighter: Sendable {
     if let quote = line.openQuote { styles[quote] = Style.bad }
     for index in line.places.indices where line.isSystemLineStart(at: index) { styles[index] = Style.command }
     for statement in line.statements where !line.isSystemLineStart(at: line.range(of: statement.words[0]).lowerBound) {
-      let words = statement.words.dropLast(Line(statement, table, settings).tailCount)
-      let sign = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
+      let words = statement.words.dropLast(Line(statement, table, settings).tailCount)  // Up to a pipe or redirection.
+      let tailOperator = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
       let commands = CommandList(Statement(words: Array(words.prefix(Self.wordLimit))), table, settings).commands
-      for (word, style) in sign + commands.flatMap({ self.styles(of: $0.words[...], in: line) }) {
+      for (word, style) in tailOperator + commands.flatMap({ self.styles(of: $0.words[...], in: line) }) {
         // A word with a variable is not marked as wrong, because it may expand to a command or a flag.
         if style == Style.bad, !variables.values.isEmpty, !word.variableParts.isEmpty { continue }
         for index in line.range(of: word) { styles[index] = style }
@@ -59,9 +59,7 @@ struct Highlighter: Sendable {
   }
 
   /// Colours the variables in etch's own words. Text for the system shell may use variables that etch doesn't know.
-  private func paintVariables(
-    of words: ArraySlice<Word>, in line: ScannedLine, _ styles: inout [String]
-  ) {
+  private func paintVariables(of words: ArraySlice<Word>, in line: ScannedLine, _ styles: inout [String]) {
     for word in words where !word.variableParts.isEmpty {
       let range = line.range(of: word)
       for variable in line.variables where range.contains(variable.range.lowerBound) {
@@ -80,9 +78,7 @@ struct Highlighter: Sendable {
     return [.requests, .programAfterDashes].contains(command.syntax) && words.dropFirst().allSatisfy(\.looksLikeFlag)
   }
 
-  private func styles(
-    of words: ArraySlice<Word>, in line: ScannedLine
-  ) -> [(word: Word, style: String)] {
+  private func styles(of words: ArraySlice<Word>, in line: ScannedLine) -> [(word: Word, style: String)] {
     var styles: [(word: Word, style: String)] = []
     let leadingWords = Array(words)
     let isPasted = pastedCommand(in: leadingWords[...]) != nil
@@ -99,6 +95,7 @@ struct Highlighter: Sendable {
         : style(of: word, after: before, isBeingTyped: isBeingTyped)
       if let style { styles.append((word, style)) }
     }
+    // Words that etch doesn't know are not mistakes if the line can be translated from another tool's syntax.
     let mistakes = styles.indices.filter { styles[$0].style == Style.bad }
     if !mistakes.isEmpty, translator.accepts(unfinished: leadingWords) {
       for index in mistakes { styles[index].style = styles[index].word.looksLikeFlag ? Style.flag : Style.command }
@@ -140,7 +137,7 @@ struct Highlighter: Sendable {
       return style(isKnown, among: otherNames + table.commands.flatMap { [$0.name] + $0.aliases })
     case .member(let family):
       let first = String(family[0].name.prefix { $0 != " " })
-      if table[first] != nil { return nil }
+      if table[first] != nil { return nil }  // The first word is a command by itself, so this may be its argument.
       let isKnown = table["\(first) \(table.canonicalSecondWord(word.text, first))"] != nil
       return style(isKnown, among: family.map { String($0.name.dropFirst(first.count + 1)) })
     case .flag(let command):
@@ -189,8 +186,8 @@ private struct ScannedLine {
   /// - Parameter isLast: true if no statements follow this one. The rest of the text stays plain.
   init(_ bytes: [UInt8], by tokenizer: Tokenizer, until isLast: (Statement) -> Bool) {
     var tokenizer = tokenizer
-    /// The words before a here-document, a comment or a system shell line.
-    var introduction: [Word] = []
+    // Save the words before a here-document, comment or system shell line, where the tokenizer no longer reports them.
+    var savedWords: [Word] = []
     for (position, byte) in bytes.enumerated() {
       let before = tokenizer.place
       if byte == UInt8(ascii: "$"), tokenizer.takesVariables,
@@ -201,14 +198,12 @@ private struct ScannedLine {
       let isNewline = byte == UInt8(ascii: "\n")
       if isNewline { lineStarts.append(places.count + 1) }
       let mayEndWords = isNewline || byte == UInt8(ascii: "#") || (byte == UInt8(ascii: "!") && before == .gap)
-      if mayEndWords, !Self.placesAfterWords.contains(before) {
-        introduction = Self.words(in: tokenizer)
-      }
+      if mayEndWords, !Self.placesAfterWords.contains(before) { savedWords = Self.words(in: tokenizer) }
       let statement = Self.read(byte, &tokenizer)
       let place = tokenizer.place
       if place == .quoted, before != .quoted { openQuote = places.count }
       if before == .quoted {
-        places.append(.quoted)
+        places.append(.quoted)  // Includes the closing quote.
       } else if isNewline, place != before {
         places.append(.gap)
       } else {
@@ -223,7 +218,7 @@ private struct ScannedLine {
     }
     if tokenizer.place != .quoted { openQuote = nil }
     let isAfterWords = Self.placesAfterWords.contains(tokenizer.place)
-    let words = isAfterWords ? introduction : Self.words(in: tokenizer)
+    let words = isAfterWords ? savedWords : Self.words(in: tokenizer)
     guard !words.isEmpty else { return }
     statements.append(Statement(words: words))
   }

@@ -12,25 +12,22 @@ struct Hinter: Sendable {
 
   /// Returns the hint, or nil if no argument is missing. It starts with a space if the cursor is right after a word.
   func hint(_ line: String) -> String? {
-    guard let typed = TypedLine(line, rule: table.systemLineRule(settings)), typed.quote == nil else { return nil }
-    if typed.words.isEmpty, typed.typed.isEmpty { return nil }
+    guard let parsed = TypedLine(line, rule: table.systemLineRule(settings)), parsed.quote == nil else { return nil }
+    if parsed.words.isEmpty, parsed.typed.isEmpty { return nil }
     // The word at the cursor counts as complete, so the hint starts after it.
-    let isInWord = typed.start < line.utf8.count
-    if isInWord, typed.typed.first == UInt8(ascii: "-"), !typed.words.isEmpty {
-      return flagHint(typed)
-    }
-    var given = typed
-    if isInWord {
-      given.words.append(Word(typed.typed))
-      given.typed = []
-    }
-    guard let missing = missing(given) else { return nil }
-    return (isInWord ? " " : "") + missing
+    let isInWord = parsed.start < line.utf8.count
+    guard isInWord else { return missingArguments(parsed) }
+    var finished = parsed
+    finished.words.append(Word(parsed.typed))
+    finished.typed = []
+    let isFlag = parsed.typed.first == UInt8(ascii: "-") && !parsed.words.isEmpty
+    let missing = isFlag ? missingFlagValue(finished) : missingArguments(finished)
+    return missing.map { " " + $0 }
   }
 
-  private func missing(_ line: TypedLine) -> String? {
+  private func missingArguments(_ line: TypedLine) -> String? {
     let isTranslated = translator.wordsForCompletion(line.words) != line.words
-    // Another tool's command, such as `cat`, may not accept the optional arguments of its etch equivalent.
+    // Don't hint at optional arguments for another tool's command, such as `cat`, which may not accept them.
     if isTranslated, translator.translate(command: Statement(words: line.words)).isValid { return nil }
     switch translator.expectation(at: line) {
     case .command: return line.words.isEmpty ? nil : "<command>"
@@ -40,7 +37,7 @@ struct Hinter: Sendable {
     case .keyword(let words): return words.joined(separator: "|")
     case .comparison: return "value(<key>) = <value>"
     case .parameter(let parameter, let command, let words):
-      // Few commands need a range, and the hint would make a complete line look unfinished.
+      // Omit the rarely used range end, because the hint would make a complete line look unfinished.
       if parameter.name == "range_end" { return nil }
       if command.takesSeveralNames, !words.isEmpty { return nil }
       if isTranslated { return parameter.usage }
@@ -51,12 +48,8 @@ struct Hinter: Sendable {
     }
   }
 
-  /// The placeholder for the value of a flag that is fully typed.
-  private func flagHint(_ line: TypedLine) -> String? {
-    var given = line
-    given.words.append(Word(line.typed))
-    given.typed = []
-    if case .flagValue(let flag, _) = translator.expectation(at: given) { return " " + flag.placeholder }
+  private func missingFlagValue(_ line: TypedLine) -> String? {
+    if case .flagValue(let flag, _) = translator.expectation(at: line) { return flag.placeholder }
     return nil
   }
 }

@@ -41,17 +41,17 @@ struct InexactKeySearch {
   mutating func find(_ path: [UInt8], in base: [UInt8], directoriesOnly: Bool) async throws(EtcdError) -> [[UInt8]] {
     var segments = path.split(separator: Self.separator, omittingEmptySubsequences: false).map { Array($0) }
     let last = segments.removeLast()
-    // Usually only the last segment is inexact.
+    // Try the directory exactly as typed first, because usually only the last segment is inexact.
     let siblings = try await entries(in: [base + path.dropLast(last.count)])
     if !siblings.isEmpty || segments.isEmpty {
       return Self.best(of: siblings, for: last, directoriesOnly: directoriesOnly).map(\.key)
     }
     var directories = [base]
     for segment in segments {
-      let found = try await match(segment, in: directories, directoriesOnly: true)
+      let matches = try await match(segment, in: directories, directoriesOnly: true)
       // A complete name is not an abbreviation: `prod/` must not lead to `production/` if both exist.
-      let exact = found.filter { $0.name == segment }
-      directories = (exact.isEmpty ? found : exact).map(\.key)
+      let exact = matches.filter { $0.name == segment }
+      directories = (exact.isEmpty ? matches : exact).map(\.key)
     }
     if last.isEmpty { return directories }
     return try await match(last, in: directories, directoriesOnly: directoriesOnly).map(\.key)
@@ -61,8 +61,8 @@ struct InexactKeySearch {
     _ segment: [UInt8], in directories: [[UInt8]], directoriesOnly: Bool
   ) async throws(EtcdError) -> [Entry] {
     let prefixed = try await entries(in: directories, startingWith: segment)
-    let found = Self.best(of: prefixed, for: segment, directoriesOnly: directoriesOnly)
-    if !found.isEmpty { return found }
+    let matches = Self.best(of: prefixed, for: segment, directoriesOnly: directoriesOnly)
+    if !matches.isEmpty { return matches }
     return Self.best(of: try await entries(in: directories), for: segment, directoriesOnly: directoriesOnly)
   }
 
@@ -97,10 +97,10 @@ struct InexactKeySearch {
         keys += try await lister.read(keyLimit: keysLeft).map { [UInt8]($0) }
       }
     } catch {
-      // An abbreviated path is usually outside the ranges that a restricted user may read.
+      // Treat a denial as no match, because an abbreviated path is usually outside a restricted user's ranges.
       if error.code == .permissionDenied { return [] }
       guard !isSerializable, error.is(.notSupportedForLearner) else { throw error }
-      isSerializable = true
+      isSerializable = true  // A learner serves only serializable reads.
       return try await list(prefix)
     }
     return keys.sorted { $0.lexicographicallyPrecedes($1) }

@@ -26,6 +26,7 @@ enum KeyLister {
       }
       return (false, lister.revision)
     } catch {
+      // A learner serves only serializable reads, so retry as if there were no quorum.
       guard hasQuorum, count == 0, error.is(.notSupportedForLearner) else { throw error }
       return try await list(prefix, on: etcd, at: revision, limit: limit, hasQuorum: false, show)
     }

@@ -15,9 +15,7 @@ final class KnownListings: Sendable {
 
   private let state = Mutex(State())
 
-  /// Does what ``KeyLister`` does for the newest revision.
-  ///
-  /// - Returns: true if there may be more.
+  /// Calls `show` with each current key or directory that has the prefix. Returns true if there may be more.
   func list(_ prefix: [UInt8], on etcd: any Etcd, _ show: ([UInt8]) -> Void) async throws(EtcdError) -> Bool {
     guard let client = etcd.remoteReader else { return try await KeyLister.list(prefix, on: etcd, show).hasMore }
     let known = state.withLock { $0 }

@@ -27,10 +27,12 @@ struct OpenQuote {
   func open(_ word: [UInt8]) -> String {
     let isDollarQuote = head.source.hasSuffix("$'") && head.bytes.last != UInt8(ascii: "$")
     let opening = isDollarQuote ? "$'" : mark
-    let (source, known) = word.starts(with: head.bytes) ? head : (opening, [])
-    guard let rest = String(validating: word[known.count...], as: UTF8.self), Quoting.isPrintable(rest) else {
+    let (source, typedBytes) = word.starts(with: head.bytes) ? head : (opening, [])  // Keep the typed start if it fits.
+    guard let rest = String(validating: word[typedBytes.count...], as: UTF8.self), Quoting.isPrintable(rest) else {
+      // Unprintable bytes need `$'…'`, whichever quote the user opened.
       let quoted = Quoting.quoted(word, always: true)
-      return quoted.hasPrefix(opening) ? String(quoted.dropLast()) : quoted + opening
+      if quoted.hasPrefix(opening) { return String(quoted.dropLast()) }  // Same style: drop the closing quote.
+      return quoted + opening  // Another style: reopen the user's quote after it, as in `$'a\x00'"`.
     }
     let escaped = rest.unicodeScalars.map { scalar in
       switch (opening, scalar) {

@@ -40,18 +40,18 @@ struct TypedLine: Sendable {
     let line = Array(text.utf8)
     let head = line.prefix(cursor ?? line.count)
     var tokenizer = Tokenizer(rule: rule)
-    guard tokenizer.accepts(head), let found = tokenizer.unfinished else { return nil }
-    words = found.words
-    typed = found.typed.bytes
-    isBare = found.typed.origin == .bare
+    guard tokenizer.accepts(head), let unfinished = tokenizer.unfinished else { return nil }
+    words = unfinished.words
+    typed = unfinished.typed.bytes
+    isBare = unfinished.typed.origin == .bare
     // In `"$name"▏`, the line ends in a quote rather than in the name, so there is no variable to complete.
-    if let name = found.typed.typedVariable, head.suffix(name.count + 1) == typed.suffix(name.count + 1) {
+    if let name = unfinished.typed.typedVariable, head.suffix(name.count + 1) == typed.suffix(name.count + 1) {
       variable = Array(name)
     }
-    quote = found.quote
+    quote = unfinished.quote
     var lineStart = 0
-    for _ in 1..<found.typed.line { lineStart = line[lineStart...].firstIndex(of: UInt8(ascii: "\n"))! + 1 }
-    start = lineStart + found.typed.column - 1
+    for _ in 1..<unfinished.typed.line { lineStart = line[lineStart...].firstIndex(of: UInt8(ascii: "\n"))! + 1 }
+    start = lineStart + unfinished.typed.column - 1
     end = head.count
     guard end < line.count else { return }
     let isBeforeOperator = quote == nil && head.last != UInt8(ascii: "\\") && "|<>&".utf8.contains(line[end])
@@ -66,17 +66,17 @@ struct TypedLine: Sendable {
       openQuote = tokenizer.unfinished?.quote
       end += 1
     }
-    // A quote that is never closed doesn't make the later arguments a part of this one.
+    // If the quote is never closed, end the word at the next space, so that it doesn't swallow the later arguments.
     if openQuote != nil { end = line[cursor...].firstIndex(where: RequestLine.isBlank) ?? line.count }
     guard var word = Self.word(line[start..<end], closedBy: openQuote) else {
       end = cursor
       return
     }
     if end > cursor, word.endsBare, word.bytes.last == UInt8(ascii: ";") {
-      end -= 1
+      end -= 1  // The semicolon separates commands, and is not part of the name.
       word.rewrite(to: word.bytes.dropLast())
     }
-    // Within an escape sequence, the bytes before the cursor are not final.
+    // Keep only the prefix that `typed` shares with the whole word, because the cursor may split an escape sequence.
     typed = zip(typed, word.bytes).prefix { $0 == $1 }.map(\.0)
     closesQuote = quote != nil && openQuote == nil
     endsQuoted = !word.endsBare

@@ -35,10 +35,10 @@ struct ClusterMonitor: Sendable {
     }
   }
 
-  /// - Returns: the current failures of embedded nodes.
+  /// Announces new storage failures of embedded nodes and updates the prompt. Returns all current failures.
   private func announceStorageFailures(besides known: [StorageFailure]) -> [StorageFailure] {
     let node = session.node
-    // The lab itself announces a node that has stopped.
+    // In a lab cluster, skip the failures that stop a node, because the lab announces those itself.
     let failures = node.etcd.embeddedStorageFailures.filter { node.lab == nil || !$0.needsRestart }
     guard failures != known, node.isEmbedded else { return failures }
     for failure in failures where !known.contains(failure) {
@@ -75,6 +75,7 @@ struct ClusterMonitor: Sendable {
     let learning = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = session.node.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
+      // Sample these before and after the poll, because either operation may start or end during it.
       let wasFreeingSpace = session.isFreeingSpace
       let wasRestarting = session.isRestartingMembers
       let refreshesMetrics = pollCount % Self.pollsPerMetrics == 0
@@ -120,7 +121,7 @@ struct ClusterMonitor: Sendable {
     return .lowerRevision(from: known, to: current)
   }
 
-  /// - Returns: the address of the member that the session has failed over to, if any.
+  /// Announces a failover or its end. Returns the URL that the session has failed over to, if any.
   private func reportFailover(after last: String?) -> String? {
     let failover = session.failover
     if failover?.url == last { return last }
@@ -133,6 +134,7 @@ struct ClusterMonitor: Sendable {
     return failover?.url
   }
 
+  /// Tells a restricted user which keys they can access, unless authentication is known to be disabled.
   private func reportAccess(of user: String, on etcd: any Etcd) async {
     guard let ranges = try? await etcd.readableRanges(of: user), ranges != [.all],
       let writable = try? await etcd.writableRanges(of: user),
@@ -171,7 +173,6 @@ struct ClusterMonitor: Sendable {
   }
 
   private func report(_ sentences: [String]) {
-    // The session may have switched to other nodes meanwhile.
     guard !Task.isCancelled else { return }
     for sentence in sentences { announce("* \(sentence)") }
   }

@@ -56,7 +56,7 @@ struct PromptInterpreter: Sendable {
     for (index, command) in list.enumerated() {
       try Task.checkCancellation()
       do {
-        // The earlier commands may have set variables and aliases.
+        // Translate the command again, because the earlier ones may have set variables and aliases.
         try await run(session.translator.translate(command: command.typed))
       } catch var error as ShellError where index < list.count - 1 {
         error.cause = [error.cause, "the rest of the line was not run"].compactMap(\.self).joined(separator: "; ")
@@ -73,7 +73,8 @@ struct PromptInterpreter: Sendable {
       command.line = session.translator.translate(command: typed.original.replacingCommand(with: words)).line
     }
     try checkSystemText(of: command)
-    if command.pasted != nil || !command.isChanged { try await runbook.check(command.line, of: command.kind) }
+    let mayBeFromRunbook = command.pasted != nil || !command.isChanged
+    if mayBeFromRunbook { try await runbook.check(command.line, of: command.kind) }
     switch command.meaning {
     case .advice(let advice): throw ShellError("etch has no equivalent of this command", remedy: advice)
     case .identity: return session.console.writeLine(identity.escapingControls)
@@ -110,7 +111,7 @@ struct PromptInterpreter: Sendable {
 
   /// Handles `export`, and the prompt's own `ETCDCTL_NAME=VALUE` and `unset ETCDCTL_NAME`. Returns false otherwise.
   private func updateEnvironment(_ command: Translation) async throws -> Bool {
-    let words = command.typed.words.drop { $0.text == "$" }
+    let words = command.typed.words.drop { $0.text == "$" }  // Skips a pasted shell prompt.
     guard words.contains(where: \.namesClientVariable) else { return false }
     if case .export = command.kind {
       try await runbook.check(command.line, of: command.kind)
@@ -143,9 +144,8 @@ struct PromptInterpreter: Sendable {
 
   /// Reconnects a lost SSH tunnel before a command runs, when ssh can use the terminal to ask for a password.
   private func restoreTunnel(for command: Translation) async throws {
-    guard !session.node.isEmbedded, let tunnel = session.connection.tunnel,
-      let parsed = command.layers.first
-    else { return }
+    guard !session.node.isEmbedded, let tunnel = session.connection.tunnel else { return }
+    guard let parsed = command.layers.first else { return }
     // Commands such as `exit` and `connect` must work while the host is down.
     let usesCluster = parsed.layers.contains { $0.command.group != .session } || parsed.allEffects.contains(.runsLines)
     if usesCluster { try await tunnel.logIn() }
@@ -164,7 +164,7 @@ struct PromptInterpreter: Sendable {
   private func checkSystemText(of command: Translation) throws(ShellError) {
     if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
     var layers = command.layers
-    // A `put` with a value would ignore its input.
+    // etch itself runs `SOURCE | put KEY`, so check only SOURCE. A `put` with a value would ignore the pipe.
     if let (source, put) = command.pipedPut, try session.line(put).command.get().words.count == 1 {
       layers = try session.line(source).command.get().layers
     }
@@ -173,7 +173,7 @@ struct PromptInterpreter: Sendable {
     }
   }
 
-  /// Some translations are approximate, so the user needs to see which command produced the output.
+  /// Prints the etch command that is about to run on the cluster, because some translations are approximate.
   private func showTranslation(_ statement: Statement) {
     guard (try? session.line(statement).command.get())?.command.needsNode == true else { return }
     let style = TerminalStyle(color: session.console.isColored && session.settings.isColored)

@@ -15,7 +15,7 @@ struct PromptLoop {
   let interpreter: PromptInterpreter
 
   func run() async -> Int32 {
-    var start: LineStart?
+    var start: LineStart?  // Text with which to prefill the next prompt.
     var previousEntry = ""
     while true {
       let typed = await input.read(prompt(), start: start)
@@ -24,7 +24,7 @@ struct PromptLoop {
       case .endOfFile: if await isLeavingConfirmed() { return ExitStatus.success }
       case .editor(let text): start = await edit(text)
       case .interrupted: continue
-      case .line(let text) where text.prefixMatch(of: /!!\s*($|\|)/) != nil:
+      case .line(let text) where text.prefixMatch(of: /!!\s*($|\|)/) != nil:  // `!!` or `!! | PROGRAM`
         start = recall(previousEntry, followedBy: text.dropFirst(2))
       case .line(let text) where text.wholeMatch(of: /![0-9]+/) != nil:
         start = recall(number: text.dropFirst())
@@ -53,8 +53,9 @@ struct PromptLoop {
     let statements = try? Tokenizer.statements(
       in: text, rule: session.systemLineRule, continuation: session.continuation)
     let commands = statements?.flatMap(session.translator.translate) ?? []
-    // The effects of a command are unknown until the earlier commands have set their variables.
-    return LineStart(text, isEntered: commands.count == 1 && !commands[0].makesChanges && commands[0].pipedPut == nil)
+    // Several commands never count as a read, because their effects may depend on variables that the first ones set.
+    let isRead = commands.count == 1 && !commands[0].makesChanges && commands[0].pipedPut == nil
+    return LineStart(text, isEntered: isRead)
   }
 
   /// `!12` repeats the entry that `history` lists with that number.
@@ -92,9 +93,7 @@ struct PromptLoop {
   }
 
   /// Runs all lines of an entry, which may have been pasted together. Stops at the first error, and reports how many
-  /// lines were not run.
-  ///
-  /// - Returns: a corrected command for the user to accept.
+  /// lines were not run. Returns a corrected command for the user to accept, if there is one.
   private func run(_ text: String) async throws(ExitRequest) -> LineStart? {
     if PastedCommand.isCommentedOut(text) {
       session.note(Warning("a line that begins with # is a comment; to run the command, remove the #"))
@@ -151,9 +150,7 @@ struct PromptLoop {
     session.console.writeError(text.replacing("Error:", with: label, maxReplacements: 1) + "\n")
   }
 
-  private func prompt() -> Prompt {
-    PromptText(session, isColored: isColored).prompt
-  }
+  private func prompt() -> Prompt { PromptText(session, isColored: isColored).prompt }
 
   private var isColored: Bool { session.console.isColored && session.settings.isColored }
 }

@@ -30,12 +30,12 @@ package struct PromptRunner {
   package func run(on plain: Console, after script: [ScriptReader]) async -> Int32 {
     guard LineEditor.isPossible() else { return await runWithoutEditor(on: plain, after: script) }
     let interrupts = InterruptSource()
-    // The completer needs the session, whose console needs the editor, which needs the completer.
+    // Set later, to break a cycle: the completer needs the session, which needs the editor, which needs the completer.
     let sharedCompleter = Mutex<Completer?>(nil)
     let currentSession: @Sendable () -> Session? = { sharedCompleter.withLock { $0 }?.session }
     var configuration = LineEditor.Configuration(programName: "etch")
     configuration.historyFile = Self.historyFile(in: environment)
-    // Answers to questions don't belong in the history.
+    // Treat answers such as `y` as secrets too, to keep them out of the history.
     configuration.isSecret = { line in
       guard Answer(line) == nil, let session = currentSession() else { return true }
       return session.translator.holdsSecret(line, in: session.viewpoint.directory)
@@ -106,7 +106,7 @@ package struct PromptRunner {
     return named.isEmpty ? nil : named
   }
 
-  /// Records the first revision of an embedded node before anything is written to it.
+  /// Starts the monitor. First records an embedded node's revision, before the user can write to it.
   private func start(_ monitor: ClusterMonitor) async -> Task<Void, Never> {
     if monitor.session.node.isEmbedded { await monitor.recordRevision() }
     return Task { await monitor.run() }
@@ -116,7 +116,7 @@ package struct PromptRunner {
   private func runWithoutEditor(on console: Console, after script: [ScriptReader]) async -> Int32 {
     let interrupts = InterruptSource()
     let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
-    // The session needs the reader, which shows the session's prompt.
+    // Set later, to break a cycle: the session needs the reader, which shows the session's prompt.
     let sharedSession = Mutex<Session?>(nil)
     let showPrompt: @Sendable (String?) -> Void = { prompt in
       console.write(prompt ?? sharedSession.withLock { $0 }.map { PromptText($0, isColored: false).prompt.text } ?? "")
@@ -142,18 +142,17 @@ package struct PromptRunner {
     await runStartupFile(session, interrupts)
     var status = ExitStatus.success
     do throws(ExitRequest) {
-      // The user has seen every error, so leaving with Ctrl-D is a success.
       var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
       runner.interpreter = PromptInterpreter(session: session).runWithoutEditor
       runner.continuation = session.continuation
-      // While no command runs, Ctrl-C drops the line being typed. The terminal does that by itself.
+      // On Ctrl-C between commands, the terminal discards the current line. Also drop the statement's earlier lines.
       try await interrupts.handling {
         reader.dropUnfinished()
         console.write("\n")
         showPrompt(nil)
       } _: { () async throws(ExitRequest) in
         repeat {
-          _ = try await runner.run()
+          _ = try await runner.run()  // The user has seen every error, so leaving with Ctrl-D is a success.
           file.resume()
           reader.resume()
         } while await !isLeavingConfirmed(session, reader, interrupts)

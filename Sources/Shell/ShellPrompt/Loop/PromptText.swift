@@ -15,7 +15,7 @@ struct PromptText {
   var viewpoint = Viewpoint()
   /// The reason why remote nodes accept no writes; nil if they do.
   var outage: String?
-  /// The member that is used in place of the given endpoints.
+  /// The member that is used in place of the configured endpoints.
   var failover: String?
   /// True if the terminal and the user want colours.
   var isColored: Bool
@@ -24,10 +24,10 @@ struct PromptText {
     let view = viewpoint.shown.isEmpty ? "" : " \(viewpoint.shown)"
     let readOnly = settings.isReadOnly ? " (read-only)" : ""
     let pinned = node.pinnedNode.map { " " + paint("via \($0.escapingControls)", Self.warning) } ?? ""
-    return Prompt("\(place)\(pinned)\(view)\(readOnly)> ", continuation: "> ", isForCommand: true)
+    return Prompt("\(nodeStatus)\(pinned)\(view)\(readOnly)> ", continuation: "> ", isForCommand: true)
   }
 
-  private var place: String {
+  private var nodeStatus: String {
     if node.isEmbedded, let outage { return paint("etch:\(node.shortName) \(outage)", Self.bad) }
     guard let quorum = node.lab?.quorum else {
       if node.isEmbedded { return paint("etch:\(node.shortName)", Self.good) }

@@ -30,8 +30,7 @@ enum ExtraArguments {
       return transaction(arguments.map { [Word("get"), Word("--keys-only"), $0] })
     case "mset" where arguments.count.isMultiple(of: 2) && flags.isEmpty:
       return transaction(stride(from: 0, to: arguments.count, by: 2).map { [Word("put")] + arguments[$0...$0 + 1] })
-    default:
-      return nil
+    default: return nil
     }
   }
 
@@ -49,8 +48,8 @@ enum ExtraArguments {
     guard ["tree", "du", "grep"].contains(name), let command = table[name] else { return [statement] }
     var parsed = CommandTable.Parsed(command: command)
     try? parsed.readArguments(FlagTranslator.translate(words, table).words.dropFirst(), globals: table.commonFlags)
-    let names = parsed.words.dropFirst(command.maximumWords - 1)
-    let arguments = words.suffix(names.count)
+    let names = parsed.words.dropFirst(command.maximumWords - 1)  // The last parameter and any extra arguments.
+    let arguments = words.suffix(names.count)  // Equal to `names` only if the names end the line.
     // Don't split `grep -q`, which would then fail at the first directory without a match.
     guard names.count > 1, names == arguments, names.allSatisfy({ $0.text.hasPrefix("/") }),
       !parsed.flags[GrepFlags.quiet]

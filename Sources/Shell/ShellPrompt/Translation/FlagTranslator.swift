@@ -105,24 +105,24 @@ struct FlagTranslator {
   /// Reads `-laR` and `-n5`, either completely or not at all.
   private func combinedShorthands(_ word: Word, before later: ArraySlice<Word>) -> [Translation]? {
     guard word.bytes.count <= Self.combinedFlagLimit else { return nil }
-    var found: [Translation] = []
+    var result: [Translation] = []
     var unread = later
     for index in word.bytes.indices.dropFirst() {
       let name = "-\(Unicode.Scalar(word.bytes[index]))"
       let restOfWord = index + 1 < word.bytes.count ? word.part(index + 1..<word.bytes.count) : nil
       if let other = otherMeaningOfFormatFlag(name, next: restOfWord ?? unread.first) {
-        found.append(other)
+        result.append(other)
       } else if let restOfWord, let last = anyFlag(name, value: restOfWord, next: nil) {
         // The rest of the word is this flag's value.
-        return found + [last]
+        return result + [last]
       } else if let flag = anyFlag(name, value: nil, next: unread.first) {
-        found.append(flag)
+        result.append(flag)
         if flag.usesNextWord { unread.removeFirst() }
       } else {
         return nil
       }
     }
-    return found
+    return result
   }
 
   // MARK: The meanings of a flag. Its `value` is in the same word, and `next` is the following word.
@@ -147,18 +147,20 @@ struct FlagTranslator {
     return Translation(words: [Word(name)])
   }
 
+  /// Translates another tool's flag. Spellings list it as `-x` (no value), `-x=` (any value) or `-x=VALUE`.
   private func foreignFlag(_ name: String, value: Word?, next: Word?) -> Translation? {
-    if command.flags.contains(where: { $0.shorthand.map { "-\($0)" } == name }) { return nil }
+    let isOwnShorthand = command.flags.contains { flag in flag.shorthand.map { "-\($0)" } == name }
+    if isOwnShorthand { return nil }
     for spelling in spellings {
-      if value == nil, name != Self.formatFlag, spelling.names.contains(name) {
+      if value == nil, name != Self.formatFlag, spelling.names.contains(name) {  // -w is handled separately.
         return translation(of: name, by: spelling)
       }
       guard let argument = value ?? next else { continue }
       let takesAnyValue = spelling.names.contains("\(name)=")
       guard takesAnyValue || spelling.names.contains("\(name)=\(argument.text)") else { continue }
-      var found = translation(of: name, by: spelling, values: takesAnyValue ? [argument] : [])
-      found?.usesNextWord = value == nil
-      return found
+      var result = translation(of: name, by: spelling, values: takesAnyValue ? [argument] : [])
+      result?.usesNextWord = value == nil
+      return result
     }
     return nil
   }

@@ -43,7 +43,7 @@ enum KubectlSpelling {
   private static let namespace = Flag.text("namespace", short: "n", default: "default", "")
   private static let allNamespaces = Flag.bool("all-namespaces", short: "A", "")
   private static let output = Flag.text("output", short: "o", "")
-  private static let kubectl = CommandTable([
+  private static let kubectlCommands = CommandTable([
     Command(
       "get", aliases: ["describe"], group: .keys, summary: "",
       parameters: [Parameter("resource", .text), Parameter("name", .text, optional: true)],
@@ -58,9 +58,10 @@ enum KubectlSpelling {
   }
 
   static func translate(_ words: [Word]) -> Rewrite? {
-    // Translate `log deploy web -n shop` like `get`. Here `-n` is kubectl's namespace, as its value is not a number.
-    if words.count == 5, ["log", "watch", "diff", "edit", "revert"].contains(words[0].text), words[3].text == "-n",
-      Int(words[4].text) == nil, var rewrite = translate([Word("get")] + words.dropFirst())
+    // For `log deploy web -n shop`, find the key as for `get`, and restore the command. A numeric `-n` is no namespace.
+    let endsWithNamespace = words.count == 5 && words[3].text == "-n" && Int(words[4].text) == nil
+    if endsWithNamespace, ["log", "watch", "diff", "edit", "revert"].contains(words[0].text),
+      var rewrite = translate([Word("get")] + words.dropFirst())
     {
       rewrite.words[0] = words[0]
       return rewrite
@@ -70,7 +71,7 @@ enum KubectlSpelling {
     return Rewrite(words: translate(request, for: resource), reason: "etch reads the keys that Kubernetes stores")
   }
 
-  /// Translates a read of a custom resource. A `get` without a namespace flag is left alone, as it is a valid range.
+  /// Translates a read of a custom resource. Without a namespace flag, `get A B` is left alone: it reads a key range.
   static func translateCustomResource(_ words: [Word], in etcd: any Etcd) async -> [Word]? {
     guard let request = request(in: words), !resources.contains(where: { $0.names.contains(request.type) }),
       words[0].text != "get" || request.flags.isGiven(namespace) || request.flags[allNamespaces],
@@ -88,8 +89,8 @@ enum KubectlSpelling {
           continue
         }
         let aliases = ([names["singular"]] + (names["shortNames"]?.items ?? [])).compactMap { $0?.string }
-        let all = Set([plural, "\(plural).\(group)"] + aliases)
-        if all.contains(type) { return (all, "\(group)/\(plural)", spec["scope"]?.string == "Namespaced") }
+        let allNames = Set([plural, "\(plural).\(group)"] + aliases)
+        if allNames.contains(type) { return (allNames, "\(group)/\(plural)", spec["scope"]?.string == "Namespaced") }
       }
     }
     return nil
@@ -102,17 +103,17 @@ enum KubectlSpelling {
   }
 
   private static func request(in words: [Word]) -> Request? {
-    guard let first = words.first?.text, ["kubectl", "k", "get", "describe"].contains(first),
-      let parsed = try? kubectl.parse(kubectl[first] == nil ? Array(words.dropFirst()) : words, globals: []),
+    guard let first = words.first?.text, ["kubectl", "k", "get", "describe"].contains(first) else { return nil }
+    let hasProgramName = kubectlCommands[first] == nil
+    guard let parsed = try? kubectlCommands.parse(hasProgramName ? Array(words.dropFirst()) : words, globals: []),
       !words.contains(where: \.mayHaveVariables)
     else { return nil }
     var arguments = parsed.words.map(\.text)
     // `pods/web` is a type and a name after `kubectl get`, but a key after a plain `get`.
-    let hasProgramName = kubectl[first] == nil
     if hasProgramName { arguments = arguments.flatMap { $0.split(separator: "/").map(String.init) } }
     guard let type = arguments.first, arguments.count <= 2 else { return nil }
     let name = arguments.dropFirst().first
-    // `get jobs -o json` may equally refer to a key named jobs.
+    // Leave `get jobs -o json` alone, because it may equally refer to a key named jobs.
     if first == "get", name == nil, !parsed.flags.isGiven(namespace), !parsed.flags[allNamespaces] { return nil }
     return Request(type: type, name: name, flags: parsed.flags)
   }

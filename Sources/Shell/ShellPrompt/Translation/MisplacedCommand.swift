@@ -19,7 +19,8 @@ struct MisplacedCommand {
   init?(in systemText: String, _ table: CommandTable, _ settings: Settings) {
     // Blank out quoted text, escapes and comments, so that only real separators remain.
     let unquoted = systemText.replacing(/'[^']*'|"(?:\\.|[^"\\])*"|\\.|\s#.*/, with: " _")
-    for match in ("|" + unquoted).matches(of: /(?<separator>[|;&]+)(?<command>[^|;&]*)/) {
+    let pipeline = "|" + unquoted  // The first program reads a pipe from etch.
+    for match in pipeline.matches(of: /(?<separator>[|;&]+)(?<command>[^|;&]*)/) {
       let words = match.command.split { $0.isWhitespace || "(){}".contains($0) }
       let program = words.first { !Self.leadingWords.contains($0) && !$0.hasPrefix("-") && Int($0) == nil }
       guard let name = program.map(String.init), !Self.equivalents.contains(name) else { continue }

@@ -16,18 +16,18 @@ enum MisreadCommand {
   }
 
   private static func translate(_ name: String, _ arguments: [Word]) -> (words: [Word], reason: String)? {
-    guard arguments.count == 1, let only = arguments.first else { return nil }
+    guard arguments.count == 1, let word = arguments.first else { return nil }
     switch name {
-    case "cd" where only.isKeyword("~"): return ([Word("cd")], "keys have no home directory")
-    case "ls" where only.isKeyword("~"): return ([Word("ls"), Word("/")], "keys have no home directory")
-    case "find" where only.text == ".": return ([Word("ls"), Word("-r")], "find needs a pattern")
-    case "find" where only.text.hasPrefix("/") && !only.text.contains(where: "*?[".contains):
-      return ([Word("keys"), only], "find needs a pattern")
-    case "put", "set":
-      guard !only.looksLikeFlag, only.verbatim == nil, let equals = only.bytes.firstIndex(of: UInt8(ascii: "=")),
+    case "cd" where word.isKeyword("~"): return ([Word("cd")], "keys have no home directory")
+    case "ls" where word.isKeyword("~"): return ([Word("ls"), Word("/")], "keys have no home directory")
+    case "find" where word.text == ".": return ([Word("ls"), Word("-r")], "find needs a pattern")
+    case "find" where word.text.hasPrefix("/") && !word.text.contains(where: "*?[".contains):  // A path, not a glob.
+      return ([Word("keys"), word], "find needs a pattern")
+    case "put", "set":  // `put KEY=VALUE` becomes `put KEY VALUE`.
+      guard !word.looksLikeFlag, word.verbatim == nil, let equals = word.bytes.firstIndex(of: UInt8(ascii: "=")),
         equals > 0
       else { return nil }
-      return (put(only.part(0..<equals), only.part(equals + 1..<only.bytes.count)), ExtraArguments.equalsSignReason)
+      return (put(word.part(0..<equals), word.part(equals + 1..<word.bytes.count)), ExtraArguments.equalsSignReason)
     default: return nil
     }
   }

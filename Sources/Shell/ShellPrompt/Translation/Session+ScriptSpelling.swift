@@ -3,7 +3,7 @@ import ShellCore
 import ShellLanguage
 
 extension Session {
-  /// If a script has failed at a statement that works at the prompt, makes the error name the lines to write instead.
+  /// If a script fails at syntax that only the prompt accepts, adds the lines or the setting to use to the error.
   package func addingScriptSpelling(of statement: Statement, to error: ShellError) -> ShellError {
     let line = line(statement)
     var advised = error

@@ -21,16 +21,17 @@ struct Translation {
   /// True if the typed words leave no doubt about what they change, so the user need not approve the translation.
   var isCertain = false
 
-  /// The parts of `get K | jq … | put K`, in which only the middle is for the system shell.
+  /// Splits `get K | jq … | put K` into `get K | jq …` and `put K`. Nil if the line is not a read piped into `put`.
   var pipedPut: (source: Statement, put: Statement)? {
     guard layers.count == 1, layers[0].command.effects == .readsKeys, var tail = statement.tail, tail.kind == .pipe,
-      let last = statement.words.lastIndex(where: { $0.sign != nil }), statement.words[last].sign == .pipe
+      let lastPipe = statement.words.lastIndex(where: { $0.sign != nil }), statement.words[lastPipe].sign == .pipe
     else { return nil }
-    let put = Array(statement.words[(last + 1)...])
-    let bar = UInt8(ascii: "|")
-    guard put.first?.isKeyword("put") == true, !put.contains(where: { $0.bytes.contains(bar) }) else { return nil }
-    var source = Statement(words: Array(statement.words[..<last]))
-    if last > tail.index, let end = tail.text.lastIndex(of: bar) {
+    let put = Array(statement.words[(lastPipe + 1)...])
+    let pipeByte = UInt8(ascii: "|")
+    guard put.first?.isKeyword("put") == true, !put.contains(where: { $0.bytes.contains(pipeByte) }) else { return nil }
+    var source = Statement(words: Array(statement.words[..<lastPipe]))
+    let hasProgramBeforePut = lastPipe > tail.index
+    if hasProgramBeforePut, let end = tail.text.lastIndex(of: pipeByte) {
       tail.text.removeSubrange(end...)
       source.tail = tail
     }
@@ -43,6 +44,7 @@ struct Translation {
   var original: Statement { pasted?.statement ?? typed }
   var isChanged: Bool { meaning != .command || statement != original }
   var isValid: Bool { meaning == .command && !line.isRejectedAtPrompt }
+  /// The parsed command and those nested in it, as in `time get K`. Empty if the line does not parse.
   var layers: [CommandTable.Parsed] { (try? line.command.get().layers) ?? [] }
   var needsApproval: Bool { isChanged && !isCertain && makesChanges }
 

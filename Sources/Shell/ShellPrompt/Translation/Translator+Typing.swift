@@ -25,7 +25,7 @@ extension Translator {
     {
       return Array(line[(pipe + 1)...])
     }
-    // After a pipe or redirection, separators are for the system shell.
+    // Take the last command of `a; b`, unless a pipe or redirection hands the separators to the system shell.
     let hasTail = line.contains { $0.sign != nil }
     let typed = hasTail ? line : CommandList(Statement(words: line), table, settings).last.words
     let words = PastedCommand(Statement(words: typed), table, settings)?.statement.words ?? typed

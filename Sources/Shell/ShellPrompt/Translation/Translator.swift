@@ -23,10 +23,11 @@ struct Translator: Sendable {
     }
     guard commands.count > 1 else { return [translate(command: line)] }
     let list = commands.map(translate(command:))
-    guard let mistake = list.first(where: { !understands($0) }) else { return list }
-    // The separator may be text, as in `put /motd closed; back soon`.
+    guard let rejected = list.first(where: { !understands($0) }) else { return list }
+    // Try the line as a single command, because the separator may be plain text, as in `put /motd closed; back soon`.
     let whole = translate(command: line)
-    let isSingleCommand = whole.isValid || whole.isChanged || !mistake.layers.isEmpty
+    let rejectedPartParses = !rejected.layers.isEmpty
+    let isSingleCommand = whole.isValid || whole.isChanged || rejectedPartParses
     return isSingleCommand ? [whole] : list
   }
 
@@ -57,10 +58,11 @@ struct Translator: Sendable {
       translation.reasons.append(misread.reason)
       return translation
     }
-    // Where the semicolon is a part of the syntax, as in `txn`, it causes no warning.
-    let hasStraySemicolon = statement != translation.statement && !translation.line.warnings.isEmpty
+    let endsWithSemicolon = statement != translation.statement
+    // The parser warns about a stray semicolon, but not about one that is part of the syntax, as in `txn`.
+    let hasStraySemicolon = endsWithSemicolon && !translation.line.warnings.isEmpty
     if translation.isValid, !hasStraySemicolon { return translation }
-    if statement != translation.statement {
+    if endsWithSemicolon {
       translation.line = parse(statement)
       translation.reasons.append("the trailing semicolon was removed; to keep it, put the argument in quotes")
       if translation.isValid { return translation }
@@ -77,38 +79,39 @@ struct Translator: Sendable {
 
   func parse(_ statement: Statement) -> Line { Line(statement, table, settings, variables) }
 
-  /// The possible meanings of the innermost command, best first.
+  /// The possible meanings of the innermost command, such as the `ll` in `time ll`, best first.
   func candidates(for typed: Translation) -> [Translation] {
     let words = typed.statement.commandWords
-    let start = words.indices.prefix(Self.leadingWordLimit).last { index in
+    let commandStart = words.indices.prefix(Self.leadingWordLimit).last { index in
       guard case .command = table.role(of: [], after: words[..<index], settings, entersDefinitions: false) else {
         return false
       }
       return true
     }
-    guard let start else { return [] }
-    var command = Array(words[start...])
-    var found: [Translation] = []
+    guard let commandStart else { return [] }
+    var command = Array(words[commandStart...])
+    var results: [Translation] = []
     func add(_ rewrite: Rewrite?) {
       guard let rewrite else { return }
       let flags = FlagTranslator.translate(rewrite.words, table)
       var candidate = typed
       candidate.line = parse(
-        typed.statement.replacingCommand(with: words[..<start] + flags.words, pipedTo: rewrite.pipe))
+        typed.statement.replacingCommand(with: words[..<commandStart] + flags.words, pipedTo: rewrite.pipe))
       if rewrite.words != command || flags.reasons.isEmpty { candidate.reasons.append(rewrite.reason) }
       candidate.reasons += flags.reasons
       candidate.isCertain = rewrite.isCertain
-      found.append(candidate)
+      results.append(candidate)
     }
     func add(meaning: Translation.Meaning) {
-      found.append(typed)
-      found[found.count - 1].meaning = meaning
+      var candidate = typed
+      candidate.meaning = meaning
+      results.append(candidate)
     }
-    for _ in 0..<Self.leadingWordLimit {
+    for _ in 0..<Self.leadingWordLimit {  // Each round tries all rules, then strips one ignored prefix.
       guard let first = command.first, settings.aliases[first.text] == nil else { break }
       add(KubectlSpelling.translate(command))
       if let rewrite = UnixSpelling.translate(command) {
-        // Try no further rules, which could mistake the job in `kill %1` for the name of a node.
+        // Try no further rules, which could rejected the job in `kill %1` for the name of a node.
         add(rewrite)
         break
       }
@@ -129,7 +132,7 @@ struct Translator: Sendable {
       guard CommandSpelling.ignoredPrefixes.contains(first.text) else { break }
       command.removeFirst()
     }
-    return found
+    return results
   }
 }
 
@@ -138,7 +141,7 @@ extension Session {
     Translator(table: table, settings: settings, variables: variables, exported: script.exported)
   }
 
-  /// The prompt's rule for a final operator, with the aliases and variables that this session has when a line is read.
+  /// Decides whether a trailing operator continues the line, using the session's current aliases and variables.
   var continuation: Tokenizer.Continuation {
     // Weak, because the session may own the reader that keeps this rule.
     { [weak self] line in self?.translator.awaitsNextLine(after: line) ?? false }

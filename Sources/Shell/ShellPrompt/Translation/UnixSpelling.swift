@@ -32,11 +32,12 @@ enum UnixSpelling {
   /// `ls -ltr` and `ll -S`. Next to a sorting flag, -r reverses the order.
   private static func sortedListing(_ words: [Word]) -> Rewrite? {
     guard ["ls", "ll", "la"].contains(words[0].text) else { return nil }
-    let flags = words.filter { $0.looksLikeFlag && $0.text.dropFirst().allSatisfy("lrRtSsaA1FGChp".contains) }
+    let knownLetters = "lrRtSsaA1FGChp"
+    let flags = words.filter { $0.looksLikeFlag && $0.text.dropFirst().allSatisfy(knownLetters.contains) }
     let letters = flags.map(\.text).joined()
-    guard let letter = letters.last(where: "tS".contains) else { return nil }
-    let orders = letter == "t" ? ["newest", "oldest"] : ["largest", "smallest"]
-    var command = ["ls", "--order", orders[letters.contains("r") ? 1 : 0]]
+    guard let sortLetter = letters.last(where: "tS".contains) else { return nil }
+    let (order, reversedOrder) = sortLetter == "t" ? ("newest", "oldest") : ("largest", "smallest")
+    var command = ["ls", "--order", letters.contains("r") ? reversedOrder : order]
     if words[0].text != "ls" || letters.contains("l") || letters.contains("s") { command.append("-l") }
     if letters.contains("R") { command.append("-r") }
     return Rewrite(
@@ -44,7 +45,7 @@ enum UnixSpelling {
       reason: "etch sorts a listing with --order", isCertain: true)
   }
 
-  /// `rm -rf` needs no approval, because `rm -r` asks for confirmation itself.
+  /// Turns `rm -rf` into `rm -r`. This needs no approval, because `rm -r` asks for confirmation itself.
   private static func forcedRemoval(_ words: [Word]) -> Rewrite? {
     let flags = words.filter(\.looksLikeFlag)
     let letters = Set(flags.flatMap { $0.text.lowercased().dropFirst() })

@@ -30,7 +30,7 @@ package final class Console: Sendable {
     ///
     /// - Parameters:
     ///   - replacedFile: the file after `>`, which the first output empties.
-    ///   - isPlain: true if the output reaches a variable through programs.
+    ///   - isPlain: true if the output is piped through programs into a variable, so no output format applies.
     case redirection(replacedFile: String? = nil, isPlain: Bool = false)
   }
 
@@ -45,9 +45,9 @@ package final class Console: Sendable {
   /// Output held back while another program has the terminal; nil if none has.
   private let heldOutput = Mutex<[(bytes: [UInt8], toErrors: Bool)]?>(nil)
   private let heldByteCount = Atomic(0)
-  private let showsStatus = Atomic(false)
+  private let isStatusVisible = Atomic(false)
   /// True while the last line of results is unfinished.
-  private let isInLine = Atomic(false)
+  private let isMidLine = Atomic(false)
   private static let heldByteLimit = 4 << 20
   private static let bufferSize = 64 << 10
 
@@ -124,7 +124,7 @@ package final class Console: Sendable {
     }
   }
 
-  /// Wraps a text for people between words, at the width of the terminal.
+  /// Word-wraps a message to the width of the terminal.
   package func fitted(_ text: String) -> String {
     guard isTerminal, let size = Terminal.size else { return text }
     return text.wrapped(to: size.columns)
@@ -143,25 +143,25 @@ package final class Console: Sendable {
   func showStatus(_ text: String?) {
     buffer.withLock { _ in
       guard let text else { return eraseStatus() }
-      guard isErrorTerminal, !isInLine.load(ordering: .relaxed), heldOutput.withLock({ $0 == nil }) else { return }
+      guard isErrorTerminal, !isMidLine.load(ordering: .relaxed), heldOutput.withLock({ $0 == nil }) else { return }
       // Cut the text to the terminal's width, because a line that wraps couldn't be erased.
       writeAtOnce("\r\(text.prefix(max(1, Terminal.size?.columns ?? .max) - 1))\u{1b}[K")
-      showsStatus.store(true, ordering: .relaxed)
+      isStatusVisible.store(true, ordering: .relaxed)
     }
   }
 
   private func eraseStatus() {
-    if showsStatus.exchange(false, ordering: .relaxed) { writeAtOnce("\r\u{1b}[K") }
+    if isStatusVisible.exchange(false, ordering: .relaxed) { writeAtOnce("\r\u{1b}[K") }
   }
 
-  /// Writes a text for a person even while another program has the terminal.
+  /// Writes straight to standard error, unbuffered, even while another program has the terminal.
   package func writeAtOnce(_ text: String) { sink.write(Array(text.utf8), toErrors: true) }
 
   package func flush() {
     buffer.withLock { buffer in
       drain(&buffer)
       eraseStatus()
-      isInLine.store(false, ordering: .relaxed)
+      isMidLine.store(false, ordering: .relaxed)
       sink.flush()
     }
   }
@@ -173,7 +173,7 @@ package final class Console: Sendable {
     guard !buffer.isEmpty else { return }
     send(buffer, toErrors: false)
     let isAtLineStart = buffer.last == UInt8(ascii: "\n") || buffer.last == UInt8(ascii: "\r")
-    isInLine.store(destination != .file && !isAtLineStart, ordering: .relaxed)
+    isMidLine.store(destination != .file && !isAtLineStart, ordering: .relaxed)
     buffer.removeAll(keepingCapacity: true)
   }
 

@@ -4,7 +4,7 @@ import ShellLanguage
 import ShellOutput
 import Synchronization
 
-/// Collects the output of a command whose result `let` keeps.
+/// Collects the output of the command in `let NAME = COMMAND`, to become the variable's value.
 package final class KeptResult: Console.Sink {
   private struct State {
     var output: [UInt8] = []
@@ -21,7 +21,7 @@ package final class KeptResult: Console.Sink {
   /// - Parameter errors: prints what isn't a result.
   package init(errors: Console) { self.errors = errors }
 
-  /// The result itself where a command has one, otherwise its output without the last newline.
+  /// The value that was captured with `take`, if any; otherwise the printed output without the last newline.
   package var value: [UInt8] {
     state.withLock { state in
       if let value = state.value { return value }

@@ -14,10 +14,9 @@ package final class Page: Console.Sink {
   private enum State {
     case holding([UInt8], rows: Int)
     case paging(Pager)
-    case passing
+    case passingThrough
   }
 
-  /// The size of the screen.
   private let size: (columns: Int, rows: Int)
   private let program: [String]
   private let screen: Console
@@ -68,24 +67,25 @@ package final class Page: Console.Sink {
         }
         let rows = rows + Self.rows(of: bytes, columns: size.columns)
         state = .holding(held + bytes, rows: rows)
-        // The prompt needs the last row.
+        // Start the pager once the output leaves no row for the prompt.
         guard rows >= size.rows else { return }
         screen.lendTerminal()
         let owner = ChildProcess.Owner(
           console: screen, warn: { [screen] in screen.writeAtOnce($0 + "\n") }, holdsLock: { false })
         let pager = Pager(program, for: owner) { [self] in
-          if self.pager != nil { command.withLock { $0 }?.cancel() }
+          let didPagerStart = self.pager != nil
+          if didPagerStart { command.withLock { $0 }?.cancel() }  // The user has quit the pager.
         }
         guard pager.startFailure == nil else {
           screen.takeTerminalBack()
           screen.writeRaw(held + bytes)
-          state = .passing
+          state = .passingThrough
           return
         }
         pager.write(held + bytes)
         state = .paging(pager)
       case .paging(let pager): pager.write(bytes)
-      case .passing:
+      case .passingThrough:
         if toErrors { screen.writeError(String(decoding: bytes, as: UTF8.self)) } else { screen.writeRaw(bytes) }
       }
     }
@@ -95,7 +95,7 @@ package final class Page: Console.Sink {
     state.withLock { state in
       guard case .holding(let held, _) = state else { return }
       screen.writeRaw(held)
-      state = .passing
+      state = .passingThrough
     }
   }
 

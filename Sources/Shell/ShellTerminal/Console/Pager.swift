@@ -2,13 +2,13 @@ import Dispatch
 import Platform
 import ShellLanguage
 
-/// A program that reads a text, such as `less`, which takes over the terminal to show it.
+/// Runs a program, typically a pager such as `less`, and feeds text to its standard input.
 package final class Pager: Sendable {
   /// Why the program could not be started; nil if it was.
   package let startFailure: String?
   private let child: ChildProcess?
-  private let process: Task<Int32, Never>
-  /// Nil if there was no descriptor left for a pipe.
+  private let exitStatus: Task<Int32, Never>
+  /// The writing end of the pipe to the program; nil if the pipe could not be created.
   private let input: Int32?
   /// Writes block until the user scrolls, so they run on a separate queue.
   private let queue = DispatchQueue(label: "etch.pager")
@@ -17,8 +17,8 @@ package final class Pager: Sendable {
 
   /// The program in PAGER, otherwise `less`; nil if it isn't installed.
   package static func program() -> [String]? {
-    let wanted = getenv("PAGER").map { String(cString: $0) } ?? ""
-    let words = wanted.split(separator: " ").map(String.init)
+    let configured = getenv("PAGER").map { String(cString: $0) } ?? ""
+    let words = configured.split(separator: " ").map(String.init)
     let program = words.isEmpty ? ["less"] : words
     return ChildProcess.isInstalled(program[0]) ? program : nil
   }
@@ -26,8 +26,8 @@ package final class Pager: Sendable {
   /// Makes `less` exit on Ctrl-C (-K) and say how to quit (-Ps, whose text ends at `$`). The user's own options come
   /// last, so they take precedence. The default is git's: show colours, and leave the text on the screen.
   private static var lessOptions: String {
-    let personal = getenv("LESS").map { String(cString: $0) } ?? "-FRX"
-    return "-K -Psq quits, space scrolls down, / searches?e (end).$ \(personal)"
+    let userOptions = getenv("LESS").map { String(cString: $0) } ?? "-FRX"
+    return "-K -Psq quits, space scrolls down, / searches?e (end).$ \(userOptions)"
   }
 
   /// - Parameters:
@@ -54,7 +54,7 @@ package final class Pager: Sendable {
     }
     self.input = input
     self.child = child
-    process = Task { [child] in
+    exitStatus = Task { [child] in
       let status = await child?.wait()
       whenLeft()
       return status ?? Self.commandNotFound
@@ -86,7 +86,7 @@ package final class Pager: Sendable {
   }
 
   /// The program's exit status. Waits until the program ends.
-  package var status: Int32 { get async { await process.value } }
+  package var status: Int32 { get async { await exitStatus.value } }
 
   /// Stops the program if it is still running after this time.
   package func stop(after delay: Duration) {

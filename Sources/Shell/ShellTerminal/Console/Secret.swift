@@ -38,22 +38,22 @@ package enum Secret {
     let terminal = open("/dev/tty", O_RDWR | O_CLOEXEC)
     guard terminal >= 0 else { return nil }
     defer { close(terminal) }
-    var usual = termios()
-    guard tcgetattr(terminal, &usual) == 0 else { return nil }
-    var silent = usual
+    var originalMode = termios()
+    guard tcgetattr(terminal, &originalMode) == 0 else { return nil }
+    var noEchoMode = originalMode
     // Reads Ctrl-C as a key, because the terminal has to be restored before the process ends.
-    silent.c_lflag &= ~tcflag_t(ECHO | ISIG)
+    noEchoMode.c_lflag &= ~tcflag_t(ECHO | ISIG)
     FileSink.write(Array(prompt.utf8), to: terminal)
-    tcsetattr(terminal, TCSAFLUSH, &silent)
+    tcsetattr(terminal, TCSAFLUSH, &noEchoMode)
     defer {
-      tcsetattr(terminal, TCSAFLUSH, &usual)
+      tcsetattr(terminal, TCSAFLUSH, &originalMode)
       FileSink.write([UInt8(ascii: "\n")], to: terminal)
     }
     var bytes: [UInt8] = []
     var byte: UInt8 = 0
     while readByte(terminal, &byte), byte != UInt8(ascii: "\n") {
-      if byte == usual.controlC {
-        tcsetattr(terminal, TCSAFLUSH, &usual)
+      if byte == originalMode.controlC {
+        tcsetattr(terminal, TCSAFLUSH, &originalMode)
         raise(SIGINT)
         return nil
       }

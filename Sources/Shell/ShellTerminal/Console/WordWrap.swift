@@ -14,8 +14,7 @@ extension String {
     var rest = split(separator: "\n", omittingEmptySubsequences: false)[...]
     while var line = rest.popFirst().map(String.init) {
       if line.columnCount > width, !line.isSuggestedCommand {
-        while !line.hasPrefix(" "), let next = rest.first, !next.isEmpty, !next.hasPrefix(" "), !next.isSuggestedCommand
-        {
+        while !line.hasPrefix(" "), let next = rest.first, next.continuesParagraph {
           line += " " + next
           rest.removeFirst()
         }
@@ -64,7 +63,7 @@ extension String {
     return text.split(omittingEmptySubsequences: false) { character in
       if character == "`" {
         backticksLeft -= 1
-        isInCode = !isInCode && backticksLeft > 0
+        isInCode = !isInCode && backticksLeft > 0  // A final, unpaired backtick opens nothing.
       }
       return character == " " && !isInCode
     }
@@ -72,6 +71,8 @@ extension String {
 }
 
 extension StringProtocol {
+  fileprivate var continuesParagraph: Bool { !isEmpty && !hasPrefix(" ") && !isSuggestedCommand }
+
   fileprivate var isSuggestedCommand: Bool {
     let text = drop { $0 == " " }
     return SuggestedCommand.Label.allCases.contains { text.starts(with: $0.rawValue) }

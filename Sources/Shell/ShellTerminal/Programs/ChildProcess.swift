@@ -20,7 +20,7 @@ package final class ChildProcess: Sendable {
     let console: Console
     /// Reports a process that is killed or can't be stopped.
     let warn: @Sendable (String) -> Void
-    /// While this is true, etch waits even for the processes that it can't stop.
+    /// Whether the session holds an etcd lock. While it does, etch waits even for the processes that it can't stop.
     let holdsLock: @Sendable () -> Bool
 
     package init(
@@ -36,14 +36,14 @@ package final class ChildProcess: Sendable {
 
   private struct State {
     /// The number of threads that are signalling. The program isn't reaped meanwhile, so its ID stays reserved.
-    var stopCount = 0
+    var reservationCount = 0
     var stopPhase = StopPhase.notRequested
     var status: Int32?
     var waiters: [CheckedContinuation<Int32, Never>] = []
 
     /// Keeps the program from being reaped, so that its PID isn't reused. Returns false if it was already reaped.
     mutating func reserveID() -> Bool {
-      if status == nil { stopCount += 1 }
+      if status == nil { reservationCount += 1 }
       return status == nil
     }
   }
@@ -67,8 +67,8 @@ package final class ChildProcess: Sendable {
   /// - Parameters:
   ///   - words: the program, which is looked up in PATH, and its arguments.
   ///   - variables: additions to the environment.
-  ///   - console: prints the program's output, such as above a line that is being typed. The program doesn't read this
-  ///     process's own input then. It is stopped if the console becomes full.
+  ///   - console: if set, receives the program's output, and the program does not inherit etch's standard input.
+  ///     The program is stopped if the console becomes full.
   ///   - withErrors: whether the console gets standard error, too.
   ///   - input: the program's standard input.
   ///   - descriptor: the program's standard output if there is no console; closed here.
@@ -125,17 +125,17 @@ package final class ChildProcess: Sendable {
     _ words: [String], adding variables: [(String, String)], for owner: Owner, output: Int32?,
     willForward: @escaping @Sendable () -> Void
   ) async throws(ShellError) -> Int32 {
-    let (signals, arrivals) = AsyncStream.makeStream(of: Int32.self)
-    defer { arrivals.finish() }
+    let (signals, continuation) = AsyncStream.makeStream(of: Int32.self)
+    defer { continuation.finish() }
     return try await Termination.handling {
-      arrivals.yield($0)
+      continuation.yield($0)
     } during: { () async throws(ShellError) in
       InterruptOrigin.startRecording()
       let orphans = Orphans.adopt()
       let child = try start(words, adding: variables, for: owner, withErrors: false, output: output)
       orphans.startReaping()
       Task {
-        // The terminal sends Ctrl-C to the program as well, and an interactive program continues after it.
+        // Don't forward Ctrl-C: the terminal has already sent it to the program, which may choose to continue.
         for await number in signals where number != SIGINT || !InterruptOrigin.isTerminal {
           willForward()
           child.stop(with: number)
@@ -191,7 +191,7 @@ package final class ChildProcess: Sendable {
       makeStopper().stop(because: reason, with: signal, hasDeadline: policy != .withoutDeadline)
       state.withLock { state in
         state.stopPhase = .finished
-        state.stopCount -= 1
+        state.reservationCount -= 1
       }
       stopEnded.signal()
     }
@@ -227,7 +227,7 @@ package final class ChildProcess: Sendable {
   private func stopLeftovers(including orphans: Orphans) async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       startThread { [self] in
-        // The search for orphans is much faster if this process has no children.
+        // End the witness process first, because the search for orphans is much faster if etch has no children.
         SignalWitness.end()
         ProcessStopper(ProcessTree(root: nil, tag: tag, orphans: orphans), owner: owner).stop(because: .leftovers)
         continuation.resume()
@@ -239,7 +239,7 @@ package final class ChildProcess: Sendable {
   private func reap() {
     var info = siginfo_t()
     while waitid(P_PID, id_t(id), &info, WEXITED | WNOWAIT) < 0, errno == EINTR {}
-    // A signal to the process group can end the program before etch notices it, while its descendants still clean up.
+    // If a signal to the whole process group killed the program, give etch time to receive that signal too.
     let wasKilled = info.si_code == Int32(CLD_KILLED)
     if wasKilled, state.withLock({ $0.stopPhase == .notRequested }) { SignalWitness.waitForSender() }
     // After a signal, stop the descendants too, unless it was a Ctrl-C that an interactive program has survived.
@@ -250,7 +250,7 @@ package final class ChildProcess: Sendable {
 
   private func reapUnlessReserved() -> Bool {
     let result = state.withLock { state -> (Int32, [CheckedContinuation<Int32, Never>])? in
-      guard state.stopCount == 0 else { return nil }
+      guard state.reservationCount == 0 else { return nil }
       let status = ProcessTable.reap(id)
       state.status = status
       return (status, exchange(&state.waiters, with: []))
@@ -263,17 +263,18 @@ package final class ChildProcess: Sendable {
   /// Prints whole lines until the program closes its output or the console is full. Very long lines are split.
   private static func printLines(from descriptor: Int32, on console: Console) {
     let newline = UInt8(ascii: "\n")
-    var held: [UInt8] = []
+    var pending: [UInt8] = []
     while !console.isFull {
       guard let chunk = SystemCalls.read(from: descriptor) else { continue }
       if chunk.isEmpty { break }
-      if held.count > SizeLimit.small.bytes { console.writeRaw(exchange(&held, with: [])) }
-      held += chunk
-      if memchr(chunk, Int32(newline), chunk.count) != nil, let end = held.lastIndex(of: newline) {
-        console.writeRaw(Array(held[...end]))
-        held.removeSubrange(...end)
+      if pending.count > SizeLimit.small.bytes { console.writeRaw(exchange(&pending, with: [])) }
+      pending += chunk
+      let chunkHasNewline = memchr(chunk, Int32(newline), chunk.count) != nil  // Avoids rescanning a long line.
+      if chunkHasNewline, let end = pending.lastIndex(of: newline) {
+        console.writeRaw(Array(pending[...end]))
+        pending.removeSubrange(...end)
       }
     }
-    if !held.isEmpty { console.writeRaw(held + [newline]) }
+    if !pending.isEmpty { console.writeRaw(pending + [newline]) }
   }
 }

@@ -30,8 +30,8 @@ final class ProcessStopper {
 
   private var tree: ProcessTree
   private let owner: ChildProcess.Owner
-  /// The last signal that each process has received. Many programs skip their cleanup at a second signal.
-  private var signals: [pid_t: Int32] = [:]
+  /// The last signal that each process has received. It is not repeated, as many programs would skip their cleanup.
+  private var lastSignals: [pid_t: Int32] = [:]
   private var unstoppable: Set<pid_t> = []
   /// The descriptions of the signalled processes, which can't be looked up after they have exited.
   private var names: [pid_t: String] = [:]
@@ -41,16 +41,16 @@ final class ProcessStopper {
     self.owner = owner
   }
 
-  /// Returns when all processes have exited. Waits for those that can't be stopped only while a lock is held.
+  /// Returns when all processes have exited. Waits for those that can't be stopped only while an etcd lock is held.
   ///
   /// - Parameter signal: for the program itself. Its descendants get SIGTERM.
   func stop(because reason: Reason, with signal: Int32 = SIGTERM, hasDeadline: Bool = true) {
     let deadline: ContinuousClock.Instant? = hasDeadline ? .now + reason.gracePeriod : nil
     if reason == .signal { recordGroupSignal() }
-    send(signal, to: tree.findMembers().filter { $0 == tree.root && signals[$0] == nil })
+    send(signal, to: tree.findMembers().filter { $0 == tree.root && lastSignals[$0] == nil })
     var programEnd = ContinuousClock.now
     let hasEnded = wait(until: deadline) { members in
-      if isProgram(among: members) { programEnd = .now }
+      if isProgramAlive(among: members) { programEnd = .now }
       let due = members.filter { isDue($0, among: members, because: reason, programEnd: programEnd) }
       for id in send(SIGTERM, to: due) where reason == .leftovers {
         let note = "note: sent SIGTERM to \(name(of: id)), which the program left running\n"
@@ -58,7 +58,7 @@ final class ProcessStopper {
       }
       return members.isSubset(of: unstoppable)
     }
-    if !hasEnded { force(after: reason.gracePeriod) }
+    if !hasEnded { forceStop(after: reason.gracePeriod) }
     if !unstoppable.isEmpty { wait(until: nil) { $0.isEmpty || !owner.holdsLock() } }
   }
 
@@ -73,26 +73,26 @@ final class ProcessStopper {
     if members.isEmpty { return }
     SignalWitness.waitForSender()
     guard let signal = SignalWitness.end() else { return }
-    // A shell's background processes ignore SIGINT, and those under `nohup` ignore SIGHUP.
+    // Skip processes that ignore the signal, as background jobs do with SIGINT, and `nohup` does with SIGHUP.
     for id in members where getpgid(id) == getpgrp() && kill(id, 0) == 0 && !ProcessTable.process(id, ignores: signal) {
-      signals[id] = signal
+      lastSignals[id] = signal
     }
   }
 
-  private func isProgram(among members: Set<pid_t>) -> Bool { tree.root.map(members.contains) ?? false }
+  private func isProgramAlive(among members: Set<pid_t>) -> Bool { tree.root.map(members.contains) ?? false }
 
   /// Whether it is time to send SIGTERM to a process.
   private func isDue(
     _ id: pid_t, among members: Set<pid_t>, because reason: Reason, programEnd: ContinuousClock.Instant
   ) -> Bool {
     // Don't signal a process a second time, unless etch itself has received SIGTERM.
-    if signals[id] != nil, Termination.lastSignal != SIGTERM { return false }
-    if isProgram(among: members) { return id == tree.root }
+    if lastSignals[id] != nil, Termination.lastSignal != SIGTERM { return false }
+    if isProgramAlive(among: members) { return id == tree.root }
     guard let parent = ProcessTable.liveEntry(id)?.parent, !members.contains(parent) else { return false }
     return .now >= programEnd + reason.delay(forFilter: ProcessTable.isFilter(id))
   }
 
-  private func force(after gracePeriod: Duration) {
+  private func forceStop(after gracePeriod: Duration) {
     let terminated = send(SIGTERM, to: tree.findMembers())
     // Allow some more time, because a shell runs its trap only after its current command has exited.
     if !terminated.isEmpty { wait(until: .now + .seconds(2)) { $0.isSubset(of: unstoppable) } }
@@ -120,7 +120,7 @@ final class ProcessStopper {
   @discardableResult private func send(_ signal: Int32, to ids: Set<pid_t>) -> [pid_t] {
     var suspended: [pid_t] = []
     var refused: [pid_t] = []
-    for id in ids.subtracting(unstoppable).sorted() where signals[id] != signal {
+    for id in ids.subtracting(unstoppable).sorted() where lastSignals[id] != signal {
       names[id] = name(of: id)
       if kill(id, SIGSTOP) == 0 { suspended.append(id) } else if errno == EPERM { refused.append(id) }
     }
@@ -129,7 +129,7 @@ final class ProcessStopper {
     for id in suspended {
       kill(id, signal)
       kill(id, SIGCONT)
-      signals[id] = signal
+      lastSignals[id] = signal
     }
     for id in refused { giveUp(on: id, because: "etch has no permission to signal it") }
     return suspended

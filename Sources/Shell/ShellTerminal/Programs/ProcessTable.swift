@@ -115,7 +115,7 @@ enum ProcessTable {
         if !bytes.isEmpty || hasArguments || .now > deadline { return bytes }
         // A kernel thread or an exiting process has no executable, and will never get arguments.
         if access("\(process.path)/exe", F_OK) != 0 { break }
-        hasArguments = process.contents(of: "cmdline")?.isEmpty == false
+        hasArguments = process.contents(of: "cmdline")?.isEmpty == false  // If so, the next read is final.
         usleep(1000)
       }
       return []

@@ -18,7 +18,7 @@ struct ProcessTree {
   /// The processes whose environment doesn't have the tag.
   private var untagged: Set<pid_t> = []
 
-  /// - Parameter orphans: further processes, which include daemons.
+  /// - Parameter orphans: if set, the orphans that etch has adopted also count as members, even if they are daemons.
   init(root: pid_t?, tag: String?, orphans: Orphans? = nil) {
     self.root = root
     self.tag = tag
@@ -57,11 +57,12 @@ struct ProcessTree {
     guard let root else { return false }
     let belongsToOtherUser = kill(entry.id, 0) != 0 && errno == EPERM
     guard belongsToOtherUser, getpgid(entry.id) == getpgrp() else { return false }
-    let hasParent = entry.parent == getpid() || session.contains { $0.id == entry.parent && $0.id != 1 }
+    let initPID: pid_t = 1
+    let hasParent = entry.parent == getpid() || session.contains { $0.id == entry.parent && $0.id != initPID }
     guard !hasParent, let start = startTicks(of: entry.id), let programStart = startTicks(of: root),
       let ownStart = startTicks(of: getpid())
     else { return false }
-    // Exclude the clock tick in which etch started, which an older process may share with the program.
+    // Start times are coarse, so also require a later tick than etch's own, to rule out a process that predates etch.
     return start >= programStart && start > ownStart
   }
 }

@@ -15,7 +15,7 @@ enum SignalWitness {
       guard let (id, input) = process.take() else { return }
       // Closing the input makes `cat` exit, but a pending signal kills it first and so shows in its status.
       close(input)
-      kill(id, SIGCONT)
+      kill(id, SIGCONT)  // A suspended `cat` would never exit.
       let status = ProcessTable.reap(id)
       signal = status > 128 ? status - 128 : nil
     }

@@ -11,7 +11,7 @@ package enum Termination {
   package static let request = makeSource(SIGTERM)
   private static let hangup = makeSource(SIGHUP)
   private static let received = Mutex<Int32?>(nil)
-  private static let recorders = Mutex<[SignalWatch]>([])
+  private static let recorders = Mutex<[SignalWatch]>([])  // Keeps the watches that set `received` alive.
 
   /// The last of these signals that has arrived. It is set before the signal's handler is called. No other signal
   /// replaces SIGTERM, because signals that arrive together are handled in any order.
@@ -26,6 +26,7 @@ package enum Termination {
   package static func handling<Value, Failure: Error>(
     _ handler: @escaping @Sendable (Int32) -> Void, during body: () async throws(Failure) -> Value
   ) async throws(Failure) -> Value {
+    // Nests one `handling` scope per signal around `body`.
     func run(handling numbers: ArraySlice<Int32>) async throws(Failure) -> Value {
       guard let number = numbers.first else { return try await body() }
       return try await source(of: number).handling({ handler(number) }) { () async throws(Failure) in

@@ -41,34 +41,34 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
       return line
     }
     var line = ScreenLine()
-    var rest = columns - 1
+    var remainingColumns = columns - 1
     for piece in pieces {
-      let text = piece.text.prefix(columns: rest)
+      let text = piece.text.prefix(columns: remainingColumns)
       line.add(text, piece.style)
-      rest -= text.columnCount
+      remainingColumns -= text.columnCount
       if text.utf8.count < piece.text.utf8.count {
         line.add("…", piece.style)
         break
       }
     }
-    return line.fitted(to: columns)
+    return line.fitted(to: columns)  // Pads the gap left by a double-width character that did not fit.
   }
 
   /// Wraps the line into rows of at most this width, breaking at any character.
   package func cut(to columns: Int) -> [ScreenLine] {
     var rows = [ScreenLine()]
-    var taken = 0
+    var usedColumns = 0
     for piece in pieces {
       var text = ""
       for character in piece.text {
         let width = character.isASCII ? 1 : String(character).columnCount
-        if taken + width > max(columns, 2) {
+        if usedColumns + width > max(columns, 2) {
           rows[rows.count - 1].add(exchange(&text, with: ""), piece.style)
           rows.append(ScreenLine())
-          taken = 0
+          usedColumns = 0
         }
         text.append(character)
-        taken += width
+        usedColumns += width
       }
       rows[rows.count - 1].add(text, piece.style)
     }
@@ -78,7 +78,7 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
   /// The same text in one style.
   package func painted(_ style: String) -> ScreenLine { ScreenLine(text, style) }
 
-  /// The line for a terminal.
+  /// The text to write to a terminal, with ANSI escape sequences for the styles if `isColored`.
   package func written(isColored: Bool) -> String {
     guard isColored else { return text }
     return pieces.map { $0.style.isEmpty ? $0.text : "\u{1b}[\($0.style)m\($0.text)\u{1b}[m" }.joined()

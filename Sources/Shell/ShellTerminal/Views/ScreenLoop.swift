@@ -69,7 +69,7 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
     let screen = screen.withLock { $0 }
     screen?.end()
     defer {
-      console.lendTerminal()
+      console.lendTerminal()  // Hold back the console's output again while the view has the screen.
       screen?.begin()
       postSize()
     }

@@ -15,26 +15,26 @@ extension KubernetesObject {
   /// The fields that differ from an earlier version. Bookkeeping fields are only counted.
   package func changes(since old: KubernetesObject) -> (fields: [FieldChange], bookkeepingCount: Int) {
     var fields = [FieldChange]()
-    var counted = Set<Int>()
-    var timeCount = 0
+    var changedBookkeeping = Set<Int>()
+    var conditionFieldCount = 0
     for change in FieldChange.all(from: old.document.sorted, to: document.sorted) {
       if let index = Self.bookkeeping.firstIndex(where: { change.path.starts(with: $0) }) {
-        counted.insert(index)
+        changedBookkeeping.insert(index)
       } else if change.path.starts(with: [.member("status"), .member("conditions")]),
         let field = change.path.last, Self.conditionFields.contains(field)
       {
-        timeCount += 1
+        conditionFieldCount += 1
       } else {
         fields.append(change)
       }
     }
-    return (fields, counted.count + timeCount)
+    return (fields, changedBookkeeping.count + conditionFieldCount)
   }
 
   /// The field manager that wrote this version, inferred from `managedFields`; nil if that is not conclusive.
   ///
-  /// A write usually updates the time in its manager's entry, but not through `scale` or twice in one second. The
-  /// fallback is the owner of the changed fields, unless an unchanged generation suggests a direct write to etcd.
+  /// Prefers the only manager whose entry was updated. A write through `scale`, or a second write within one second,
+  /// leaves the entry's time unchanged, so the fallback is the manager that owns the changed fields.
   package func writer(since old: KubernetesObject?, of changes: [FieldChange] = []) -> String? {
     func stamp(_ entry: Document) -> [String?] {
       ["manager", "operation", "subresource", "time"].map { entry[$0]?.string }
@@ -43,18 +43,19 @@ extension KubernetesObject {
       let names = Set(entries.compactMap { $0["manager"]?.string })
       return names.count == 1 ? names.first : nil
     }
-    let known = Set((old?.managers ?? []).map(stamp))
-    let renewed = managers.filter { !known.contains(stamp($0)) }
-    if let manager = onlyManager(of: renewed) { return manager }
+    let oldStamps = Set((old?.managerEntries ?? []).map(stamp))
+    let updatedEntries = managerEntries.filter { !oldStamps.contains(stamp($0)) }
+    if let manager = onlyManager(of: updatedEntries) { return manager }
     let hasNewGeneration = old?.document["metadata"]?["generation"]?.bytes != document["metadata"]?["generation"]?.bytes
-    let candidates = (renewed.isEmpty && hasNewGeneration) ? managers : renewed
+    // If neither an entry nor the generation changed, the write probably bypassed the API server, so name no manager.
+    let candidates = (updatedEntries.isEmpty && hasNewGeneration) ? managerEntries : updatedEntries
     let owners = candidates.filter { entry in
       changes.contains { $0.new != nil && entry.owns($0.path) }
     }
     return onlyManager(of: owners)
   }
 
-  private var managers: [Document] { document["metadata"]?["managedFields"]?.items ?? [] }
+  private var managerEntries: [Document] { document["metadata"]?["managedFields"]?.items ?? [] }
 }
 
 extension Document {

@@ -11,24 +11,24 @@ extension KubernetesObject {
   ///
   /// - Returns: nil if the text has the same data as before.
   package func value(afterEdit text: Data) throws(Document.Flaw) -> Data? {
-    var edited = try read(text)
+    var edited = try parseAndValidate(text)
     if edited["metadata"]?["managedFields"] == nil {
       edited["metadata"]?["managedFields"] = document["metadata"]?["managedFields"]
     }
     if edited.hasSameData(as: document) { return nil }
     switch encoding {
     case .protobuf(let envelope): return Data(try protobuf(of: edited, in: envelope))
-    case .json: return Data(try checked(edited).kubernetesJSON() + [UInt8(ascii: "\n")])
-    case .cbor: return Data(try checked(edited).resolved().sorted.cbor)
+    case .json: return Data(try typeChecked(edited).kubernetesJSON() + [UInt8(ascii: "\n")])
+    case .cbor: return Data(try typeChecked(edited).resolved().sorted.cbor)
     }
   }
 
-  private func read(_ text: Data) throws(Flaw) -> Document {
+  private func parseAndValidate(_ text: Data) throws(Flaw) -> Document {
     let documents = try Document.all(inYAML: Array(text)).filter { $0.meaning != .null }
     guard let edited = documents.first, documents.count == 1, edited.members != nil else {
       throw Flaw("the text must be one object", at: documents.last?.place)
     }
-    if let twice = edited.repeatedMember { throw Flaw("\(twice.name) is given twice", at: twice.place) }
+    if let duplicate = edited.repeatedMember { throw Flaw("\(duplicate.name) is given twice", at: duplicate.place) }
     for path in [["apiVersion"], ["kind"], ["metadata", "name"], ["metadata", "namespace"]] {
       let old = path.reduce(Optional(document)) { $0?[$1] }
       let new = path.reduce(Optional(edited)) { $0?[$1] }
@@ -44,7 +44,7 @@ extension KubernetesObject {
 
   private func protobuf(of edited: Document, in envelope: ProtobufFields) throws(Flaw) -> [UInt8] {
     var decoder = ProtobufDecoder(keepsOriginals: true)
-    _ = decoder.object(in: envelope)
+    _ = decoder.object(in: envelope)  // Collects the stored bytes that the encoder cannot reproduce.
     var body = edited.sorted
     body["apiVersion"] = nil
     body["kind"] = nil
@@ -59,12 +59,13 @@ extension KubernetesObject {
 
   /// Type-checks the changed fields of a JSON or CBOR object. Fields in the schema make a round trip through protobuf,
   /// and the others are compared with the types of their old values.
-  private func checked(_ edited: Document) throws(Flaw) -> Document {
+  private func typeChecked(_ edited: Document) throws(Flaw) -> Document {
     let type = edited.messageType
     var result = edited
     for member in edited.members ?? [] {
       if let old = document[member.name], old.hasSameData(as: member.value) { continue }
-      guard type != KubernetesSchema.unknownKind || member.name == "metadata" else {
+      let isInSchema = type != KubernetesSchema.unknownKind || member.name == "metadata"
+      guard isInSchema else {
         try document[member.name]?.checkTypes(of: member.value, path: member.name)
         continue
       }

@@ -19,7 +19,7 @@ package struct KubernetesObject {
   /// The data that the API server would send, before it adds the resource version and defaults.
   package let document: Document
 
-  private static let beginnings = [mark, Document.cborMark, Array(#"{"apiVersion""#.utf8), Array(#"{"kind""#.utf8)]
+  private static let knownPrefixes = [mark, Document.cborMark, Array(#"{"apiVersion""#.utf8), Array(#"{"kind""#.utf8)]
 
   private static let versionField = Array(#"apiVersion":"#.utf8)
 
@@ -28,7 +28,7 @@ package struct KubernetesObject {
     value.withUnsafeBytes { bytes in
       let first = bytes.first
       guard first == mark[0] || first == Document.cborMark[0] || first == UInt8(ascii: "{") else { return false }
-      return beginnings.contains { bytes.starts(with: $0) }
+      return knownPrefixes.contains { bytes.starts(with: $0) }
     }
   }
 

@@ -2,10 +2,12 @@ import Synchronization
 
 /// The fields of Kubernetes' objects: their numbers in protobuf, and their form in JSON.
 ///
-///     core.v1.Container                   a message
-///     1 name string                       number, name, type
+/// It is parsed from `kubernetesFieldList`, whose lines look like this:
+///
+///     core.v1.Container                   starts a message
+///     1 name string                       a field's number, name and type
 ///     2 image string omitempty            JSON leaves out the zero value, which protobuf writes
-///     6 ports core.v1.ContainerPort list  or `map`; `inline` if the fields of its message stand in its place
+///     6 ports core.v1.ContainerPort list  repeated; other shapes are `map`, and `inline` (flattened in JSON)
 ///     2 rules rbac.v1.PolicyRule list null   JSON has null if protobuf has nothing
 enum KubernetesSchema {
   /// A field's type, resolved once so that decoding compares no names.
@@ -51,7 +53,7 @@ enum KubernetesSchema {
 
     fileprivate var withOwnKey: Field {
       var copy = self
-      copy.key = Array(name.utf8)
+      copy.key = Array(name.utf8)  // The same bytes in a new buffer; see `withOwnMessages`.
       return copy
     }
   }
@@ -63,7 +65,7 @@ enum KubernetesSchema {
 
   static func index(of type: String) -> Int { indices[type] ?? 0 }
 
-  /// `rbac.authorization.k8s.io/v1` is the package rbac.v1, and `v1` is core.v1.
+  /// The message name for a kind: `rbac.v1.Role` in `rbac.authorization.k8s.io/v1`, and `core.v1.Pod` in `v1`.
   static func type(version: String, kind: String) -> String {
     let parts = version.split(separator: "/")
     let group = parts.count == 2 ? parts[0] : "core"

@@ -27,7 +27,7 @@ struct ProtobufDecoder {
   var skipsManagers = false
   private let messages: [[KubernetesSchema.Field]]
   /// The fields of the messages that are being read, from the outermost on. One stack saves an allocation per message.
-  private var stored: [UnsafeProtobufField] = []
+  private var fieldStack: [UnsafeProtobufField] = []
   private var depth = 0
   private static let depthMax = 64
 
@@ -38,24 +38,24 @@ struct ProtobufDecoder {
 
   /// Decodes the fields of a message. Returns nil if the bytes aren't valid protobuf.
   mutating func message(_ wire: ArraySlice<UInt8>, as type: String) -> [Document.Member]? {
-    stored.reserveCapacity(64)
+    fieldStack.reserveCapacity(64)
     return wire.withUnsafeBufferPointer { message($0, as: KubernetesSchema.index(of: type)) }
   }
 
-  /// Pushes a message's fields onto ``stored``, and calls `body` with their positions. Returns nil for invalid bytes.
+  /// Pushes a message's fields onto ``fieldStack``, and calls `body` with their positions. Nil for invalid bytes.
   private mutating func withFields<Result>(of wire: Bytes, _ body: (inout Self, Range<Int>) -> Result?) -> Result? {
-    let start = stored.count
-    defer { stored.removeLast(stored.count - start) }
+    let start = fieldStack.count
+    defer { fieldStack.removeLast(fieldStack.count - start) }
     var rest = wire[...]
     while !rest.isEmpty {
       guard let field = UnsafeProtobufField(from: &rest) else { return nil }
-      stored.append(field)
+      fieldStack.append(field)
     }
-    return body(&self, start..<stored.count)
+    return body(&self, start..<fieldStack.count)
   }
 
   private func lastValue(ofField number: Int, in positions: Range<Int>) -> UnsafeProtobufField.Value? {
-    positions.last { stored[$0].number == number }.map { stored[$0].value }
+    positions.last { fieldStack[$0].number == number }.map { fieldStack[$0].value }
   }
 
   private mutating func message(_ wire: Bytes, as type: Int) -> [Document.Member]? {
@@ -65,42 +65,42 @@ struct ProtobufDecoder {
     return withFields(of: wire) { $0.members(at: $1, as: type) }
   }
 
+  /// Walks the wire fields and the schema together, by field number. Fields that don't fit the schema count as unknown.
   private mutating func members(at positions: Range<Int>, as type: Int) -> [Document.Member] {
-    let isSorted = positions.dropFirst().allSatisfy { stored[$0 - 1].number <= stored[$0].number }
-    if !isSorted { stored[positions].sort { $0.number < $1.number } }
+    let isSorted = positions.dropFirst().allSatisfy { fieldStack[$0 - 1].number <= fieldStack[$0].number }
+    if !isSorted { fieldStack[positions].sort { $0.number < $1.number } }
     var members: [Document.Member] = []
     members.reserveCapacity(positions.count)
-    var unread: [UnsafeProtobufField] = []
+    var unknown: [UnsafeProtobufField] = []
     var end = positions.lowerBound
     let fields = messages[type]
     for index in fields.indices {
       let layout = fields[index].layout
-      while end < positions.upperBound, stored[end].number < layout.number {
-        unread.append(stored[end])
+      while end < positions.upperBound, fieldStack[end].number < layout.number {
+        unknown.append(fieldStack[end])
         end += 1
       }
       let start = end
-      while end < positions.upperBound, stored[end].number == layout.number { end += 1 }
+      while end < positions.upperBound, fieldStack[end].number == layout.number { end += 1 }
       if start == end {
         if layout.isNullIfMissing { members.append(Document.Member(fields[index].key, .null)) }
         continue
       }
-      // Depth 2 is the object's own metadata.
-      if skipsManagers, depth == 2, layout.isManagedFields, (start..<end).allSatisfy({ isMessage(stored[$0].value) }) {
-        continue
-      }
+      let isSkippable = skipsManagers && depth == 2 && layout.isManagedFields  // Depth 2 is the object's own metadata.
+      if isSkippable, (start..<end).allSatisfy({ isMessage(fieldStack[$0].value) }) { continue }
       guard let value = value(at: start..<end, with: layout) else {
-        unread += stored[start..<end]
+        unknown += fieldStack[start..<end]
         continue
       }
       if layout.shape == .inline {
         members += value.members ?? []
-      } else if !layout.omitsZero || !(start..<end).allSatisfy({ stored[$0].value.isZero }) {
-        members.append(Document.Member(fields[index].key, value))
+      } else {
+        let isOmitted = layout.omitsZero && (start..<end).allSatisfy { fieldStack[$0].value.isZero }
+        if !isOmitted { members.append(Document.Member(fields[index].key, value)) }
       }
     }
-    if end < positions.upperBound { unread += stored[end...] }
-    if !unread.isEmpty { addUnknown(unread, of: type, to: &members) }
+    if end < positions.upperBound { unknown += fieldStack[end...] }
+    if !unknown.isEmpty { addUnknown(unknown, of: type, to: &members) }
     return members
   }
 
@@ -119,12 +119,12 @@ struct ProtobufDecoder {
   private mutating func value(at positions: Range<Int>, with layout: KubernetesSchema.Layout) -> Document? {
     switch layout.shape {
     case .single, .inline:
-      return positions.count == 1 ? value(stored[positions.lowerBound].value, as: layout.valueType) : nil
+      return positions.count == 1 ? value(fieldStack[positions.lowerBound].value, as: layout.valueType) : nil
     case .list:
-      let items = positions.compactMap { value(stored[$0].value, as: layout.valueType) }
+      let items = positions.compactMap { value(fieldStack[$0].value, as: layout.valueType) }
       return items.count == positions.count ? .list(items) : nil
     case .map:
-      let members = positions.compactMap { mapEntry(stored[$0].value, as: layout.valueType) }
+      let members = positions.compactMap { mapEntry(fieldStack[$0].value, as: layout.valueType) }
       return members.count == positions.count ? .map(members) : nil
     }
   }
@@ -134,9 +134,9 @@ struct ProtobufDecoder {
     return withFields(of: wire) { _, _ in true } ?? false
   }
 
-  private mutating func mapEntry(_ entry: UnsafeProtobufField.Value, as type: KubernetesSchema.ValueType) -> Document
-    .Member?
-  {
+  private mutating func mapEntry(
+    _ entry: UnsafeProtobufField.Value, as type: KubernetesSchema.ValueType
+  ) -> Document.Member? {
     guard let wire = entry.bytes else { return nil }
     return withFields(of: wire) { decoder, pair in
       guard let key = decoder.lastValue(ofField: 1, in: pair)?.bytes else { return nil }
@@ -169,8 +169,8 @@ struct ProtobufDecoder {
       let time = KubernetesTime(seconds: integer(1), nanoseconds: integer(2))
       return time.text(withMicroseconds: form == .microTime).map { .text($0) }
     case .quantity: return .text(bytes(1))
-    case .intOrString: return integer(1) == 0 ? .plain("\(integer(2))") : .text(bytes(3))
-    case .strings: return .list(stored[positions].compactMap(\.value.bytes).map { .text($0) })
+    case .intOrString: return integer(1) == 0 ? .plain("\(integer(2))") : .text(bytes(3))  // Field 1 is the type tag.
+    case .strings: return .list(fieldStack[positions].compactMap(\.value.bytes).map { .text($0) })
     case .embedded:
       let raw = bytes(1)
       if raw.isEmpty { return .null }
@@ -180,7 +180,7 @@ struct ProtobufDecoder {
     }
   }
 
-  /// Shows a field of unknown type as a number, a text or a message, whichever fits.
+  /// Decodes a field of unknown type. Bytes count as text, unless they have control characters and parse as a message.
   private static func guess(_ values: [ProtobufFields.Value], depth: Int) -> Document {
     guard values.count == 1 else { return .list(values.map { guess([$0], depth: depth) }) }
     switch values[0] {

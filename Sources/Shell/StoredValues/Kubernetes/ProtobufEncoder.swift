@@ -13,10 +13,10 @@ struct ProtobufEncoder {
   /// - Parameter path: names the message in errors: `spec.template`.
   func message(_ members: [Document.Member], as type: String, path: String = "") throws(Flaw) -> [UInt8] {
     var rest = members
-    let wire = try take(type, from: &rest, path)
+    let wire = try consume(type, from: &rest, path)
     guard let unknown = rest.first else { return wire }
     let name = Self.path(path, unknown.name)
-    if let first = unknown.name.first, first.isNumber {
+    if let first = unknown.name.first, first.isNumber {  // The decoder names unknown fields by their numbers.
       throw Flaw("the type of \(name) is unknown here, so it can only be kept or removed", at: unknown.place)
     }
     let owner = type == KubernetesSchema.unknownKind ? "this kind" : type
@@ -24,11 +24,11 @@ struct ProtobufEncoder {
   }
 
   /// Encodes the members that belong to a message type, and removes them from `members`.
-  private func take(_ type: String, from members: inout [Document.Member], _ path: String) throws(Flaw) -> [UInt8] {
+  private func consume(_ type: String, from members: inout [Document.Member], _ path: String) throws(Flaw) -> [UInt8] {
     var wire: [UInt8] = []
     for field in KubernetesSchema.fields(of: type) {
       if field.layout.shape == .inline {
-        let inner = try take(field.type, from: &members, path)
+        let inner = try consume(field.type, from: &members, path)
         if !inner.isEmpty { wire += ProtobufFields.Value.bytes(inner[...]).field(field.layout.number) }
       } else if let index = members.firstIndex(where: { $0.key.elementsEqual(field.name.utf8) }) {
         let values = try values(of: field, from: members.remove(at: index).value, Self.path(path, field.name))
@@ -72,13 +72,13 @@ struct ProtobufEncoder {
       guard let text else { throw typeMismatch(document, path, "a text; an empty one is \"\"") }
       return .bytes(text[...])
     case "bytes":
-      guard let text, let bytes = Data(base64Encoded: Data(text.filter { $0 != UInt8(ascii: "\n") })),
-        bytes.base64EncodedString().utf8.count == text.count(where: { $0 != UInt8(ascii: "\n") })
+      guard let base64 = text?.filter({ $0 != UInt8(ascii: "\n") }), let bytes = Data(base64Encoded: Data(base64)),
+        bytes.base64EncodedString().utf8.count == base64.count  // Rejects surplus characters, such as extra padding.
       else { throw typeMismatch(document, path, "Base64") }
       return .bytes(Array(bytes)[...])
     case "bool":
-      guard case .bool(let truth) = document.meaning else { throw typeMismatch(document, path, "true or false") }
-      return .number(truth ? 1 : 0)
+      guard case .bool(let isTrue) = document.meaning else { throw typeMismatch(document, path, "true or false") }
+      return .number(isTrue ? 1 : 0)
     case "int32", "int64":
       guard case .integer(let number) = document.meaning, type == "int64" || Int32(exactly: number) != nil else {
         throw typeMismatch(document, path, "a whole number of \(type.suffix(2)) bits, without quotes")
@@ -106,7 +106,7 @@ struct ProtobufEncoder {
         text.wholeMatch(of: /[-+]?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?/) != nil
       else { throw typeMismatch(document, path, "a quantity such as 500m or 2Gi") }
       return Self.fields([1: .bytes(Array(text.utf8)[...])])
-    case .intOrString:
+    case .intOrString:  // Field 1 selects between the integer in field 2 and the string in field 3.
       if case .integer = document.meaning {
         return Self.fields([1: .number(0), 2: try value(document, as: "int32", path), 3: .bytes([])])
       }
@@ -145,11 +145,12 @@ extension Document {
   func resolved() throws(Flaw) -> Document {
     switch meaning {
     case .null: return .null
-    case .bool(let truth): return .plain("\(truth)")
+    case .bool(let isTrue): return .plain("\(isTrue)")
     case .integer(let number): return .plain("\(number)")
     case .real(let real):
       guard real.isFinite else { throw Flaw("JSON has no number \(string ?? "")", at: place) }
-      return try json() == string ? self : .plain("\(real)")
+      let isSpelledAsJSON = try json() == string
+      return isSpelledAsJSON ? self : .plain("\(real)")
     case .text: return Document(.text(bytes ?? []), at: place)
     case .list: return .list(try (items ?? []).map { item throws(Flaw) in try item.resolved() })
     case .map:

@@ -54,7 +54,7 @@ package struct StoredTraces {
   private static func decodings(of word: ArraySlice<UInt8>) -> [[UInt8]] {
     (0..<4).compactMap { offset in
       let end = offset + word.count
-      var digits = Data(repeating: UInt8(ascii: "A"), count: (end + 3) / 4 * 4)
+      var digits = Data(repeating: UInt8(ascii: "A"), count: (end + 3) / 4 * 4)  // Whole groups of zero bits.
       digits.replaceSubrange(offset..<end, with: word)
       return Data(base64Encoded: digits).map { Array($0.prefix(end * 6 / 8).dropFirst(offset)) }
     }

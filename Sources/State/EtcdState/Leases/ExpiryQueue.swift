@@ -65,7 +65,7 @@ public struct ExpiryQueue: Sendable {
     while expired.count < limit, let first = heap.min, first.time <= now {
       heap.removeMin()
       guard let deadline = deadlines[first.id] else { continue }
-      if deadline > now { continue }
+      if deadline > now { continue }  // The lease has been renewed since.
       expired.append(first.id)
       heap.insert(Entry(time: now + Self.retryInterval, id: first.id))
     }

@@ -128,7 +128,7 @@ final class StreamedCall: Call, @unchecked Sendable {
     outcome = status
     opener?.resume(returning: .failure(status))
     opener = nil
-    receiver?.resume(returning: ending(status))
+    receiver?.resume(returning: endOfStream(status))
     receiver = nil
     for sender in senders { sender.resume(returning: .failure(status)) }
     senders.removeAll()
@@ -155,7 +155,7 @@ final class StreamedCall: Call, @unchecked Sendable {
       }
       return .success(message)
     }
-    return outcome.map(ending)
+    return outcome.map(endOfStream)
   }
 
   func whenReceived(_ continuation: CheckedContinuation<Incoming, Never>, by handler: ClientHandler) {
@@ -167,7 +167,7 @@ final class StreamedCall: Call, @unchecked Sendable {
     }
   }
 
-  /// Sends a message; nil if the sender must wait for `whenWritable`.
+  /// Queues a message. Returns nil if it was queued, but flow control requires the sender to wait for `whenWritable`.
   func send(_ message: ByteBuffer, by handler: ClientHandler) -> Progress? {
     guard case .open(let stream) = state else { return .failure(sendAfterEndError) }
     defer { handler.scheduleFlush() }
@@ -188,7 +188,7 @@ final class StreamedCall: Call, @unchecked Sendable {
     handler.scheduleFlush()
   }
 
-  private func ending(_ status: GRPCStatus) -> Incoming {
+  private func endOfStream(_ status: GRPCStatus) -> Incoming {
     status.code == .ok ? .success(nil) : .failure(status)
   }
 

@@ -17,7 +17,7 @@ final class ClientHandler: CodecHandler {
   private var waiting = CircularBuffer<Call>()
   /// Why the connection accepts no more calls while others are still open.
   private var shutdownReason: GRPCConnectionEnd?
-  private var end: GRPCConnectionEnd?
+  private var closeReason: GRPCConnectionEnd?
 
   var deadlineTimer: DeadlineTimer?
   private(set) var receivedBytes = 0
@@ -46,10 +46,9 @@ final class ClientHandler: CodecHandler {
 
   func start(_ call: Call) {
     guard case .new = call.state else { return }
-    guard end == nil, codec.acceptsCalls else {
-      let reason = (end ?? shutdownReason)?.description ?? "the connection accepts no more calls"
+    guard closeReason == nil, codec.acceptsCalls else {
       call.state = .ended
-      return call.ended(.local(.unavailable, reason, .connectionClosed, mayHaveBeenProcessed: false))
+      return call.ended(refusalStatus)
     }
     if let deadline = call.deadline { setTimer(deadline) }
     if codec.canOpen {
@@ -93,7 +92,7 @@ final class ClientHandler: CodecHandler {
   private func finish(_ stream: UInt32, _ status: GRPCStatus) {
     guard let call = calls.removeValue(forKey: stream) else { return }
     call.state = .ended
-    // etcd resets a call at its deadline, which may arrive before the timer here fires.
+    // Report a reset after the deadline as a timeout, because etcd's reset may arrive before the local timer fires.
     if case .local(.reset(.cancel), _) = status.origin, let deadline = call.deadline, deadline <= .now() {
       return call.ended(.deadlineExceeded)
     }
@@ -103,7 +102,7 @@ final class ClientHandler: CodecHandler {
   // MARK: Closing
 
   func close(gracefully: Bool) {
-    guard end == nil else { return }
+    guard closeReason == nil else { return }
     shutdownReason = .closedLocally
     codec.shutDown()
     if gracefully, !calls.isEmpty || !waiting.isEmpty {
@@ -118,8 +117,8 @@ final class ClientHandler: CodecHandler {
   }
 
   private func close(_ reason: GRPCConnectionEnd) {
-    guard end == nil else { return }
-    end = reason
+    guard closeReason == nil else { return }
+    closeReason = reason
     whenUnusable()
     deadlineTimer?.cancel()
     codec.connectionLost(.local(.unavailable, reason.description, .connectionClosed))
@@ -131,23 +130,24 @@ final class ClientHandler: CodecHandler {
 
   /// Ends the calls that were never sent.
   private func refuseWaiting() {
-    while let call = waiting.popFirst() {
-      let reason = (end ?? shutdownReason)?.description ?? "the connection accepts no more calls"
-      cancel(call, .local(.unavailable, reason, .connectionClosed, mayHaveBeenProcessed: false))
-    }
+    while let call = waiting.popFirst() { cancel(call, refusalStatus) }
+  }
+
+  private var refusalStatus: GRPCStatus {
+    let reason = (closeReason ?? shutdownReason)?.description ?? "the connection accepts no more calls"
+    return .local(.unavailable, reason, .connectionClosed, mayHaveBeenProcessed: false)
   }
 
   /// Closes the connection without calling `whenReady`, because the connection attempt has failed or was cancelled.
   func abandon() {
-    let callback = whenReady
-    whenReady = nil
+    // Keep the closure until the end: releasing it may release the connection, whose deinit also calls `close`.
+    let callback = whenReady.take()
     withExtendedLifetime(callback) { close(.closedLocally) }
   }
 
   private func handshakeEnded(_ error: GRPCConnectionError?) {
     // Clear the property first: releasing the closure may release the connection, which calls this again.
-    let callback = whenReady
-    whenReady = nil
+    let callback = whenReady.take()
     callback?(error)
   }
 
@@ -244,21 +244,22 @@ extension ClientHandler {
     (Array(calls.values) + waiting).lazy.filter { !$0.hasEnded }.compactMap(\.deadline).min()
   }
 
+  /// Pings the server if it is silent for an interval while calls are open, and closes the connection if it stays so.
   private func startKeepAliveTimer() {
     let keepAlive = self.keepAlive!
     let bound = NIOLoopBound(self, eventLoop: loop)
-    let before = receivedBytes
+    let bytesAtStart = receivedBytes
     loop.scheduleTask(in: TimeAmount(keepAlive.interval)) {
       let handler = bound.value
-      guard handler.end == nil else { return }
-      if handler.receivedBytes > before || handler.calls.isEmpty {
+      guard handler.closeReason == nil else { return }
+      if handler.receivedBytes > bytesAtStart || handler.calls.isEmpty {
         handler.startKeepAliveTimer()
       } else {
         handler.codec.ping(0)
         handler.flush()
         handler.handleEvents()
         handler.loop.scheduleTask(in: TimeAmount(keepAlive.timeout)) {
-          if bound.value.receivedBytes > before {
+          if bound.value.receivedBytes > bytesAtStart {
             bound.value.startKeepAliveTimer()
           } else {
             bound.value.close(.keepAliveTimedOut)

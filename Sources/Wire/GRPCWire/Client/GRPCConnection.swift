@@ -204,8 +204,7 @@ extension GRPCConnection {
       timer?.cancel()
       continuation?.resume(returning: outcome)
       continuation = nil
-      let connection = self.connection
-      self.connection = nil
+      let connection = self.connection.take()
       if case .failure = outcome { connection?.handler.run { $0.abandon() } }
     }
 
@@ -242,7 +241,7 @@ extension GRPCConnection {
         try channel.pipeline.syncOperations.addHandlers(tls.clientHandlers(serverName: target.serverHostname))
       }
       let closed = loop.makePromise(of: GRPCConnectionEnd.self)
-      weak var connection: GRPCConnection?
+      weak var connection: GRPCConnection?  // Weak, because the connection owns the handler and its closures.
       let handler = ClientHandler(
         target: target, limits: limits, loop: loop, keepAlive: keepAlive,
         whenReady: { error in
@@ -254,9 +253,9 @@ extension GRPCConnection {
         },
         whenUnusable: { connection?.usable.store(false, ordering: .relaxed) },
         whenClosed: { closed.succeed($0) })
-      let made = GRPCConnection(handler: LoopBoundHandler(handler, loop: loop), closedPromise: closed)
-      connection = made
-      self.connection = made
+      let newConnection = GRPCConnection(handler: LoopBoundHandler(handler, loop: loop), closedPromise: closed)
+      connection = newConnection
+      self.connection = newConnection
       try channel.pipeline.syncOperations.addHandler(handler)
     }
   }

@@ -27,11 +27,11 @@ public final class GRPCStream: Sendable {
     }
     let call = self.call
     // On the event loop, the message was already queued above, and only the wait for flow control remains.
-    let isSent = connection.handler.ifOnLoop != nil
+    let needsQueuing = connection.handler.ifOnLoop == nil
     let progress = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         connection.handler.run { handler in
-          if !isSent, let progress = call.send(message, by: handler) {
+          if needsQueuing, let progress = call.send(message, by: handler) {
             continuation.resume(returning: progress)
           } else {
             call.whenWritable(continuation)

@@ -59,8 +59,9 @@ final class TunnelOpener: ChannelInboundHandler, RemovableChannelHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     received.writeImmutableBuffer(unwrapInboundIn(data))
     let bytes = received.readableBytesView
-    guard zip(bytes, "HTTP/1.".utf8).allSatisfy(==) else { return fail(.notHTTP, context) }
-    guard let end = bytes.firstRange(of: "\r\n\r\n".utf8)?.upperBound else {
+    let isHTTPSoFar = zip(bytes, "HTTP/1.".utf8).allSatisfy(==)
+    guard isHTTPSoFar else { return fail(.notHTTP, context) }
+    guard let headEnd = bytes.firstRange(of: "\r\n\r\n".utf8)?.upperBound else {
       if bytes.count > Self.headLimit { fail(.notHTTP, context) }
       return
     }
@@ -70,7 +71,7 @@ final class TunnelOpener: ChannelInboundHandler, RemovableChannelHandler {
     timer?.cancel()
     // The promise's callbacks add the next handlers, which then get any bytes that followed the proxy's response.
     opened.take()?.succeed(context.channel)
-    received.moveReaderIndex(to: end)
+    received.moveReaderIndex(to: headEnd)
     if received.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(received)) }
     context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
   }

@@ -32,7 +32,7 @@ struct DeadlineTimer {
   func cancel() { task.cancel() }
 }
 
-/// The state within a turn of the event loop.
+/// A handler's state for batching writes within a turn (one iteration) of the event loop.
 struct CodecTurn {
   fileprivate var isReading = false
   fileprivate var isFlushScheduled = false
@@ -59,7 +59,7 @@ extension CodecHandler {
 
   /// Flushes the output at the end of this turn of the event loop.
   func scheduleFlush() {
-    guard !turn.isReading, !turn.isFlushScheduled else { return }
+    guard !turn.isReading, !turn.isFlushScheduled else { return }  // A read ends with its own flush.
     turn.isFlushScheduled = true
     let bound = NIOLoopBound(self, eventLoop: loop)
     loop.execute {
@@ -76,6 +76,7 @@ extension CodecHandler {
     scheduleFlush()
   }
 
+  /// Writes the codec's output while the channel accepts it, and resumes reading if unwritten output had stopped it.
   func flush() {
     guard let context, !turn.isFlushing else { return }
     turn.isFlushing = true

@@ -2,10 +2,7 @@ import NIOCore
 
 extension ConnectionCodec {
   /// Whether a call can be opened now.
-  var canOpen: Bool {
-    shutdown == .none && phase != .ended && streams.count < peerSettings.maxConcurrentStreams
-      && nextStream <= Int32.max
-  }
+  var canOpen: Bool { acceptsCalls && streams.count < peerSettings.maxConcurrentStreams }
 
   /// Whether calls can be opened now or later.
   var acceptsCalls: Bool {
@@ -68,10 +65,10 @@ extension ConnectionCodec {
 
   /// Handles the call's status, in trailers or in a response without messages.
   mutating func receiveStatus(_ id: UInt32, _ section: FieldSection) {
-    if let code = section["grpc-status"], !streams[id]!.deframer.isInsideMessage {
-      finishResponse(id, GRPCStatus(statusField: code, messageField: section["grpc-message"]))
-    } else if streams[id]!.deframer.isInsideMessage {
+    if streams[id]!.deframer.isInsideMessage {
       finishResponse(id, .local(.internal, "the stream ended inside a message", .notGRPC))
+    } else if let code = section["grpc-status"] {
+      finishResponse(id, GRPCStatus(statusField: code, messageField: section["grpc-message"]))
     } else {
       finishResponse(id, .local(.internal, "the server ended the call without a status", .notGRPC))
     }
@@ -84,7 +81,7 @@ extension ConnectionCodec {
     } else if case .ended = streams[id]!.sending {
       remove(id)
     } else {
-      reset(id, code: .noError)
+      reset(id, code: .noError)  // The server has finished, so abandon the rest of the request.
     }
     events.append(.ended(id, status))
   }

@@ -11,12 +11,12 @@ extension ConnectionCodec {
       return
     }
     guard header.length % 6 == 0 else { throw HTTP2Error(.frameSizeError, "SETTINGS of \(header.length) bytes") }
-    let before = peerSettings
+    let oldSettings = peerSettings
     var rest = payload
     while let (identifier, value) = rest.readMultipleIntegers(as: (UInt16, UInt32).self) {
       try peerSettings.apply(identifier, value, from: role == .client ? .server : .client)
     }
-    if peerSettings.headerTableSize != before.headerTableSize {
+    if peerSettings.headerTableSize != oldSettings.headerTableSize {
       headers.resizeEncoderTable(peerSettings.headerTableSize)
     }
     output.writeSettingsAcknowledgement()
@@ -24,10 +24,10 @@ extension ConnectionCodec {
       phase = .open
       events.append(.ready)
     }
-    if peerSettings.maxConcurrentStreams != before.maxConcurrentStreams, role == .client {
+    if peerSettings.maxConcurrentStreams != oldSettings.maxConcurrentStreams, role == .client {
       events.append(.streamsAvailable)
     }
-    try widenAllStreams(by: peerSettings.initialWindowSize - before.initialWindowSize)
+    try widenAllStreams(by: peerSettings.initialWindowSize - oldSettings.initialWindowSize)
   }
 
   private mutating func widenAllStreams(by change: Int) throws(HTTP2Error) {
@@ -49,7 +49,7 @@ extension ConnectionCodec {
     guard limits.pings.take(now: now) else { throw HTTP2Error(.enhanceYourCalm, "too many PINGs") }
     guard header.flags.contains(.acknowledgement) else {
       let isPermitted = pingPolicy?.permits(now: now, isIdle: streams.isEmpty) ?? true
-      guard isPermitted else { throw HTTP2Error(.enhanceYourCalm, "too_many_pings") }
+      guard isPermitted else { throw HTTP2Error(.enhanceYourCalm, "too_many_pings") }  // gRPC clients match this text.
       output.writePing(content, acknowledgement: true)
       return
     }
@@ -72,7 +72,7 @@ extension ConnectionCodec {
     if role == .client {
       let refused = GRPCStatus.local(
         .unavailable, "the server is shutting down and refused the call", .refused, mayHaveBeenProcessed: false)
-      let lastProcessed = last & 0x7fff_ffff
+      let lastProcessed = last & 0x7fff_ffff  // The top bit is reserved.
       for id in streams.keys.sorted() where id > lastProcessed { end(id, refused) }
     }
     checkDrained()
@@ -86,7 +86,7 @@ extension ConnectionCodec {
     guard let code = payload.getInteger(at: payload.readerIndex, as: UInt32.self), header.length == 4 else {
       throw HTTP2Error(.frameSizeError, "RST_STREAM of \(header.length) bytes")
     }
-    guard let stream = streams[id] else { return try countIdleFrame(now: now) }
+    guard let stream = streams[id] else { return try countNoOpFrame(now: now) }
     end(id, GRPCStatus(reset: HTTP2ErrorCode(rawValue: code)))
     // A reset after a response isn't rate-limited, because Go's clients end each one-off lease renewal that way.
     if !stream.hasSentData { try countReset(now: now) }
@@ -94,9 +94,9 @@ extension ConnectionCodec {
 
   mutating func receivePriority(_ header: FrameHeader, _ payload: ByteBuffer, now: UInt64) throws(HTTP2Error) {
     guard header.stream != 0 else { throw HTTP2Error(.protocolError, "PRIORITY on stream 0") }
-    try countIdleFrame(now: now)
+    try countNoOpFrame(now: now)
     guard header.length == 5 else {
-      // This is a stream error, but an idle stream can't be reset.
+      // Normally only the stream fails. A stream that was never opened can't be reset, so the connection fails.
       guard !isIdle(header.stream) else { throw HTTP2Error(.frameSizeError, "PRIORITY of \(header.length) bytes") }
       return try failStream(header.stream, StreamError(.frameSizeError, "PRIORITY of \(header.length) bytes"), now: now)
     }
@@ -108,7 +108,7 @@ extension ConnectionCodec {
       throw HTTP2Error(.frameSizeError, "WINDOW_UPDATE of \(header.length) bytes")
     }
     let increment = Int(value & 0x7fff_ffff)
-    guard id != 0 else {
+    if id == 0 {  // The connection's window.
       guard increment > 0 else { throw HTTP2Error(.protocolError, "WINDOW_UPDATE by 0") }
       guard let wider = FlowControl.widened(sendWindow, by: increment) else {
         throw HTTP2Error(.flowControlError, "the connection's window overflows")

@@ -43,7 +43,7 @@ extension ConnectionCodec {
     guard let header = inbound.peekFrameHeader() else { return false }
     if phase == .awaitingSettings {
       guard header.type == FrameType.settings.rawValue, header.stream == 0, header.flags.isEmpty,
-        header.length <= Self.maxFrameSize, header.length % 6 == 0
+        header.length <= Self.maxFrameSize, header.length % 6 == 0  // Each setting has six bytes.
       else { return try refuseFirstFrame(header) }
     }
     guard header.length <= Self.maxFrameSize else {
@@ -59,10 +59,10 @@ extension ConnectionCodec {
   /// Handles a first frame that isn't SETTINGS. From a server, this means another protocol, such as HTTP/1 or TLS.
   private mutating func refuseFirstFrame(_ header: FrameHeader) throws(HTTP2Error) -> Bool {
     guard role == .client else { throw HTTP2Error(.protocolError, "the first frame is not SETTINGS") }
-    let first = inbound
+    let firstBytes = inbound
     connectionLost(
       .local(.unavailable, "the server doesn't use HTTP/2", .connectionClosed, mayHaveBeenProcessed: false))
-    events.append(.notHTTP2(first))
+    events.append(.notHTTP2(firstBytes))
     return false
   }
 
@@ -85,11 +85,12 @@ extension ConnectionCodec {
     case .ping: try receivePing(header, payload, now: now)
     case .goAway: try receiveGoAway(header, payload)
     case .windowUpdate: try receiveWindowUpdate(header, payload, now: now)
-    case nil: try countIdleFrame(now: now)
+    case nil: try countNoOpFrame(now: now)
     }
   }
 
-  mutating func countIdleFrame(now: UInt64) throws(HTTP2Error) {
+  /// Rate-limits frames that have no effect, so that a peer can't flood the connection with them.
+  mutating func countNoOpFrame(now: UInt64) throws(HTTP2Error) {
     guard limits.idleFrames.take(now: now) else {
       throw HTTP2Error(.enhanceYourCalm, "too many empty frames")
     }
@@ -119,7 +120,7 @@ extension ConnectionCodec {
 
   /// Handles a frame with content for a closed stream (RFC 9113, 5.1).
   mutating func receiveForClosed(_ id: UInt32, now: UInt64) throws(HTTP2Error) {
-    try countIdleFrame(now: now)
+    try countNoOpFrame(now: now)
     if !recentlyReset.contains(id) { reset(id, code: .streamClosed) }
   }
 
@@ -133,7 +134,7 @@ extension ConnectionCodec {
     }
     if header.flags.contains(.priority) {
       guard fragment.readableBytes >= 5 else { throw HTTP2Error(.frameSizeError, "HEADERS without its priority") }
-      fragment.moveReaderIndex(forwardBy: 5)
+      fragment.moveReaderIndex(forwardBy: 5)  // Skip the stream dependency and the weight.
     }
     let endStream = header.flags.contains(.endStream)
     if header.flags.contains(.endHeaders) {
@@ -162,20 +163,18 @@ extension ConnectionCodec {
   /// Handles a complete header block. It is always decoded, even for a closed stream, because later blocks depend on
   /// the compression state.
   private mutating func receiveBlock(_ id: UInt32, _ block: ByteBuffer, endStream: Bool, now: UInt64) throws {
-    let section: FieldSection?
-    let problem: StreamError?
+    var section: FieldSection?  // Nil only if `decodingError` is set.
+    var decodingError: StreamError?
     do {
       section = try headers.decode(block)
-      problem = nil
     } catch let error as StreamError {
-      section = nil
-      problem = error
+      decodingError = error  // Reported below, after the stream ID has been checked.
     }
     if role == .server {
       guard id % 2 == 1 else { throw HTTP2Error(.protocolError, "a client opened stream \(id)") }
       if id > lastPeerStream {
         lastPeerStream = id
-        if let problem { return try failStream(id, problem, now: now) }
+        if let decodingError { return try failStream(id, decodingError, now: now) }
         return try receiveRequest(id, section!, endStream: endStream, now: now)
       }
       // Late trailers may arrive on a closed stream, but a request must use a new stream ID (RFC 9113, 5.1.1).
@@ -186,7 +185,7 @@ extension ConnectionCodec {
       throw HTTP2Error(.protocolError, "HEADERS on stream \(id), which was never opened")
     }
     guard let receiving = streams[id]?.receiving else { return try receiveForClosed(id, now: now) }
-    if let problem { return try failStream(id, problem, now: now) }
+    if let decodingError { return try failStream(id, decodingError, now: now) }
     do throws(StreamError) {
       switch receiving {
       case .ended: throw StreamError(.streamClosed, "HEADERS after the end")
@@ -216,15 +215,14 @@ extension ConnectionCodec {
     guard receiveWindow.receive(header.length) else {
       throw HTTP2Error(.flowControlError, "DATA exceeds the connection's window")
     }
-    // The connection's window is always widened at once, so that a consumer that doesn't read can't block other
-    // streams.
+    // Widen the connection's window at once, so that a consumer that doesn't read can't block other streams.
     if let increment = receiveWindow.grant() { output.writeWindowUpdate(0, increment: increment) }
     var content = payload
     guard content.removePadding(header.flags) else {
       throw HTTP2Error(.protocolError, "more padding than payload in DATA")
     }
     let endStream = header.flags.contains(.endStream)
-    if content.readableBytes == 0, !endStream { try countIdleFrame(now: now) }
+    if content.readableBytes == 0, !endStream { try countNoOpFrame(now: now) }
     guard let stream = streams[id] else { return try receiveForClosed(id, now: now) }
     do throws(StreamError) {
       guard stream.receiveWindow.receive(header.length) else {
@@ -239,10 +237,10 @@ extension ConnectionCodec {
       return try failStream(id, error, now: now)
     }
     if role == .client { stream.arrivalRate.record(header.length, at: now, window: stream.receiveWindow.capacity) }
-    if !stream.isGRPC {
-      if content.readableBytes > 0 { events.append(.body(id, content)) }
-    } else if !receiveMessages(stream, content) {
-      return
+    if stream.isGRPC {
+      guard receiveMessages(stream, content) else { return }
+    } else if content.readableBytes > 0 {
+      events.append(.body(id, content))
     }
     if endStream {
       receiveDataEnd(id, isInsideMessage: stream.deframer.isInsideMessage)
@@ -270,12 +268,13 @@ extension ConnectionCodec {
     heldBytes += stream.held - heldBefore
     if let failure {
       refuseMessage(id, failure, maxSize: maxSize)
-    } else if role == .server, heldBytes > limits.maxHeld {
-      reject(id, .local(.resourceExhausted, "too many large messages on one connection", .messageRefused))
-    } else {
-      return true
+      return false
     }
-    return false
+    if role == .server, heldBytes > limits.maxHeld {
+      reject(id, .local(.resourceExhausted, "too many large messages on one connection", .messageRefused))
+      return false
+    }
+    return true
   }
 
   private mutating func refuseMessage(_ id: UInt32, _ failure: MessageDeframer.Failure, maxSize: Int) {

@@ -14,7 +14,7 @@ extension ConnectionCodec {
     if role == .server, !stream.hasResponded { respond(id) }
     let length = MessageDeframer.prefixSize + message.count
     let window = min(sendWindow, stream.sendWindow, peerSettings.maxFrameSize)
-    if stream.backlog.count == 0, length <= window, canWriteData {
+    if stream.backlog.count == 0, length <= window, canWriteData {  // Fast path: one frame, without the backlog.
       spendWindow(length, stream)
       output.writeDataFrame(message: message, flags: last ? .endStream : [], stream: id)
       if last { sendingEnded(stream) }
@@ -51,9 +51,7 @@ extension ConnectionCodec {
 
   /// Returns false if the stream's backlog is long. An event `writable` follows later.
   private mutating func mayProduce(_ id: UInt32) -> Bool {
-    guard let stream = streams[id], stream.backlog.count > limits.maxBacklog else {
-      return true
-    }
+    guard let stream = streams[id], stream.backlog.count > limits.maxBacklog else { return true }
     stream.isProducerWaiting = true
     return false
   }
@@ -98,19 +96,19 @@ extension ConnectionCodec {
     guard let stream = streams[id] else { return }
     var framesLeft = frames
     while stream.backlog.count > 0 {
-      let waiting = stream.backlog.count
-      let permitted = min(waiting, stream.sendWindow, peerSettings.maxFrameSize)
-      guard permitted > 0 else { return }
-      guard sendWindow > 0, canWriteData, framesLeft > 0 else { return queue(stream) }
+      let unsentCount = stream.backlog.count
+      let permitted = min(unsentCount, stream.sendWindow, peerSettings.maxFrameSize)
+      guard permitted > 0 else { return }  // The stream's next WINDOW_UPDATE resumes sending.
+      guard sendWindow > 0, canWriteData, framesLeft > 0 else { return markBlocked(stream) }
       let length = min(permitted, sendWindow)
       var flags: FrameFlags = []
-      if length == waiting, case .ending(trailers: nil) = stream.sending { flags = .endStream }
+      if length == unsentCount, case .ending(trailers: nil) = stream.sending { flags = .endStream }
       output.writeFrameHeader(length: length, type: .data, flags: flags, stream: id)
       stream.backlog.move(length, to: &output)
       backlogBytes -= length
       spendWindow(length, stream)
       framesLeft -= 1
-      if stream.isProducerWaiting, waiting - length <= limits.maxBacklog / 2 {
+      if stream.isProducerWaiting, unsentCount - length <= limits.maxBacklog / 2 {
         stream.isProducerWaiting = false
         events.append(.writable(id))
       }
@@ -125,7 +123,7 @@ extension ConnectionCodec {
     sendingEnded(stream)
   }
 
-  private mutating func queue(_ stream: Stream) {
+  private mutating func markBlocked(_ stream: Stream) {
     guard !stream.isQueued else { return }
     stream.isQueued = true
     blocked.append(stream.id)

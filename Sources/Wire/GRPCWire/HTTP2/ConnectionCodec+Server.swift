@@ -1,6 +1,7 @@
 import NIOCore
 
 extension ConnectionCodec {
+  /// Opens a stream for a client's request headers and reports it as an event, or refuses the request.
   mutating func receiveRequest(
     _ id: UInt32, _ section: FieldSection, endStream: Bool, now: UInt64
   ) throws(HTTP2Error) {
@@ -10,7 +11,7 @@ extension ConnectionCodec {
       reset(id, code: .refusedStream)
       return try countReset(now: now)
     }
-    let opening: ConnectionEvent
+    let requestEvent: ConnectionEvent
     let isGRPC = section.isGRPC
     let stream = Stream(
       id: id, isGRPC: isGRPC, receiving: endStream ? .ended : .messages, sendWindow: peerSettings.initialWindowSize,
@@ -22,12 +23,12 @@ extension ConnectionCodec {
       guard section.listSize <= limits.maxHeaderListSize else {
         throw StreamError(.enhanceYourCalm, "a header list of \(section.listSize) bytes")
       }
-      opening = isGRPC ? .request(id, try requestHead(section)) : .httpRequest(id, HTTPHead(section))
+      requestEvent = isGRPC ? .request(id, try requestHead(section)) : .httpRequest(id, HTTPHead(section))
     } catch {
       return try failStream(id, error, now: now)
     }
     streams[id] = stream
-    guard !isGRPC || section.method == "POST" else {
+    if isGRPC, section.method != "POST" {
       return finishSending(id, trailers: HeaderList(fields: [.init(name: ":status", value: "405")]))
     }
     switch section.encoding {
@@ -38,7 +39,7 @@ extension ConnectionCodec {
       return finish(id, GRPCStatus(.unimplemented, text), metadata: [("grpc-accept-encoding", "identity,gzip")])
     default: break
     }
-    events.append(opening)
+    events.append(requestEvent)
     if endStream { events.append(.requestEnded(id)) }
   }
 
@@ -55,7 +56,7 @@ extension ConnectionCodec {
 
   mutating func receiveRequestEnd(_ id: UInt32) {
     guard let stream = streams[id] else { return }
-    guard stream.deframer.held == 0 else {
+    guard stream.deframer.held == 0 else {  // The request ended inside a message.
       let status = GRPCStatus.local(.unknown, "unexpected EOF", .notGRPC)
       finish(id, status)
       return events.append(.ended(id, status))

@@ -70,7 +70,7 @@ struct ConnectionCodec {
   var blocked = CircularBuffer<UInt32>()
   var sendWindow = Settings().initialWindowSize
   var receiveWindow: ReceiveWindow
-  var inbound = ByteBuffer()
+  var inbound = ByteBuffer()  // Received bytes that haven't been parsed yet.
   var openBlock: OpenHeaderBlock?
   /// The next stream that we open (client role).
   var nextStream: UInt32 = 1
@@ -78,7 +78,7 @@ struct ConnectionCodec {
   var lastPeerStream: UInt32 = 0
   /// Bytes of messages that are incomplete or not yet consumed.
   var heldBytes = 0
-  var backlogBytes = 0
+  var backlogBytes = 0  // The unsent data of all streams.
   var pingPolicy: PingPolicy?
   /// Streams that we reset recently. Frames that still arrive for them were sent before the peer knew.
   var recentlyReset = CircularBuffer<UInt32>()
@@ -125,8 +125,8 @@ struct ConnectionCodec {
 
   /// Reports that the handler has written `output`.
   mutating func outputWritten() {
-    let isNeededAgain = !blocked.isEmpty && sendWindow > 0
-    if output.storageCapacity > Self.maxRetainedCapacity, !isNeededAgain {
+    let hasMoreToSend = !blocked.isEmpty && sendWindow > 0
+    if output.storageCapacity > Self.maxRetainedCapacity, !hasMoreToSend {
       output = ByteBuffer()
     } else {
       output.clear()
@@ -215,7 +215,7 @@ struct ConnectionCodec {
     output.writeResetStream(id, code: code)
     if recentlyReset.count == Self.rememberedResets { recentlyReset.removeFirst() }
     recentlyReset.append(id)
-    if streams[id] != nil { remove(id) }
+    remove(id)
   }
 
   mutating func checkDrained() {

@@ -32,15 +32,15 @@ final class FieldSection {
   init(_ headers: HPACKHeaders) throws(StreamError) {
     fields.reserveCapacity(headers.count)
     for (name, value, _) in headers {
-      listSize += name.utf8.count + value.utf8.count + 32
+      listSize += name.utf8.count + value.utf8.count + 32  // The RFC's overhead per field.
       guard Self.isValid(value: value) else {
         throw StreamError(.protocolError, "field \(name) contains a control character")
       }
       if name.utf8.first == UInt8(ascii: ":") {
         guard fields.isEmpty else { throw StreamError(.protocolError, "\(name) after a regular field") }
-        try set(name, value)
+        try setPseudoField(name, value)
       } else {
-        try Self.check(name, value)
+        try Self.checkRegularField(name, value)
         fields.append(Field(name: name, value: value))
       }
     }
@@ -51,7 +51,7 @@ final class FieldSection {
     encoding = self["grpc-encoding"]
     timeout = self["grpc-timeout"]
     for field in fields where field.name == "content-length" {
-      let startsWithDigit = field.value.first?.isNumber ?? false
+      let startsWithDigit = field.value.first?.isNumber ?? false  // `Int` alone would accept a sign.
       guard startsWithDigit, let length = Int(field.value), contentLength == nil || contentLength == length else {
         throw StreamError(.protocolError, "content-length is '\(field.value)'")
       }
@@ -59,7 +59,7 @@ final class FieldSection {
     }
   }
 
-  private func set(_ name: String, _ value: String) throws(StreamError) {
+  private func setPseudoField(_ name: String, _ value: String) throws(StreamError) {
     func setOnce<Value>(_ field: inout Value?, to value: Value) throws(StreamError) {
       guard field == nil else { throw StreamError(.protocolError, "\(name) twice") }
       field = value
@@ -78,7 +78,7 @@ final class FieldSection {
     }
   }
 
-  private static func check(_ name: String, _ value: String) throws(StreamError) {
+  private static func checkRegularField(_ name: String, _ value: String) throws(StreamError) {
     guard !name.isEmpty, name.utf8.allSatisfy(isValid(nameByte:)) else {
       throw StreamError(.protocolError, "'\(name)' is not a valid field name")
     }

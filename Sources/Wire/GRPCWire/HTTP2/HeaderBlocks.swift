@@ -9,20 +9,19 @@ import NIOHPACK
 struct HeaderBlocks {
   private var encoder = HPACKEncoder(allocator: ByteBufferAllocator())
   private var decoder: HPACKDecoder
-  private var encoded: [(fields: [HeaderList.Field], block: ByteBuffer)] = []
-  private var decoded: [(block: ByteBuffer, section: FieldSection)] = []
+  private var encodingCache: [(fields: [HeaderList.Field], block: ByteBuffer)] = []
+  private var decodingCache: [(block: ByteBuffer, section: FieldSection)] = []
 
   init(limits: Limits) {
     decoder = HPACKDecoder(
       allocator: ByteBufferAllocator(), maxDynamicTableSize: Settings().headerTableSize,
-      maxHeaderListSize: limits.maxHeaderListSize * 4)
+      maxHeaderListSize: limits.maxHeaderListSize * 4)  // Up to this size, a long list fails only its own stream.
   }
 
-  /// Limits our table to the RFC's 4 KiB, however large the peer allows it to be, to limit the memory of each
-  /// connection.
+  /// Applies the peer's table size, capped at the RFC's 4 KiB to limit the memory of each connection.
   mutating func resizeEncoderTable(_ size: Int) {
     try! encoder.setDynamicTableSize(min(size, Settings().headerTableSize))
-    encoded.removeAll()
+    encodingCache.removeAll()
   }
 
   mutating func encode(_ list: HeaderList) -> ByteBuffer {
@@ -32,7 +31,7 @@ struct HeaderBlocks {
   }
 
   private mutating func encode(_ fields: [HeaderList.Field]) -> ByteBuffer {
-    if let known = encoded.first(where: { $0.fields == fields }) { return known.block }
+    if let known = encodingCache.first(where: { $0.fields == fields }) { return known.block }
     var headers = HPACKHeaders()
     headers.reserveCapacity(fields.count)
     for field in fields {
@@ -42,10 +41,10 @@ struct HeaderBlocks {
     // The encoder throws only for table sizes and states that don't occur here.
     try! encoder.encode(headers: headers, to: &block)
     if HPACKBlock.changesTable(block) {
-      encoded.removeAll(keepingCapacity: true)
+      encodingCache.removeAll(keepingCapacity: true)
     } else {
-      if encoded.count == Self.cacheCapacity { encoded.removeFirst() }
-      encoded.append((fields, block))
+      if encodingCache.count == Self.cacheCapacity { encodingCache.removeFirst() }
+      encodingCache.append((fields, block))
     }
     return block
   }
@@ -53,7 +52,7 @@ struct HeaderBlocks {
   /// Decodes a header block. Throws an HTTP2Error if the compression state is lost, and a StreamError if only this
   /// block is invalid.
   mutating func decode(_ block: ByteBuffer) throws -> FieldSection {
-    if let known = decoded.first(where: { $0.block == block }) { return known.section }
+    if let known = decodingCache.first(where: { $0.block == block }) { return known.section }
     let headers: HPACKHeaders
     do {
       var rest = block
@@ -64,12 +63,12 @@ struct HeaderBlocks {
       throw HTTP2Error(.compressionError, "a header block cannot be decoded: \(error)")
     }
     let changesTable = HPACKBlock.changesTable(block)
-    if changesTable { decoded.removeAll(keepingCapacity: true) }
+    if changesTable { decodingCache.removeAll(keepingCapacity: true) }
     let section = try FieldSection(headers)
     if !changesTable, block.readableBytes <= Self.maxCachedBlockSize {
-      if decoded.count == Self.cacheCapacity { decoded.removeFirst() }
+      if decodingCache.count == Self.cacheCapacity { decodingCache.removeFirst() }
       // Copy it, because the block is a slice that would keep the whole read buffer alive.
-      decoded.append((ByteBuffer(buffer: block), section))
+      decodingCache.append((ByteBuffer(buffer: block), section))
     }
     return section
   }
@@ -119,21 +118,22 @@ enum HPACKBlock {
     var rest = block.readableBytesView
     while let first = rest.first {
       if first & 0x80 != 0 {  // An indexed field.
-        guard skipInteger(&rest, prefixBits: 7) != nil else { return true }
+        guard popInteger(&rest, prefixBits: 7) != nil else { return true }
       } else if first & 0xe0 == 0 {  // A literal that isn't indexed: its value, preceded by its name if the index is 0.
-        guard let index = skipInteger(&rest, prefixBits: 4) else { return true }
+        guard let index = popInteger(&rest, prefixBits: 4) else { return true }
         for _ in 0..<(index == 0 ? 2 : 1) {
-          guard let length = skipInteger(&rest, prefixBits: 7), length <= rest.count else { return true }
+          guard let length = popInteger(&rest, prefixBits: 7), length <= rest.count else { return true }
           rest = rest.dropFirst(length)
         }
-      } else {
+      } else {  // A literal that is added to the table, or a change of the table's size.
         return true
       }
     }
     return false
   }
 
-  private static func skipInteger(_ bytes: inout ByteBufferView, prefixBits: UInt8) -> Int? {
+  /// Removes an integer that starts in the low `prefixBits` of the first byte (5.1). Returns nil if it is invalid.
+  private static func popInteger(_ bytes: inout ByteBufferView, prefixBits: UInt8) -> Int? {
     guard let first = bytes.popFirst() else { return nil }
     let mask = UInt8((1 << prefixBits) - 1)
     var value = Int(first & mask)

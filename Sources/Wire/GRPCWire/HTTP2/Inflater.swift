@@ -59,7 +59,7 @@ struct Inflater {
   }
 
   private mutating func readStored() throws(Failure) {
-    _ = try read(bitCount % 8)
+    _ = try read(bitCount % 8)  // Skip to the next byte boundary.
     let length = try read(16)
     guard try read(16) == length ^ 0xffff else { throw .corrupt }
     guard output.count + length <= limit else { throw .tooLong }
@@ -94,9 +94,9 @@ struct Inflater {
   }
 
   private mutating func readSymbol(_ code: PrefixCode) throws(Failure) -> Int {
-    var value = 0
-    var first = 0
-    var index = 0
+    var value = 0  // The bits read so far.
+    var first = 0  // The lowest code of the current length. Codes of the same length are consecutive numbers.
+    var index = 0  // The position of that code's symbol in `code.symbols`.
     for length in 1...PrefixCode.maxLength {
       value |= try read(1)
       let count = code.counts[length]
@@ -117,30 +117,31 @@ struct Inflater {
 
   /// Reads the dynamic Huffman codes at the beginning of a block (3.2.7). Symbols 16 to 18 encode runs of lengths.
   private mutating func readCodes() throws(Failure) -> Codes {
-    let literals = try read(5) + 257
-    let distances = try read(5) + 1
-    let lengths = try read(4) + 4
-    guard literals <= 257 + Self.lengths.count, distances <= Self.distances.count else { throw .corrupt }
+    let literalCount = try read(5) + 257
+    let distanceCount = try read(5) + 1
+    let codeLengthCount = try read(4) + 4
+    guard literalCount <= 257 + Self.lengths.count, distanceCount <= Self.distances.count else { throw .corrupt }
     var codeLengths = [Int](repeating: 0, count: 19)
-    for position in Self.lengthOrder.prefix(lengths) { codeLengths[position] = try read(3) }
-    let code = try PrefixCode(lengths: codeLengths[...])
-    var all: [Int] = []
-    while all.count < literals + distances {
+    for position in Self.lengthOrder.prefix(codeLengthCount) { codeLengths[position] = try read(3) }
+    let code = try PrefixCode(lengths: codeLengths[...])  // The lengths of the two codes are themselves Huffman-coded.
+    var symbolLengths: [Int] = []
+    while symbolLengths.count < literalCount + distanceCount {
       switch try readSymbol(code) {
-      case let length where length < 16: all.append(length)
+      case let length where length < 16: symbolLengths.append(length)
       case 16:
-        guard let last = all.last else { throw .corrupt }
-        all += [Int](repeating: last, count: try read(2) + 3)
-      case 17: all += [Int](repeating: 0, count: try read(3) + 3)
-      default: all += [Int](repeating: 0, count: try read(7) + 11)
+        guard let last = symbolLengths.last else { throw .corrupt }
+        symbolLengths += [Int](repeating: last, count: try read(2) + 3)
+      case 17: symbolLengths += [Int](repeating: 0, count: try read(3) + 3)
+      default: symbolLengths += [Int](repeating: 0, count: try read(7) + 11)
       }
     }
-    guard all.count == literals + distances else { throw .corrupt }
+    guard symbolLengths.count == literalCount + distanceCount else { throw .corrupt }
     return Codes(
-      literals: try PrefixCode(lengths: all.prefix(literals)), distances: try PrefixCode(lengths: all.suffix(distances))
-    )
+      literals: try PrefixCode(lengths: symbolLengths.prefix(literalCount)),
+      distances: try PrefixCode(lengths: symbolLengths.suffix(distanceCount)))
   }
 
+  /// The codes that the RFC predefines (3.2.6).
   private static let fixedCodes = Codes(
     literals: try! PrefixCode(
       lengths: ([Int](repeating: 8, count: 144) + [Int](repeating: 9, count: 112) + [Int](repeating: 7, count: 24)
@@ -152,12 +153,13 @@ struct Inflater {
 
   /// For each symbol from 257: its shortest length, and the number of extra bits to add to it (3.2.5).
   private static let lengths: [(Int, Int)] =
-    steps(from: 3, extraBits: [0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5, 5, 5, 5])
+    consecutiveRanges(
+      from: 3, extraBits: [0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5, 5, 5, 5])
     + [(258, 0)]
 
-  private static let distances: [(Int, Int)] = steps(from: 1, extraBits: [0, 0] + (0..<28).map { $0 / 2 })
+  private static let distances: [(Int, Int)] = consecutiveRanges(from: 1, extraBits: [0, 0] + (0..<28).map { $0 / 2 })
 
-  private static func steps(from start: Int, extraBits: [Int]) -> [(Int, Int)] {
+  private static func consecutiveRanges(from start: Int, extraBits: [Int]) -> [(Int, Int)] {
     var next = start
     return extraBits.map { bits in
       defer { next += 1 << bits }
@@ -176,7 +178,7 @@ private struct PrefixCode {
   /// - Parameter lengths: the length of each symbol's code in bits; 0 for unused symbols.
   init(lengths: ArraySlice<Int>) throws(Inflater.Failure) {
     for length in lengths where length > 0 { counts[length] += 1 }
-    var unused = 1
+    var unused = 1  // The unassigned codes of the current length. Each further bit doubles them.
     for length in 1...Self.maxLength {
       unused = (unused << 1) - counts[length]
       guard unused >= 0 else { throw .corrupt }

@@ -37,20 +37,21 @@ struct MessageDeframer {
     }
   }
 
-  /// The next complete message; nil if more bytes are needed. Throws as soon as the prefix shows that the message is
+  /// The next message or fragment; nil if more bytes are needed. Throws as soon as the prefix shows that the message is
   /// too large.
   mutating func next(maxSize: Int) throws(Failure) -> ByteBuffer? {
     if let remaining { return nextFragment(of: remaining) }
     guard let length = bytes.getInteger(at: bytes.readerIndex + 1, as: UInt32.self) else { return nil }
     let flag = bytes.getInteger(at: bytes.readerIndex, as: UInt8.self)!
     guard flag < 2 else { throw .invalidFlag(flag) }
-    guard flag == 0 || acceptsGzip else { throw .compressed }
+    let isCompressed = flag == 1
+    if isCompressed, !acceptsGzip { throw .compressed }
     guard Int(length) <= maxSize else { throw .tooLarge(length: Int(length)) }
     guard bytes.readableBytes >= Self.prefixSize + min(Int(length), fragmentSize) else { return nil }
     bytes.moveReaderIndex(forwardBy: Self.prefixSize)
     let message = nextFragment(of: Int(length))!
-    if flag == 1 { return try Self.decompress(message, maxSize: maxSize) }
-    return Int(length) <= Self.copiedSize ? ByteBuffer(buffer: message) : message
+    if isCompressed { return try Self.decompress(message, maxSize: maxSize) }
+    return Int(length) <= Self.maxCopiedSize ? ByteBuffer(buffer: message) : message
   }
 
   private mutating func nextFragment(of length: Int) -> ByteBuffer? {
@@ -79,7 +80,7 @@ struct MessageDeframer {
   }
 
   /// Messages up to this size are copied, because a slice would keep the whole read buffer (up to 64 KiB) alive.
-  private static let copiedSize = 1024
+  private static let maxCopiedSize = 1024
 }
 
 extension ByteBuffer {

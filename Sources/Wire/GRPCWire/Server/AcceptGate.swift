@@ -26,7 +26,7 @@ final class AcceptGate: ChannelInboundHandler {
 
   func channelActive(context: ChannelHandlerContext) {
     budget.update(openDescriptors: openDescriptors().count)
-    update(context.channel)
+    updateAutoRead(context.channel)
     context.fireChannelActive()
   }
 
@@ -43,14 +43,14 @@ final class AcceptGate: ChannelInboundHandler {
   }
 
   func channelReadComplete(context: ChannelHandlerContext) {
-    update(context.channel)
+    updateAutoRead(context.channel)
     context.fireChannelReadComplete()
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     guard let change = event as? SetPaused else { return context.fireUserInboundEventTriggered(event) }
     isPaused = change.isPaused
-    update(context.channel)
+    updateAutoRead(context.channel)
   }
 
   /// Backs off for a second when descriptors or memory run out, because accepting would otherwise fail in a busy loop.
@@ -60,23 +60,24 @@ final class AcceptGate: ChannelInboundHandler {
     let channel = context.channel
     backoff = context.eventLoop.assumeIsolated().scheduleTask(in: .seconds(1)) { [self] in
       backoff = nil
-      update(channel)
+      updateAutoRead(channel)
     }
     report(SystemCalls.errorText(code))
-    update(channel)
+    updateAutoRead(channel)
   }
 
-  private func update(_ channel: any Channel) {
+  private func updateAutoRead(_ channel: any Channel) {
     guard channel.isActive else { return }
     let accepts = !isPaused && backoff == nil && checkBudget(channel)
     // This fails only for a closed channel.
     try? channel.syncOptions?.setOption(.autoRead, value: accepts)
   }
 
+  /// Whether another connection fits in the budget. If not, reports that, and checks again when a connection closes.
   private func checkBudget(_ channel: any Channel) -> Bool {
     let gate = NIOLoopBound(self, eventLoop: channel.eventLoop)
     let hasRoom = budget.hasRoom(for: kind, waiter: ObjectIdentifier(self)) {
-      channel.eventLoop.execute { gate.value.update(channel) }
+      channel.eventLoop.execute { gate.value.updateAutoRead(channel) }
     }
     if !hasRoom { report("another connection would exceed the limit of \(budget.limit) open files") }
     return hasRoom

@@ -18,7 +18,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
     case idle
     case receiving(HTTPRequestHead, IncomingRequest)
     case streaming(HTTPExchange)
-    case discarding(isLast: Bool)
+    case discarding(isLast: Bool)  // `isLast` means that the connection closes after this exchange.
     case answering(HTTPExchange)
     case ended
   }
@@ -29,14 +29,14 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private let peer: Peer
   private var state = State.idle
   private var isShuttingDown = false
-  private var hasServed = false
+  private var hasReceivedRequest = false
   private var timer: Scheduled<Void>?
   private var context: ChannelHandlerContext?
   private var isContentPaused = false
   private var isReadDeferred = false
   /// Responses that have ended, and whose last byte the socket hasn't accepted yet.
   private var unwrittenResponses = 0
-  private var isEndDeferred = false
+  private var isEndDeferred = false  // Whether `writeEnd` is waiting for the channel to become writable.
   private var isWritingEnd = false
   /// Whether a client that closes its output may still read a pending response. If false, closing disconnects it.
   private var allowsHalfClosure = false {
@@ -45,7 +45,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
       try? context?.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: allowsHalfClosure)
     }
   }
-  fileprivate var holdsResponse = false
+  fileprivate var holdsResponse = false  // Whether to flush only at the end of the response.
 
   init(service: Service, peer: Peer) {
     self.service = service
@@ -54,7 +54,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
-    setTimer(service.limits.handshakeTimeout)
+    setCloseTimer(service.limits.handshakeTimeout)
   }
 
   func handlerRemoved(context: ChannelHandlerContext) {
@@ -67,16 +67,16 @@ final class HTTP1Handler: ChannelDuplexHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     switch (unwrapInboundIn(data), state) {
     case (.head(let head), .idle):
-      setTimer(service.limits.handshakeTimeout)
+      setCloseTimer(service.limits.handshakeTimeout)
       begin(head, context)
     case (.body(let bytes), .receiving(let head, let incoming)):
       if !incoming.add(bytes) { refuseContent(head, incoming, context) }
     case (.end, .receiving(let head, let incoming)):
       timer?.cancel()
-      hasServed = true
+      hasReceivedRequest = true
       open(head, incoming.request, contentFollows: false, context)
     case (.body(let bytes), .streaming(let exchange)):
-      if !isContentPaused { setTimer(service.limits.handshakeTimeout) }
+      if !isContentPaused { setCloseTimer(service.limits.handshakeTimeout) }
       exchange.onContent?(bytes)
     case (.end, .streaming(let exchange)):
       timer?.cancel()
@@ -100,7 +100,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
       context.writeAndFlush(wrapOutboundOut(.head(interimResponse)), promise: nil)
     }
     if receivesParts {
-      hasServed = true
+      hasReceivedRequest = true
       open(head, request, contentFollows: true, context)
     }
   }
@@ -109,8 +109,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
   /// closing with unread input would reset the connection, and the client might lose the response.
   private func refuseContent(_ head: HTTPRequestHead, _ incoming: IncomingRequest, _ context: ChannelHandlerContext) {
     state = .discarding(isLast: true)
-    hasServed = true
-    setTimer(service.limits.handshakeTimeout)
+    hasReceivedRequest = true
+    setCloseTimer(service.limits.handshakeTimeout)
     let text = ByteBuffer(string: incoming.refusal + "\n")
     let headers: HTTPHeaders = [
       "content-type": "text/plain; charset=utf-8", "content-length": "\(text.readableBytes)", "connection": "close",
@@ -154,10 +154,10 @@ final class HTTP1Handler: ChannelDuplexHandler {
     holdsResponse = false
     unwrittenResponses += 1
     if case .streaming = state {
-      // If the connection were closed while the client is still sending, it might not read the response.
+      // Discard the rest of the request first. A client that is cut off while sending might not read the response.
       state = .discarding(isLast: isLast)
       pauseContent(false)
-      setTimer(service.limits.handshakeTimeout)
+      setCloseTimer(service.limits.handshakeTimeout)
     } else {
       endExchange(isLast: isLast)
     }
@@ -183,7 +183,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
     guard unwrittenResponses == 0 else { return }
     allowsHalfClosure = false
     switch state {
-    case .idle: setTimer(service.limits.idleTimeout)
+    case .idle: setCloseTimer(service.limits.idleTimeout)
     case .ended: context?.close(promise: nil)
     case .receiving, .streaming, .discarding, .answering: break
     }
@@ -192,8 +192,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private func endExchange(isLast: Bool) {
     state = .idle
     if isLast || isShuttingDown { return closeAfterResponses() }
-    if unwrittenResponses > 0 { closeWhenStalled() } else { setTimer(service.limits.idleTimeout) }
-    // The exchange may have ended while content was paused, and can't resume it any more.
+    if unwrittenResponses > 0 { closeWhenStalled() } else { setCloseTimer(service.limits.idleTimeout) }
+    // Resume reading, in case the exchange ended while it had paused the content.
     pauseContent(false)
   }
 
@@ -209,7 +209,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
     if isPaused {
       timer?.cancel()
     } else {
-      if case .streaming = state { setTimer(service.limits.handshakeTimeout) }
+      if case .streaming = state { setCloseTimer(service.limits.handshakeTimeout) }
       if isReadDeferred {
         isReadDeferred = false
         context?.read()
@@ -236,10 +236,10 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   /// Whether the client hasn't completed its first request, or is sending one.
   private var isAwaitingRequest: Bool {
-    if case .receiving = state { true } else { !hasServed }
+    if case .receiving = state { true } else { !hasReceivedRequest }
   }
 
-  private func setTimer(_ timeout: Duration) {
+  private func setCloseTimer(_ timeout: Duration) {
     setTimer(timeout) { [self] in
       if isAwaitingRequest { service.report(.handshakeTimedOut, peer) }
       closeAfterResponses()

@@ -20,22 +20,22 @@ final class HTTP2Exchange: HTTPTransport {
     let request = HTTPRequest(method: head.method, target: head.target, headers: headers, peer: handler.peer)
     let incoming = IncomingRequest(request, for: handler.service)
     self.incoming = incoming
-    if incoming.isContentLengthTooLarge { open(request).refuse(413, incoming.refusal) }
+    if incoming.isContentLengthTooLarge { beginResponse(to: request).refuse(413, incoming.refusal) }
   }
 
   func received(_ bytes: ByteBuffer) {
     guard let incoming else { return }
     guard handler.bodyBytes <= Self.maxBodies else {
-      return open(incoming.request).refuse(
+      return beginResponse(to: incoming.request).refuse(
         413, "the open requests of this connection have more than \(Self.maxBodies) bytes of content")
     }
-    guard incoming.add(bytes) else { return open(incoming.request).refuse(413, incoming.refusal) }
+    guard incoming.add(bytes) else { return beginResponse(to: incoming.request).refuse(413, incoming.refusal) }
     handler.bodyBytes += bytes.readableBytes
   }
 
   func receivedEnd() {
     guard let request = incoming?.request else { return }
-    let exchange = open(request)
+    let exchange = beginResponse(to: request)
     handler.service.http.open(request, exchange)
     if handler.isShuttingDown { exchange.serverStops() }
   }
@@ -54,7 +54,7 @@ final class HTTP2Exchange: HTTPTransport {
   /// The maximum size of the content that is buffered for all open requests of a connection.
   static let maxBodies = 64 << 20
 
-  private func open(_ request: HTTPRequest) -> HTTPExchange {
+  private func beginResponse(to request: HTTPRequest) -> HTTPExchange {
     let exchange = HTTPExchange(self, on: handler.loop, method: request.method)
     self.exchange = exchange
     releaseBody()

@@ -50,8 +50,8 @@ public final class HTTPExchange {
 
   /// Sends an error like Go's `http.Error`: the text and a line break.
   public func refuse(_ status: Int, _ text: String, _ headers: [(String, String)] = []) {
-    let own = [("content-type", "text/plain; charset=utf-8"), ("x-content-type-options", "nosniff")]
-    respond(status: status, headers: headers + own, body: ByteBuffer(string: text + "\n"))
+    let errorHeaders = [("content-type", "text/plain; charset=utf-8"), ("x-content-type-options", "nosniff")]
+    respond(status: status, headers: headers + errorHeaders, body: ByteBuffer(string: text + "\n"))
   }
 
   public func refuseMethod(allowing method: String, _ headers: [(String, String)] = []) {
@@ -67,8 +67,7 @@ public final class HTTPExchange {
   /// Ends the response. If there was none, sends an empty one with status 500.
   public func end() {
     if !hasResponded { respond(status: 500, headers: [("content-length", "0")]) }
-    let ended = detach()
-    ended?.end()
+    detach()?.end()
   }
 
   /// Aborts the response in a way that lets the client see that it is incomplete.

@@ -43,7 +43,7 @@ public final class Listener: Sendable {
     var bootstrap = ServerBootstrap(group: group)
       .serverChannelOption(.backlog, value: 1024)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-      .serverChannelOption(.autoRead, value: false)
+      .serverChannelOption(.autoRead, value: false)  // `AcceptGate` turns it on.
       .serverChannelOption(.maxMessagesPerRead, value: ConnectionBudget.process.acceptBatchSize)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -111,7 +111,7 @@ public final class Listener: Sendable {
   }
 }
 
-/// The open connections of a listener.
+/// One listener's channels, for pausing and closing them. ``OpenConnections`` only lists clients, across listeners.
 private final class Connections: Sendable {
   private struct State {
     var channels: [ObjectIdentifier: any Channel] = [:]

@@ -46,15 +46,14 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private func sniff(_ context: ChannelHandlerContext) {
-    if let tls = optionalTLS {
-      optionalTLS = nil
+    if let tls = optionalTLS.take() {
       // 0x16 is the content type of a TLS handshake record.
-      if received.readableBytesView.first == 0x16 { return begin(tls, context) }
+      if received.readableBytesView.first == 0x16 { return startTLS(tls, context) }
     }
     let preface = clientPreface.withUTF8Buffer { Array($0) }
     let length = min(preface.count, received.readableBytes)
     let isHTTP2 = received.readableBytesView.prefix(length).elementsEqual(preface.prefix(length))
-    if isHTTP2, length < preface.count { return }
+    if isHTTP2, length < preface.count { return }  // Wait for the rest of the preface.
     do {
       try replaceHandler(context, isHTTP2: isHTTP2)
     } catch {
@@ -62,7 +61,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     }
   }
 
-  private func begin(_ tls: ServerTLS, _ context: ChannelHandlerContext) {
+  private func startTLS(_ tls: ServerTLS, _ context: ChannelHandlerContext) {
     peer.isSecure = true
     let pipeline = context.pipeline.syncOperations
     do {
@@ -72,7 +71,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     }
     let encrypted = received
     received = ByteBuffer()
-    pipeline.fireChannelRead(NIOAny(encrypted))
+    pipeline.fireChannelRead(NIOAny(encrypted))  // Replay the bytes through the new TLS handler.
     pipeline.fireChannelReadComplete()
   }
 
@@ -122,8 +121,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     if peer.isSecure, !isHandshakeComplete, !hasFailed {
-      // Later errors would only repeat this one.
-      hasFailed = true
+      hasFailed = true  // Report only the first error, because later ones repeat it.
       service.report(.tlsFailed(TLSFailure(error: error)), peer)
     }
     context.close(promise: nil)

@@ -14,9 +14,9 @@ public final class ServerCall {
   /// False if much of the response hasn't been sent yet. Further messages are buffered. `CallReceiver.writable` is
   /// called when it becomes true again.
   public private(set) var isWritable = true
-  /// Observes the call's messages and end. Calls can share an observer.
+  /// Observes the sizes of the call's messages, and its end. Calls can share an observer.
   public var observer: (any CallObserver)?
-  public var inspector: (any CallInspector)?
+  public var inspector: (any CallInspector)?  // Unlike the observer, it sees the messages' contents.
 
   /// Whether to pass messages to the receiver. While false, they are queued, and the client has to wait if there are
   /// many.
@@ -101,7 +101,7 @@ public final class ServerCall {
   }
 }
 
-/// Actions of the client and of the server, called by the transport.
+/// The methods through which the transport reports events to the call.
 extension ServerCall {
   /// Opens the call at a router. Returns false if the method doesn't exist.
   public func open(_ router: any CallRouter) -> Bool {
@@ -130,7 +130,7 @@ extension ServerCall {
       receiver?.receivedEnd()
       return
     }
-    let transport = self.transport
+    let transport = self.transport  // The receiver may end the call, which clears the property.
     receiver?.received(message)
     transport?.consumed(message)
   }

@@ -4,32 +4,32 @@ import NIOCore
 extension ServerHandler {
   func handleEvents() {
     repeat {
-      while let event = codec.nextEvent() {
-        if mustPostpone(event) { postponed.append(event) } else { handle(event) }
-      }
+      while let event = codec.nextEvent() { handleOrPostpone(event) }
     } while resumePostponed()
   }
 
-  /// Whether to postpone an event. New calls wait while a client has too many unsent responses, to limit memory use.
+  /// Postpones the events of new calls while a client has too many unsent responses, to limit memory use.
   /// The client's frames are still read, because sending those responses needs its WINDOW_UPDATEs.
-  private func mustPostpone(_ event: ConnectionEvent) -> Bool {
+  private func handleOrPostpone(_ event: ConnectionEvent) {
     switch event {
     case .request(let stream, _), .httpRequest(let stream, _):
-      guard !postponed.isEmpty || codec.backlogBytes > Self.maxUnsent else { return false }
+      guard !postponed.isEmpty || codec.backlogBytes > Self.maxUnsent else { return handle(event) }
       postponedStreams.insert(stream)
-      return true
     case .body(let stream, let bytes):
-      guard postponedStreams.contains(stream) else { return false }
+      guard postponedStreams.contains(stream) else { return handle(event) }
       bodyBytes += bytes.readableBytes
-      if bodyBytes <= HTTP2Exchange.maxBodies { return true }
-      codec.fail(HTTP2Error(.enhanceYourCalm, "too much content for postponed requests"))
-      return false
+      guard bodyBytes <= HTTP2Exchange.maxBodies else {
+        codec.fail(HTTP2Error(.enhanceYourCalm, "too much content for postponed requests"))
+        return handle(event)
+      }
     case .message(let stream, _), .requestEnded(let stream):
-      return postponedStreams.contains(stream)
-    default: return false
+      guard postponedStreams.contains(stream) else { return handle(event) }
+    default: return handle(event)
     }
+    postponed.append(event)
   }
 
+  /// Handles the oldest postponed event. Returns false if there is none, or if too much is still unsent.
   private func resumePostponed() -> Bool {
     guard codec.backlogBytes <= Self.maxUnsent, let event = postponed.popFirst() else { return false }
     switch event {

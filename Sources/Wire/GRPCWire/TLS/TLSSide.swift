@@ -57,7 +57,7 @@ private final class VerificationHandler: ChannelInboundHandler {
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    // A context that requires no verification completes the handshake despite a refusal.
+    // Enforce a refusal here, because the handshake completes despite it if the TLS context requires no verification.
     guard let refusal, case TLSUserEvent.handshakeCompleted = event else {
       return context.fireUserInboundEventTriggered(event)
     }
@@ -79,6 +79,6 @@ extension ChannelPipeline.SynchronousOperations {
   /// Closes the connection without waiting for the other end to confirm the end of TLS.
   func closeAtOnce() {
     close(promise: nil)
-    try? context(handlerType: NIOSSLHandler.self).close(promise: nil)
+    try? context(handlerType: NIOSSLHandler.self).close(promise: nil)  // Closing from here bypasses the TLS handler.
   }
 }

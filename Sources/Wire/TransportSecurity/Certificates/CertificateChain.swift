@@ -25,12 +25,12 @@ public struct CertificateChain: Sendable {
     var top = leaf
     while true {
       anchor = Self.issuer(of: top, among: known)
-      guard let next = Self.issuer(of: top, among: candidates) else { return }
+      guard let presentedIssuer = Self.issuer(of: top, among: candidates) else { return }
       // Stop at a known root. At a known intermediate, stop only if it expires later than the presented copy.
-      if let anchor, anchor.notAfter > next.notAfter || anchor.isSelfIssued { return }
-      intermediates.append(next)
-      candidates.removeAll { $0 == next }
-      top = next
+      if let anchor, anchor.notAfter > presentedIssuer.notAfter || anchor.isSelfIssued { return }
+      intermediates.append(presentedIssuer)
+      candidates.removeAll { $0 == presentedIssuer }
+      top = presentedIssuer
     }
   }
 

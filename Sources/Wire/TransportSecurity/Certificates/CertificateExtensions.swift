@@ -15,8 +15,8 @@ public enum CertificateUsage: Sendable, CaseIterable {
 
 /// The extensions that decide whether Go's crypto/x509, and so etcd, accepts a certificate.
 ///
-/// Basic constraints and usages are read here, because swift-certificates refuses forms that CAs write and Go
-/// accepts: a default that is spelled out, a path length without `CA:TRUE`, unused bits, a usage that is listed twice.
+/// Basic constraints and usages are parsed by hand, because swift-certificates rejects some encodings that Go
+/// accepts, such as an explicit default value, a path length without `CA:TRUE`, unused bits, or a duplicate usage.
 struct CertificateExtensions: Sendable {
   /// `CA` in the basic constraints; nil without them.
   private(set) var isAuthority: Bool?
@@ -57,7 +57,7 @@ struct CertificateExtensions: Sendable {
 
   func allow(_ usage: CertificateUsage) -> Bool { usages.isEmpty || usage.isAmong(usages) }
 
-  /// - Returns: whether Go understands all of the extension.
+  /// Stores an extension's values, and returns whether Go understands it. Throws if Go would reject it as invalid.
   private mutating func read(_ item: Certificate.Extension) throws -> Bool {
     switch item.oid {
     case .X509ExtensionID.basicConstraints:
@@ -67,7 +67,8 @@ struct CertificateExtensions: Sendable {
     case .X509ExtensionID.keyUsage:
       let bits = try ASN1BitString(derEncoded: item.value).bytes
       let keyCertSign: UInt8 = 0b100
-      keyMaySignCertificates = bits.allSatisfy { $0 == 0 } || (bits[bits.startIndex] & keyCertSign) != 0
+      let isUnrestricted = bits.allSatisfy { $0 == 0 }
+      keyMaySignCertificates = isUnrestricted || (bits[bits.startIndex] & keyCertSign) != 0
     case .X509ExtensionID.extendedKeyUsage:
       usages = try item.sequence().children.map(ASN1ObjectIdentifier.init(derEncoded:))
     case .X509ExtensionID.subjectAlternativeName:
@@ -76,10 +77,10 @@ struct CertificateExtensions: Sendable {
       return !alternativeNames.isEmpty
     case .X509ExtensionID.nameConstraints:
       let constraints = try NameConstraints(item)
-      let all = constraints.permittedSubtrees + constraints.excludedSubtrees
-      try require(!all.isEmpty && all.allSatisfy(\.isValidConstraint))
+      let subtrees = constraints.permittedSubtrees + constraints.excludedSubtrees
+      try require(!subtrees.isEmpty && subtrees.allSatisfy(\.isValidConstraint))
       nameConstraints = constraints
-      return all.allSatisfy(\.isUnderstood)
+      return subtrees.allSatisfy(\.isUnderstood)
     case .X509ExtensionID.subjectKeyIdentifier:
       _ = try SubjectKeyIdentifier(item)
       try require(!item.critical)

@@ -45,7 +45,7 @@ struct CertificateName: Sendable {
     case .teletexString: return String(decoding: bytes.map(UInt16.init), as: UTF16.self)
     case .bmpString where bytes.count.isMultiple(of: 2):
       var units = stride(from: 0, to: bytes.count, by: 2).map { UInt16(bytes[$0]) << 8 | UInt16(bytes[$0 + 1]) }
-      if units.last == 0 { units.removeLast() }
+      if units.last == 0 { units.removeLast() }  // Like Go, drop a terminating NUL.
       let isCharacter = { (unit: UInt16) in Unicode.Scalar(unit)?.properties.isNoncharacterCodePoint == false }
       return units.allSatisfy(isCharacter) ? String(decoding: units, as: UTF16.self) : nil
     default: return nil

@@ -22,7 +22,7 @@ struct CertificatePolicies: Sendable {
     var untilWildcardEnds = Int.max
 
     mutating func advance(past authority: ParsedCertificate) {
-      let step = authority.isSelfIssued ? 0 : 1
+      let step = authority.isSelfIssued ? 0 : 1  // The RFC doesn't count self-issued certificates.
       let demanded = authority.extensions.policies.countdowns
       untilPolicyIsRequired = min(untilPolicyIsRequired - step, demanded.untilPolicyIsRequired)
       untilMappingEnds = min(untilMappingEnds - step, demanded.untilMappingEnds)
@@ -90,12 +90,14 @@ struct CertificatePolicies: Sendable {
       let allowsMapping = countdowns.untilMappingEnds > 0
       common = policies.shared(with: common, allowsWildcard: countdowns.untilWildcardEnds > 0 || authority.isSelfIssued)
       if !common.isEmpty, allowsMapping, policies.mapsWildcard { return false }
+      // Replace each mapped policy with its equivalents, or drop it if mapping is no longer allowed.
       let mapped = policies.mappings.filter { common.contains($0.key) || common.contains(wildcard) }
       common.subtract(mapped.keys)
       if allowsMapping { common.formUnion(mapped.values.joined()) }
       countdowns.advance(past: authority)
     }
     let leaf = chain[0].extensions.policies
+    // Compare with 1, because the leaf itself takes the last step of the countdown.
     let isPolicyRequired = countdowns.untilPolicyIsRequired <= 1 || leaf.countdowns.untilPolicyIsRequired == 0
     guard isPolicyRequired else { return true }
     return !leaf.shared(with: common, allowsWildcard: countdowns.untilWildcardEnds > 0).isEmpty

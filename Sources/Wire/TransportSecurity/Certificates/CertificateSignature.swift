@@ -50,7 +50,7 @@ struct CertificateSignature: Sendable {
 
   func isValid(for signed: ArraySlice<UInt8>, by signer: CertificateKey) -> Bool {
     guard let bits = try? ASN1BitString(derEncoded: value), bits.paddingBits == 0 else { return false }
-    guard let key = signer.decoded else {
+    guard let key = signer.decoded else {  // Fall back to BoringSSL for a key that swift-crypto lacks, such as P-224.
       guard case .common(let algorithm) = algorithm, let hash = Self.ecdsaHashes[algorithm] else { return false }
       let digest = hash(signed)
       return isValidECDSASignature(
@@ -64,7 +64,7 @@ struct CertificateSignature: Sendable {
       func isValid(_ hash: (some HashFunction).Type) -> Bool {
         rsaKey.isValidSignature(.init(rawRepresentation: bits.bytes), for: hash.hash(data: signed), padding: .PSS)
       }
-      return isValid(hash)
+      return isValid(hash)  // The generic function opens the existential type.
     }
   }
 
@@ -73,7 +73,7 @@ struct CertificateSignature: Sendable {
     let parameters = identifier.children.dropFirst().first
     if oid == Self.rsaPSS { return parameters.flatMap(Self.pssHash).map(Algorithm.pss) }
     guard let algorithm = Self.common[oid] else { return nil }
-    if algorithm == .ed25519, parameters != nil { return nil }
+    if algorithm == .ed25519, parameters != nil { return nil }  // RFC 8410 forbids parameters.
     return .common(algorithm)
   }
 

@@ -24,13 +24,14 @@ extension GeneralName {
 
   /// Whether Go reads a certificate that has this name constraint.
   var isValidConstraint: Bool {
-    func isDomain(_ text: String) -> Bool {
+    func isDomainOrSuffix(_ text: String) -> Bool {  // `example.com` or `.example.com`
       Self.isDomain(text.hasPrefix(".") && text != "." ? text.dropFirst() : text[...])
     }
     switch self {
-    case .dnsName(let domain): return isDomain(domain)
-    case .uniformResourceIdentifier(let domain): return isDomain(domain) && NetworkAddress.bytes(ofIP: domain) == nil
-    case .rfc822Name(let text): return text.contains("@") ? Self.mailbox(text) != nil : isDomain(text)
+    case .dnsName(let domain): return isDomainOrSuffix(domain)
+    case .uniformResourceIdentifier(let domain):
+      return isDomainOrSuffix(domain) && NetworkAddress.bytes(ofIP: domain) == nil
+    case .rfc822Name(let text): return text.contains("@") ? Self.mailbox(text) != nil : isDomainOrSuffix(text)
     case .ipAddress(let range):
       // An address, and a mask of ones followed by zeros.
       let maskAfterFullBytes = range.bytes.suffix(range.bytes.count / 2).drop { $0 == 0xff }
@@ -57,9 +58,9 @@ extension GeneralName {
   /// Whether a CA with these constraints may sign for this name. A kind of name without constraints is allowed.
   func isAllowed(by constraints: NameConstraints) -> Bool {
     guard canBeConstrained else { return false }
-    let permitted = constraints.permittedSubtrees.compactMap { isWithin($0, orOverlaps: false) }
-    return (permitted.isEmpty || permitted.contains(true))
-      && !constraints.excludedSubtrees.contains { isWithin($0, orOverlaps: true) == true }
+    let matchesOfSameKind = constraints.permittedSubtrees.compactMap { isWithin($0, orOverlaps: false) }
+    let isPermitted = matchesOfSameKind.isEmpty || matchesOfSameKind.contains(true)
+    return isPermitted && !constraints.excludedSubtrees.contains { isWithin($0, orOverlaps: true) == true }
   }
 
   /// False for a name that Go can't compare with constraints. Go rejects such a name if its CA has any constraints.
@@ -79,10 +80,10 @@ extension GeneralName {
   private func isWithin(_ constraint: GeneralName, orOverlaps: Bool) -> Bool? {
     func isName(_ name: Substring, in domain: String) -> Bool {
       let (name, domain) = (name.lowercased(), domain.lowercased())
-      // `.example.com` stands for the subdomains alone.
-      if domain.isEmpty || name == domain || name.hasSuffix(domain.hasPrefix(".") ? domain : "." + domain) {
-        return true
-      }
+      if domain.isEmpty || name == domain { return true }
+      let subdomainSuffix = domain.hasPrefix(".") ? domain : "." + domain
+      if name.hasSuffix(subdomainSuffix) { return true }
+      // The wildcard `*.example.com` overlaps `a.example.com`, because both have the parent `.example.com`.
       let parent = name.drop { $0 != "." }
       return orOverlaps && name.hasPrefix("*") && !parent.isEmpty && parent == domain.drop { $0 != "." }
     }

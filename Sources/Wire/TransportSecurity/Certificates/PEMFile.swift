@@ -10,7 +10,7 @@ public struct PEMFile {
   private let text: String
 
   public init(_ bytes: [UInt8]) {
-    // In concatenated files, the line break between two certificates may be missing.
+    // Restore the line break between two certificates, which concatenated files may lack.
     text = String(decoding: bytes, as: UTF8.self).replacing("----------BEGIN ", with: "-----\n-----BEGIN ")
   }
 
@@ -33,7 +33,7 @@ public struct PEMFile {
       throw Problem(
         description: "the private key is protected by a passphrase; remove the passphrase with `openssl pkey`")
     }
-    // Like Go, try every form of key, whatever its label says.
+    // Go accepts a key with the wrong PEM label, so rewrite the BEGIN and END lines with each label in turn.
     for label in ["PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"] {
       let lines = text.split(whereSeparator: \.isNewline).map { line -> String in
         guard line.contains("PRIVATE KEY-----") else { return "\(line)\n" }
@@ -47,7 +47,7 @@ public struct PEMFile {
 
   private func problem(wanted: String) -> Problem {
     if text.isEmpty { return Problem(description: "the file is empty") }
-    // DER begins with a SEQUENCE, as does PKCS#12.
+    // 0x30 is the SEQUENCE tag, with which DER and PKCS#12 files begin.
     if text.utf8.first == 0x30, !text.contains("-----BEGIN ") {
       return Problem(description: "the file is binary, perhaps DER; convert it to PEM with `openssl`")
     }

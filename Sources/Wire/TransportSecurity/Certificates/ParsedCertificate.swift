@@ -22,7 +22,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   let key: CertificateKey
   let signature: CertificateSignature
   let extensions: CertificateExtensions
-  private let hasOneAlgorithm: Bool
+  private let signatureAlgorithmsMatch: Bool
 
   /// The common name, or the whole distinguished name if it has none.
   public var subject: String { subjectName.text }
@@ -36,9 +36,11 @@ public struct ParsedCertificate: Sendable, Equatable {
     let body = parts[0]
     // The untagged fields are the serial, algorithm, issuer, validity, subject and key.
     let fields = body.children.filter { $0.identifier.tagClass == .universal }
-    guard fields.count == 6, fields[3].children.count == 2,
-      let version = try? body[tag: 0]?.children.first.map({ try Int(derEncoded: $0) }) ?? 0, 0...2 ~= version,
-      let notBefore = Self.date(fields[3].children[0]), let notAfter = Self.date(fields[3].children[1])
+    guard fields.count == 6 else { return nil }
+    let versionNode = body[tag: 0]?.children.first  // Absent in version 1.
+    let validity = fields[3].children
+    guard let version = try? versionNode.map({ try Int(derEncoded: $0) }) ?? 0, 0...2 ~= version,
+      validity.count == 2, let notBefore = Self.date(validity[0]), let notAfter = Self.date(validity[1])
     else { return nil }
     signedBytes = body.encodedBytes
     isVersion3 = version == 2  // Versions are encoded starting from 0.
@@ -51,7 +53,7 @@ public struct ParsedCertificate: Sendable, Equatable {
     signature = CertificateSignature(algorithm: parts[1], value: parts[2])
     let extensionList = isVersion3 ? body[tag: 3]?.children.first : nil
     extensions = CertificateExtensions(extensionList?.children ?? [])
-    hasOneAlgorithm = fields[1].encodedBytes == parts[1].encodedBytes
+    signatureAlgorithmsMatch = fields[1].encodedBytes == parts[1].encodedBytes
   }
 
   public init?(_ certificate: NIOSSLCertificate) {
@@ -66,7 +68,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   /// Why Go refuses to parse this certificate, such as `has a negative serial number`; nil if there is no defect.
   var defect: String? {
     if let firstByte = serial.first, firstByte >= 0x80 { return "has a negative serial number" }
-    if !hasOneAlgorithm { return "specifies two different signature algorithms" }
+    if !signatureAlgorithmsMatch { return "specifies two different signature algorithms" }
     if !subjectName.isReadable || !issuerName.isReadable { return "has a subject or issuer that isn't valid text" }
     return key.defect ?? extensions.defect
   }
@@ -82,17 +84,17 @@ public struct ParsedCertificate: Sendable, Equatable {
   private static func day(_ date: Date) -> String { date.formatted(.iso8601.year().month().day()) }
 
   private static func date(_ node: ASN1Node) -> Date? {
-    let numbers: [Int]
+    let utc: (year: Int, month: Int, day: Int, hour: Int, minute: Int, second: Int)
     if let time = try? UTCTime(derEncoded: node) {
-      numbers = [time.year, time.month, time.day, time.hours, time.minutes, time.seconds]
+      utc = (time.year, time.month, time.day, time.hours, time.minutes, time.seconds)
     } else if let time = try? GeneralizedTime(derEncoded: node) {
-      numbers = [time.year, time.month, time.day, time.hours, time.minutes, time.seconds]
+      utc = (time.year, time.month, time.day, time.hours, time.minutes, time.seconds)
     } else {
       return nil
     }
     var parts = tm()
-    (parts.tm_year, parts.tm_mon, parts.tm_mday) = (Int32(numbers[0] - 1900), Int32(numbers[1] - 1), Int32(numbers[2]))
-    (parts.tm_hour, parts.tm_min, parts.tm_sec) = (Int32(numbers[3]), Int32(numbers[4]), Int32(numbers[5]))
+    (parts.tm_year, parts.tm_mon, parts.tm_mday) = (Int32(utc.year - 1900), Int32(utc.month - 1), Int32(utc.day))
+    (parts.tm_hour, parts.tm_min, parts.tm_sec) = (Int32(utc.hour), Int32(utc.minute), Int32(utc.second))
     return Date(timeIntervalSince1970: Double(timegm(&parts)))
   }
 }

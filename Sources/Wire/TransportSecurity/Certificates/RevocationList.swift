@@ -32,13 +32,13 @@ struct RevocationList: Sendable {
   init?(_ bytes: [UInt8]) {
     let blocks = PEMBlock.contents(labelled: "X509 CRL", in: bytes)
     let text = String(decoding: bytes, as: UTF8.self).utf8
-    guard ["BEGIN X509 CRL", "END X509 CRL"].allSatisfy({ text.ranges(of: $0.utf8).count == blocks.count }) else {
-      return nil
-    }
+    // `blocks` omits damaged lists, so detect them by counting the markers.
+    let areAllIntact = ["BEGIN X509 CRL", "END X509 CRL"].allSatisfy { text.ranges(of: $0.utf8).count == blocks.count }
+    guard areAllIntact else { return nil }
     var serials: Set<[UInt8]> = []
     for list in blocks.isEmpty ? [bytes] : blocks {
-      guard let found = Self.serials(in: list) else { return nil }
-      serials.formUnion(found)
+      guard let listSerials = Self.serials(in: list) else { return nil }
+      serials.formUnion(listSerials)
     }
     self.serials = serials
   }
@@ -47,9 +47,9 @@ struct RevocationList: Sendable {
 
   private static func serials(in der: [UInt8]) -> [[UInt8]]? {
     // Allow up to two trailing bytes, such as a line break, because Go ignores what follows the list.
-    let whole = (0...2).lazy.compactMap { try? BER.parse(der.dropLast($0)) }.first
+    let root = (0...2).lazy.compactMap { try? BER.parse(der.dropLast($0)) }.first
     // Skip the optional version. The algorithm and the issuer come next, followed by one or two times.
-    let fields = (whole?.children.first?.children ?? []).drop { $0.identifier == .integer }
+    let fields = (root?.children.first?.children ?? []).drop { $0.identifier == .integer }
     let rest = fields.dropFirst(2)
     let hasAlgorithmAndIssuer = fields.prefix(2).allSatisfy { $0.identifier == .sequence }
     guard hasAlgorithmAndIssuer, let thisUpdate = rest.first, isTime(thisUpdate) else { return nil }

@@ -10,7 +10,7 @@ struct AllowedName: Sendable {
 
   init(_ text: String) {
     self.text = text
-    // Brackets and a zone aren't part of an IPv6 address.
+    // Strip the brackets and the zone from an IPv6 address such as `[fe80::1%eth0]`.
     let bare = text.hasPrefix("[") && text.hasSuffix("]") ? text.dropFirst().dropLast() : text[...]
     address = NetworkAddress.bytes(ofIP: String(bare.prefix { $0 != "%" })).map { Self.unmapped($0[...]) }
   }
@@ -29,14 +29,15 @@ struct AllowedName: Sendable {
     // Reject non-ASCII names first, because some Unicode characters become ASCII when they are lowercased.
     guard text.allSatisfy(\.isASCII) else { return false }
     let (name, pattern) = (text.lowercased(), pattern.lowercased())
-    let wanted = Self.labels(name.hasSuffix(".") ? name.dropLast() : name[...])
-    let found = Self.labels(pattern[...])
-    let hasWildcard = found.count > 1 && found[0] == "*"
-    // Like Go, compare invalid host names literally, without wildcards.
-    guard (wanted + found.dropFirst(hasWildcard ? 1 : 0)).allSatisfy(Self.isHostLabel) else {
+    let nameLabels = Self.labels(name.hasSuffix(".") ? name.dropLast() : name[...])
+    let patternLabels = Self.labels(pattern[...])
+    let hasWildcard = patternLabels.count > 1 && patternLabels[0] == "*"
+    let areBothValid = (nameLabels + patternLabels.dropFirst(hasWildcard ? 1 : 0)).allSatisfy(Self.isHostLabel)
+    guard areBothValid else {
+      // Like Go, compare invalid host names literally, without wildcards.
       return name == pattern && !name.isEmpty && name != "."
     }
-    return hasWildcard ? wanted.dropFirst() == found.dropFirst() : wanted == found
+    return hasWildcard ? nameLabels.dropFirst() == patternLabels.dropFirst() : nameLabels == patternLabels
   }
 
   private static func labels(_ name: Substring) -> [Substring] {

@@ -7,12 +7,12 @@ struct ChainRules {
   let revocations: RevocationList?
   let now: Date
 
-  /// The rules for every certificate that is shown, even if the chain doesn't need it.
+  /// The rules for every certificate that the other side presents, even if the chain doesn't need it.
   func checkShown(_ certificate: ParsedCertificate) throws(ChainProblem) {
     try checkForm(of: certificate)
     guard let revocations, revocations.contains(certificate) else { return }
     let serial = certificate.serial.drop { $0 == 0 }.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-    throw ChainProblem(certificate, "is revoked (serial \(serial))", remedy: replace(certificate))
+    throw ChainProblem(certificate, "is revoked (serial \(serial))", remedy: replacementAdvice(certificate))
   }
 
   /// The rules for every certificate of a chain, the trusted one included.
@@ -25,12 +25,13 @@ struct ChainRules {
     }
     if !certificate.extensions.allow(usage) {
       throw ChainProblem(
-        certificate, "lacks the extended key usage \(usage)", remedy: replace(certificate, "that has this usage"))
+        certificate, "lacks the extended key usage \(usage)",
+        remedy: replacementAdvice(certificate, "that has this usage"))
     }
     if let oid = certificate.extensions.unknownCritical {
       throw ChainProblem(
         certificate, "has the critical extension \(oid), which etcd doesn't understand",
-        remedy: replace(certificate, "in which this extension isn't critical"))
+        remedy: replacementAdvice(certificate, "in which this extension isn't critical"))
     }
     try checkKey(of: certificate)
   }
@@ -41,7 +42,7 @@ struct ChainRules {
   func checkSignatures(in chain: [ParsedCertificate]) throws(ChainProblem) {
     for (certificate, issuer) in zip(chain, chain.dropFirst()).reversed() {
       if let problem = certificate.signature.problem {
-        throw ChainProblem(certificate, problem, remedy: replace(certificate, "that is signed with SHA-256"))
+        throw ChainProblem(certificate, problem, remedy: replacementAdvice(certificate, "that is signed with SHA-256"))
       }
       try checkKey(of: issuer)
       if certificate.signature.isValid(for: certificate.signedBytes, by: issuer.key) { continue }
@@ -49,13 +50,14 @@ struct ChainRules {
         certificate,
         "is signed by a CA named '\(issuer.subject)', but the local CA certificate with that name has a different key",
         remedy: "use the same CA certificate '\(issuer.subject)' on both sides, or "
-          + replace(certificate, "from the trusted CA")
+          + replacementAdvice(certificate, "from the trusted CA")
       )
       problem.isUntrusted = true
       throw problem
     }
   }
 
+  /// Checks that each CA is valid, and was allowed to issue the certificates below it.
   /// - Parameter chain: from a leaf to a trusted certificate, with valid signatures.
   func checkAuthorities(in chain: [ParsedCertificate]) throws(ChainProblem) {
     let leaf = chain[0]
@@ -68,12 +70,13 @@ struct ChainRules {
         throw ChainProblem(
           authority,
           "is not allowed to sign certificates: it lacks \(isAuthority ? "the key usage keyCertSign" : "CA:TRUE")",
-          remedy: replace(leaf, "issued by a valid CA"))
+          remedy: replacementAdvice(leaf, "issued by a valid CA"))
       }
-      if let limit = extensions.pathLength, index - 1 > limit {
+      let intermediatesBelow = index - 1
+      if let limit = extensions.pathLength, intermediatesBelow > limit {
         throw ChainProblem(
-          authority, "allows \(limit) intermediate CAs below it, but the chain has \(index - 1)",
-          remedy: replace(leaf, "with a shorter chain"))
+          authority, "allows \(limit) intermediate CAs below it, but the chain has \(intermediatesBelow)",
+          remedy: replacementAdvice(leaf, "with a shorter chain"))
       }
       guard let constraints = extensions.nameConstraints else { continue }
       for certificate in chain[..<index] {
@@ -81,30 +84,31 @@ struct ChainRules {
         else { continue }
         throw ChainProblem(
           certificate, "has the name '\(name.text)', which the name constraints of '\(authority.subject)' forbid",
-          remedy: replace(certificate, "without this name"))
+          remedy: replacementAdvice(certificate, "without this name"))
       }
     }
     guard CertificatePolicies.areMet(in: chain) else {
       throw ChainProblem(
         leaf, "lacks a certificate policy that its chain requires",
-        remedy: replace(leaf, "that has the required policy"))
+        remedy: replacementAdvice(leaf, "that has the required policy"))
     }
   }
 
   private func checkForm(of certificate: ParsedCertificate) throws(ChainProblem) {
     if let defect = certificate.defect {
-      throw ChainProblem(certificate, defect, remedy: replace(certificate, "that doesn't have this defect"))
+      throw ChainProblem(certificate, defect, remedy: replacementAdvice(certificate, "that doesn't have this defect"))
     }
   }
 
   private func checkKey(of certificate: ParsedCertificate) throws(ChainProblem) {
     if let weakness = certificate.key.weakness {
-      throw ChainProblem(certificate, weakness, remedy: replace(certificate, "with a key of 2048 bits or more"))
+      throw ChainProblem(
+        certificate, weakness, remedy: replacementAdvice(certificate, "with a key of 2048 bits or more"))
     }
   }
 
   /// The remedy of replacing a certificate, optionally with a requirement for the new one.
-  private func replace(_ certificate: ParsedCertificate, _ requirement: String? = nil) -> String {
+  private func replacementAdvice(_ certificate: ParsedCertificate, _ requirement: String? = nil) -> String {
     guard let requirement else { return "replace '\(certificate.subject)' with a new certificate" }
     return "replace '\(certificate.subject)' with a new certificate \(requirement)"
   }

@@ -10,8 +10,8 @@ struct ChainSearch {
   private var stepsLeft = 100
   /// The most informative failure so far. A broken rule takes precedence over a wrong signature.
   private var problem: ChainProblem?
-  /// The last certificate whose issuer was looked for.
-  private var top: ParsedCertificate?
+  /// The certificate to name in an "unknown issuer" error: the last one visited that isn't self-issued.
+  private var deadEnd: ParsedCertificate?
 
   /// - Returns: the chain, from the leaf to the trusted certificate.
   static func chain(
@@ -22,12 +22,13 @@ struct ChainSearch {
     if trusted.pool(for: rules.usage).contains(leaf) { return [leaf] }
     var search = ChainSearch(trusted: trusted, intermediates: intermediates, rules: rules)
     if let chain = search.complete([leaf]) { return chain }
-    throw search.problem ?? search.unknownIssuer(of: search.top ?? leaf)
+    throw search.problem ?? search.unknownIssuer(of: search.deadEnd ?? leaf)
   }
 
+  /// Extends a partial chain, depth first, until it ends in a trusted certificate. Returns nil if that is impossible.
   private mutating func complete(_ chain: [ParsedCertificate]) -> [ParsedCertificate]? {
     let last = chain[chain.count - 1]
-    if !last.isSelfIssued { top = last }
+    if !last.isSelfIssued { deadEnd = last }
     for issuer in trusted.pool(for: rules.usage).possibleIssuers(of: last) {
       stepsLeft -= 1
       guard mayExtend(chain, by: issuer) else { continue }
@@ -36,14 +37,14 @@ struct ChainSearch {
         try rules.checkAuthorities(in: chain + [issuer])
         return chain + [issuer]
       } catch {
-        if let problem, !problem.isUntrusted { continue }
-        problem = error
+        let hasFoundBrokenRule = problem?.isUntrusted == false
+        if !hasFoundBrokenRule { problem = error }
       }
     }
     for issuer in intermediates.possibleIssuers(of: last) {
       stepsLeft -= 1
       guard mayExtend(chain, by: issuer) else { continue }
-      if let complete = complete(chain + [issuer]) { return complete }
+      if let fullChain = complete(chain + [issuer]) { return fullChain }
     }
     return nil
   }

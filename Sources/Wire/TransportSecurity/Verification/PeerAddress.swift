@@ -16,7 +16,7 @@ struct PeerAddress: Sendable {
   /// - Returns: nil for a socket file, which has no address to compare.
   init?(_ address: SocketAddress) {
     guard var text = address.ipAddress else { return nil }
-    // The IPv4 address of a client that connects to an IPv6 port.
+    // Strip the prefix that an IPv4 client's address has on an IPv6 socket.
     let mapped = "::ffff:"
     if text.hasPrefix(mapped), text.contains(".") { text.removeFirst(mapped.count) }
     self.address = (try? SocketAddress(ipAddress: text, port: 0)) ?? address
@@ -38,6 +38,7 @@ struct PeerAddress: Sendable {
     let reverseMatch = loop.makePromise(of: Bool.self)
     startThread { reverseMatch.succeed(hasReverseName(among: names)) }
     var isValid = reverseMatch.futureResult
+    // If the reverse lookup doesn't match, resolve the names one by one until one has this address.
     // Skip wildcards, and names with control characters: the resolver would truncate a name at a zero byte.
     for host in names where !host.hasPrefix("*") && host.printable == host {
       isValid = isValid.flatMap { $0 ? loop.makeSucceededFuture(true) : isAddress(of: host, on: loop) }
@@ -52,9 +53,9 @@ struct PeerAddress: Sendable {
   }
 
   private func hasReverseName(among names: [String]) -> Bool {
-    guard let own = reverseLookup() else { return false }
+    guard let reverseName = reverseLookup() else { return false }
     // Here, etcd lets a wildcard stand for any number of labels.
-    return names.contains { $0.hasPrefix("*.") ? own.hasSuffix($0.dropFirst()) : own == $0 }
+    return names.contains { $0.hasPrefix("*.") ? reverseName.hasSuffix($0.dropFirst()) : reverseName == $0 }
   }
 
   /// The first name that the resolver has for the address.

@@ -62,6 +62,7 @@ struct ClusterClient: Sendable {
     try ClusterClient(invocation, given: given, discovered: discovered + [endpoint])
   }
 
+  /// Closes the connections, unless they are borrowed from the invocation because no endpoints were discovered.
   func close() async { if !discovered.isEmpty { await etcd.close() } }
 }
 

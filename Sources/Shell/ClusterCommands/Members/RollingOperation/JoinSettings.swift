@@ -19,7 +19,7 @@ struct JoinSettings {
   init(for new: Member, named name: String, in cluster: Observation, like installation: Installation?) {
     self.installation = installation
     settings = StartSettings(for: new, named: name, in: cluster).variables.map {
-      ($0.name.trimmingPrefix("ETCD_").lowercased().replacing("_", with: "-"), $0.value)
+      ($0.name.trimmingPrefix("ETCD_").lowercased().replacing("_", with: "-"), $0.value)  // ETCD_A_B becomes a-b.
     }
     if let installation, installation.isKubeadm {
       // kubeadm has already written all other settings to the manifest.
@@ -42,21 +42,22 @@ struct JoinSettings {
     addURLs(of: new, like: clientURLs, memberHosts: (oldMembers + [new]).map(\.host))
   }
 
+  /// Adds the three URL settings. Each is the installation's value, or else a fallback, with the new member's host.
   private mutating func addURLs(of new: Member, like clientURLs: [String], memberHosts: [String]) {
     let remote = clientURLs.filter { !ClusterIdentity.isLocal($0) }
     let loopback = remote.compactMap { try? EtcdURL($0).text(withHost: "127.0.0.1") }
-    let examples: KeyValuePairs = [
+    let fallbacks: KeyValuePairs = [
       "listen-peer-urls": new.peerUrls, "listen-client-urls": clientURLs + loopback,
       "advertise-client-urls": clientURLs,
     ]
     // A listen URL needs an IP address. For a host name, print a placeholder, because 0.0.0.0 could expose etcd.
     let isIPAddress = new.host.contains(":") || new.host.allSatisfy { $0.isNumber || $0 == "." }
-    for (flag, fallback) in examples {
+    for (flag, fallback) in fallbacks {
       let configured = try? EtcdURL.list(installation?.settings[flag] ?? "")
       let texts = (configured ?? fallback.compactMap { try? EtcdURL($0) }).map { url in
         if ClusterIdentity.isLocal(url.text) { return url.text }
-        let isKnown = memberHosts.contains(url.host) && (isIPAddress || !flag.hasPrefix("listen"))
-        return url.text(withHost: isKnown ? new.host : Self.placeholder)
+        let canUseNewHost = memberHosts.contains(url.host) && (isIPAddress || !flag.hasPrefix("listen"))
+        return url.text(withHost: canUseNewHost ? new.host : Self.placeholder)
       }
       urls.append((flag, Set(texts).sorted().joined(separator: ",")))
     }

@@ -23,7 +23,7 @@ struct MemberRejoin {
     // Assume that the new member is installed in the same way as the member that etch is connected to.
     let installation = connection.localConfiguration?.installation
     guard installation?.distribution == nil, let peer = cluster.serving.first else { return [] }
-    let place = "On \(new.host)"
+    let onHost = "On \(new.host)"
     var steps = [JoinSettings(for: new, named: name, in: cluster, like: installation).step(on: new.host)]
     let endpoint = peer.member?.clientUrls.first { !ClusterIdentity.isLocal($0) } ?? peer.endpoint
     let flag = Self.movesOldData.spelling + (installation?.dataDirectory == nil ? "=DATA-DIR" : "")
@@ -31,15 +31,16 @@ struct MemberRejoin {
       "\(arguments: connection.argumentsOnMember(reaching: endpoint)) member replace \(name) \(syntax: flag)")
     if let installation, installation.isKeptRunning {
       steps.append(
-        ManualStep(text: "\(place), move any old data aside. The kubelet then starts etcd.", commands: [move]))
+        ManualStep(text: "\(onHost), move any old data aside. The kubelet then starts etcd.", commands: [move]))
     } else {
-      let text = "\(place), move any old data aside. If an old etcd still runs there, this asks you to stop it first."
+      let text = "\(onHost), move any old data aside. If an old etcd still runs there, this asks you to stop it first."
       steps.append(ManualStep(text: text, commands: [move]))
-      steps.append(ManualStep(text: "\(place), start etcd.", commands: installation?.startCommands ?? []))
+      steps.append(ManualStep(text: "\(onHost), start etcd.", commands: installation?.startCommands ?? []))
     }
     return steps
   }
 
+  /// Moves the data aside, after checking that its member was removed and that the new member is configured to join.
   func moveOldData() async throws {
     let data = try await dataDirectory()
     try data.checkIsControllable(advice: \.membersAdvice)
@@ -86,25 +87,24 @@ struct MemberRejoin {
 
   /// The member that is waiting to start in this directory. Throws unless the old data is the named member's.
   private func newMember(for data: MemberData, in cluster: Observation) throws(ShellError) -> Member {
-    let elsewhere = "run this command on the machine of \(name), with its own data directory"
+    let wrongMachineRemedy = "run this command on the machine of \(name), with its own data directory"
     let header = data.header
-    let stored = invocation.session.localNodes.storedMembers(in: data.databasePath)
-    let owner = stored.first { $0.id == header?.memberID }
-    // All members that first started with the default peer URL share an ID. Their present URLs tell them apart.
-    let isUnconfigured = stored.count == 1 && owner?.peerUrls == [RestoreFlags.defaultPeerURL]
-    func hasOwnersURL(_ member: Member) -> Bool {
-      member.peerUrls == owner?.peerUrls || data.installation?.hasAddress(among: member.peerUrls) == true
+    let storedMembers = invocation.session.localNodes.storedMembers(in: data.databasePath)
+    let owner = storedMembers.first { $0.id == header?.memberID }
+    // All members that first started alone with the default peer URL share an ID, so compare their URLs as well.
+    let isIDAmbiguous = storedMembers.count == 1 && owner?.peerUrls == [RestoreFlags.defaultPeerURL]
+    func isConfirmedOwner(_ member: Member) -> Bool {
+      guard isIDAmbiguous else { return true }
+      return member.peerUrls == owner?.peerUrls || data.installation?.hasAddress(among: member.peerUrls) == true
     }
-    if let current = cluster.members.first(where: { $0.id == header?.memberID }),
-      !isUnconfigured || hasOwnersURL(current)
-    {
+    if let current = cluster.members.first(where: { $0.id == header?.memberID }), isConfirmedOwner(current) {
       let remedy = "if \(name) has not been replaced yet, first run this command without \(Self.movesOldData.spelling)"
       throw data.refusal(
         "it belongs to \(current.title), which is a member of the cluster",
-        remedy: [name, ""].contains(current.name) ? remedy : elsewhere)
+        remedy: current.name == name || current.name.isEmpty ? remedy : wrongMachineRemedy)
     }
-    if let other = data.installation?.name ?? owner?.name, other != name, !other.isEmpty {
-      throw data.refusal("it is the data directory of \(other), not of \(name)", remedy: elsewhere)
+    if let ownerName = data.installation?.name ?? owner?.name, ownerName != name, !ownerName.isEmpty {
+      throw data.refusal("it is the data directory of \(ownerName), not of \(name)", remedy: wrongMachineRemedy)
     }
     let urls = data.installation?.peerURLs ?? owner?.peerUrls ?? []
     // A member that has learned of its removal no longer stores its own URL, so a matching cluster ID is enough.

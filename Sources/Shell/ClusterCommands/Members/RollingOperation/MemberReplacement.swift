@@ -61,16 +61,17 @@ struct MemberReplacement {
     var name: String?
     if invocation.session.node.lab != nil, let urls { name = try EtcdURL(urls[0]).host }
     let replacement = try Replacement(of: member, at: urls, named: name, in: cluster)
-    if let name, !replacement.removesFirst, replacement.new == nil, cluster.members.contains(where: { $0.name == name })
-    {
+    let addsBeforeRemoving = !replacement.removesFirst && replacement.new == nil
+    if let name, addsBeforeRemoving, cluster.members.contains(where: { $0.name == name }) {
       throw ShellError.badArguments(
         "a node named \(name) already exists",
         remedy: "embedded nodes are named after their host, so use a peer URL with a different host name",
         at: urlArgument)
     }
     // Resume by name if possible, because the replacement gets a new ID.
-    let word = replacement.old.map(cluster.commandArgument(for:)) ?? member
-    let original = ResumeCommand(command: .memberReplace, arguments: [word] + invocation.words.dropFirst().map(\.text))
+    let memberArgument = replacement.old.map(cluster.commandArgument(for:)) ?? member
+    let original = ResumeCommand(
+      command: .memberReplace, arguments: [memberArgument] + invocation.words.dropFirst().map(\.text))
     try await MemberReplacement(invocation: invocation, replacement: replacement, original: original).run(
       after: cluster)
   }
@@ -222,6 +223,7 @@ struct MemberReplacement {
       command: isRemovalPending ? original : replacement.addition)
   }
 
+  /// Waits until the step is safe. Obstacles to the removal count only once it is the next membership change.
   private func prepare(for step: RollingStep, on operation: RollingOperation) async throws {
     if let old = step.member { operation.stopRequiring(old) }
     try await operation.prepare(for: step) { cluster in
@@ -300,7 +302,7 @@ struct MemberReplacement {
   }
 
   private func start(_ new: Member, on operation: RollingOperation) async throws {
-    guard new.name.isEmpty else { return }
+    guard new.name.isEmpty else { return }  // A member that has a name has already started.
     invocation.session.nameMember(new.id, name)
     if let lab = operation.lab {
       lab.name(new.id, name)
@@ -340,7 +342,7 @@ struct MemberReplacement {
     var previousIndex: UInt64?
     var member = new
     var advice = JoinAdvice(for: name, on: operation)
-    let last = try await operation.wait(for: new) { cluster in
+    let lastObservation = try await operation.wait(for: new) { cluster in
       guard let endpoint = cluster.endpointForChange() else {
         return cluster.unavailableVotersText() ?? "no member is responding"
       }
@@ -365,7 +367,7 @@ struct MemberReplacement {
       }
     }
     operation.markProcessed(member)
-    if let probe = last.probe(of: member) { try await operation.addEndpoint(of: probe) }
+    if let probe = lastObservation.probe(of: member) { try await operation.addEndpoint(of: probe) }
     return member
   }
 

@@ -77,7 +77,7 @@ private struct MemberRestart {
     try invocation.checkHasMemberProcesses()
     let members = try selectedMembers(in: preflight)
     invocation.noteIfDistributionManagesMembers()
-    try check(members, preflight)
+    try checkCanRestart(members, preflight)
     let cluster = await invocation.examiner(through: invocation.etcd).comparingDataBeforeRestart(in: preflight)
     try Task.checkCancellation()
     try await RollingOperation.run(plan(for: members, cluster), for: invocation, after: cluster) { operation in
@@ -87,31 +87,31 @@ private struct MemberRestart {
       var watchDuration = firstWatchDuration
       try await operation.forEachMember(members, action: RollingStep.restart, acceptsPause: cluster.needsEveryVoter) {
         resumePoint(done: done, remaining: $0, cluster)
-      } step: { member, now in
+      } step: { member, beforeRestart in
         let remaining = members.filter { $0 != member && !done.contains($0) }
-        let before = done.isEmpty ? "" : "restarted \(done.titles); "
+        let earlierProgress = done.isEmpty ? "" : "restarted \(done.titles); "
         let isManual = program.isEmpty && operation.lab == nil
         let progress =
           isManual
           ? "asked you to restart \(member.title); no completed restart was seen"
           : "began restarting \(member.title), which may still be down"
-        operation.resumePoint?.done = before + progress
-        let recovery = try await restart(member, after: now, isLast: remaining.isEmpty, on: operation)
+        operation.resumePoint?.done = earlierProgress + progress
+        let recovery = try await restart(member, after: beforeRestart, isLast: remaining.isEmpty, on: operation)
         done.append(member)
         // Skip the stability checks if another member is down, because restarting that member risks nothing.
         guard let recovery, remaining.allSatisfy(recovery.works) else { return }
         operation.resumePoint?.done = "restarted \(done.titles)"
         do {
-          try await operation.checkForRegression(of: member, since: now)
+          try await operation.checkForRegression(of: member, since: beforeRestart)
           guard watchDuration > .zero else { return }
           try await operation.watch(member, since: recovery, for: watchDuration)
-          try await operation.checkForRegression(of: member, since: now)
+          try await operation.checkForRegression(of: member, since: beforeRestart)
         } catch {
           // After Ctrl-C, unlike after a failure, this member needs no second restart.
           if Task.isCancelled { operation.resumePoint = resumePoint(done: done, remaining: remaining, cluster) }
           throw error
         }
-        watchDuration = .seconds((firstWatchDuration / .seconds(3)).rounded(.up))
+        watchDuration = .seconds((firstWatchDuration / .seconds(3)).rounded(.up))  // A third, in whole seconds.
       }
       operation.resumePoint = nil
       try await operation.waitForRequiredMembers()
@@ -190,7 +190,7 @@ private struct MemberRestart {
     return cluster.inRollingOrder(members)
   }
 
-  private func check(_ members: [Member], _ cluster: Observation) throws {
+  private func checkCanRestart(_ members: [Member], _ cluster: Observation) throws {
     let unreachable = members.filter { [.unreachable, .unknown].contains(cluster.condition(of: $0)) }
     if !unreachable.isEmpty, let warning = Diagnosis(cluster).restartWarnings.first {
       throw ShellError(
@@ -222,7 +222,7 @@ private struct MemberRestart {
 
   // MARK: One member
 
-  /// Returns the observation in which the member was back, or nil if it can't be checked yet.
+  /// Restarts a member and waits for it. Returns the observation in which it was back; nil if it can't be checked yet.
   private func restart(_ member: Member, after cluster: Observation, isLast: Bool, on operation: RollingOperation)
     async throws -> Observation?
   {

@@ -72,6 +72,8 @@ struct RollingDefragmentation {
     return steps
   }
 
+  /// Defragments the planned members one at a time, and then any skipped member whose database is still larger.
+  ///
   /// - Parameters:
   ///   - command: the command that resumes the operation.
   ///   - earlier: describes the steps that the caller has already completed.
@@ -104,7 +106,7 @@ struct RollingDefragmentation {
           operation.resumePoint = resumePoint(
             "began defragmenting \(member.title), which will respond again when it finishes")
         }
-        throw Self.failure(error, of: before, word: cluster.commandArgument(for: member))
+        throw Self.failure(error, of: before, memberArgument: cluster.commandArgument(for: member))
       }
       done.append(member)
       operation.resumePoint = resumePoint()
@@ -148,7 +150,7 @@ struct RollingDefragmentation {
       ])
   }
 
-  private static func failure(_ error: EtcdError, of probe: Probe, word: String) -> ShellError {
+  private static func failure(_ error: EtcdError, of probe: Probe, memberArgument: String) -> ShellError {
     let message = "\(probe.name) could not be defragmented: \(error.message)"
     if error.isLoginTimeout { return ShellError(message, cause: error.cause, remedy: error.remedy) }
     if error.isTimeoutAfterDelivery {
@@ -163,6 +165,6 @@ struct RollingDefragmentation {
     return ShellError(
       message,
       cause: "etcd \(version) can crash on the next write after a failed defragmentation, so it needs a restart",
-      remedy: "\(remedy); restart the member", run: ["member restart \(word)"])
+      remedy: "\(remedy); restart the member", run: ["member restart \(memberArgument)"])
   }
 }

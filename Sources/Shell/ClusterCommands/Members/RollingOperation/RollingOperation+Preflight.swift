@@ -37,6 +37,7 @@ extension RollingOperation {
     return cluster
   }
 
+  /// A finding that rules out any operation: unknown members, kine instead of etcd, no access, or a split brain.
   private static func blockingFinding(in cluster: Observation) -> Finding? {
     let findings = Diagnosis(cluster).findings
     if cluster.members.isEmpty || cluster.isKine { return findings.first }

@@ -220,7 +220,7 @@ final class RollingOperation: Sendable {
         do throws(EtcdError) {
           _ = try await etcd.call(RPCs.moveLeader, .with { $0.targetID = successor.id }, at: leader.endpoint)
           invocation.console.writeErrorLine("transferred leadership from \(member.title) to \(successor.title)")
-          // A transfer that succeeds just before the deadline still needs time to be confirmed.
+          // Examine the cluster again to confirm the transfer. Allow extra time, in case the deadline is close.
           if .now < deadline + Self.settlingTime { continue }
           reasonToWait = "\(member.title) became the leader again after each leadership transfer"
         } catch {
@@ -284,7 +284,7 @@ final class RollingOperation: Sendable {
         return .now < end ? "checking that \(member.title) stays up for \(GoValue.text(duration)) (--watch-time)" : nil
       }
       let problem = "\(member.title) \(cluster.state(of: member))"
-      // Without its start time, there would be no telling afterwards whether the member had crashed.
+      // Without a start time, a crash can't be detected later, so treat any downtime as a crash.
       let mayHaveCrashed = probe?.startTime == nil && cluster.condition(of: member) == .down
       if mayHaveCrashed || .now - lastUp > gracePeriod { throw Self.lateFailure(of: member, cause: problem) }
       return problem
@@ -299,7 +299,7 @@ final class RollingOperation: Sendable {
       try Task.checkCancellation()
       return Diagnosis(remember(cluster)).regression(of: member, since: baseline)
     }
-    // One failed probe of a member that has just started is not enough evidence.
+    // Check twice, because one failed probe of a member that has just started is not enough evidence.
     guard try await regression() != nil, let finding = try await regression() else { return }
     throw ShellError("\(member.title) has a new problem after its restart", cause: finding.text, remedy: finding.remedy)
   }
@@ -356,7 +356,7 @@ final class RollingOperation: Sendable {
   func observe() async -> Observation { remember(await client.examiner.observe(.readOnly)) }
 
   private func remember(_ cluster: Observation) -> Observation {
-    // After Ctrl-C, every request fails, which says nothing about the members.
+    // Don't keep an observation made after Ctrl-C, when every request fails regardless of the members' health.
     if !Task.isCancelled { state.withLock { $0.lastObservation = cluster } }
     return cluster
   }

@@ -54,7 +54,7 @@ struct LocalFileReader: HostFileReader {
   private static let accountBufferSize = 1 << 16
 
   private static func userName(_ id: uid_t) -> String {
-    // A container may have no user database.
+    // Recognize root without a lookup, because a container may have no user database.
     if id == 0 { return "root" }
     return withUnsafeTemporaryAllocation(of: CChar.self, capacity: accountBufferSize) { buffer in
       var entry = passwd()

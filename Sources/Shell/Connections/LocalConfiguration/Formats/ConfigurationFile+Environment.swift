@@ -36,7 +36,7 @@ extension ConfigurationFile {
     // Unlike a shell, systemd allows spaces around the equals sign and in an unquoted value.
     if words.count > 1, words[1].hasPrefix("=") { words.replaceSubrange(0...1, with: [words[0] + words[1]]) }
     words[0].trimPrefix("Environment=")
-    var currentName: String?
+    var currentName: String?  // A word that is not an assignment continues this variable's value.
     for word in words {
       let name = String(word.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
       if !name.isEmpty, word.dropFirst(name.count).hasPrefix("="), !holdsFlags(currentName) {

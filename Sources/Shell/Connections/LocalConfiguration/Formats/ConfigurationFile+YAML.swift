@@ -28,7 +28,7 @@ extension ConfigurationFile {
     // Use the first container with etcd settings. Try the main container first, because a sidecar may have such flags.
     let main = containers.filter { ["etcd", "kube-apiserver"].contains($0["name"]?.string) }
     for container in main + containers where !mentionsEtcd {
-      self = ConfigurationFile()
+      self = ConfigurationFile()  // Discards the previous container's settings.
       try readContainer(container)
       readMounts(of: container, volumes: pod["volumes"]?.items ?? [])
     }

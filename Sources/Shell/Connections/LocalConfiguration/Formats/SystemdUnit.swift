@@ -46,7 +46,7 @@ struct SystemdUnit {
     }
   }
 
-  /// - Parameter environments: the contents of the environment files, which override the unit's own variables.
+  /// The service's variables and flags. `environments` holds the texts of its environment files, which take precedence.
   func configuration(with environments: [String]) throws(Document.Flaw) -> ConfigurationFile {
     var file = ConfigurationFile()
     file.unit = self
@@ -66,7 +66,7 @@ struct SystemdUnit {
     }
     var words: [String] = []
     for word in try ShellWordReader.words(in: command, variables: file.variables) {
-      // The command may be an argument of `sh -c`, and a variable may hold several flags.
+      // The command may be an argument of `sh -c`, and a variable may hold several flags, so split such a word again.
       words += word.contains(" -") ? try ShellWordReader.words(in: word, variables: file.variables) : [word]
     }
     file.addFlags(in: words)
@@ -77,7 +77,7 @@ struct SystemdUnit {
   /// value is later rejected like one with an undefined variable.
   private func values(of setting: Substring) -> [String] {
     let base = name.replacing(".service", with: "")
-    let prefix = base.prefix { $0 != "@" }
+    let prefix = base.prefix { $0 != "@" }  // A template instance is named PREFIX@INSTANCE.service.
     var specifiers: [Substring: String] = [
       "%": "%", "n": name, "N": base, "p": String(prefix), "i": String(base.dropFirst(prefix.count + 1)), "E": "/etc",
       "S": "/var/lib", "t": "/run",

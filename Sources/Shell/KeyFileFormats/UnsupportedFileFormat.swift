@@ -1,7 +1,7 @@
 import Documents
 
 /// A file format that `import` recognises but does not support.
-struct UnreadFormat {
+struct UnsupportedFileFormat {
   /// Completes "FILE is …".
   let name: String
   let remedy: String
@@ -33,7 +33,7 @@ struct UnreadFormat {
     if let name = names[ending] {
       self.init(name)
     } else if !["json", "yaml", "yml", "csv"].contains(ending),
-      head.contains(where: { $0.wholeMatch(of: /\[\[?[A-Za-z][\w. "-]*\]\]?/) != nil })
+      head.contains(where: { $0.wholeMatch(of: /\[\[?[A-Za-z][\w. "-]*\]\]?/) != nil })  // [section] or [[table]]
     {
       self.init("INI or TOML")
     } else {
